@@ -1,39 +1,39 @@
-// Starts the program, and replays what the reader did to the static HTML while it loaded.
-const place = document.getElementById("simulator");
+// Starts the app and replays the input that the static HTML received during loading.
+const container = document.getElementById("simulator");
 
-// The program replaces the simulator's controls. Each has the same `data-id` before and after.
+// The app replaces the simulator's controls, but each keeps its `data-id`.
 const successor = (control) => (control.isConnected ? control : document.querySelector(`[data-id="${control.dataset.id}"]`));
 const queue = [];
 const recording = new AbortController();
 let isTyping = false;
 
 export function showWaiting(query) {
-  place.classList.add("waiting");
-  // The static run could give away the answer to a question, or what the client view hides (`veil` is its alias).
-  if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key))) place.querySelector(".lk").dataset.asking = "";
-  place.querySelector(".cap").textContent = "Loading your run …";
-  place.querySelector(".why").textContent = "";
+  container.classList.add("waiting");
+  // The prerendered run could reveal a quiz answer or what the client view (alias `veil`) hides.
+  if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key))) container.querySelector(".lk").dataset.quizOpen = "";
+  container.querySelector(".cap").textContent = "Loading your run …";
+  container.querySelector(".explanation").textContent = "";
 }
 
-/** Lets `preview` draw the run that the page waits for, unless the reader has begun to change it. */
+/** Calls `preview` to draw the requested run, unless the user has started editing it. */
 export function showPreview(preview) {
-  const isUntouched = !queue.length && !place.contains(document.activeElement);
-  if (place.matches(".waiting") && isUntouched && preview()) place.classList.add("previewed");
+  const isUntouched = !queue.length && !container.contains(document.activeElement);
+  if (container.matches(".waiting") && isUntouched && preview()) container.classList.add("previewed");
 }
 
-/** Says that the program did not start, above some static HTML. */
+/** Shows the startup error above the given static HTML. */
 export function showFailure(error, html) {
   console.error(error);
   recording.abort();
-  place.classList.remove("waiting", "previewed");
-  place.innerHTML = html;
-  place.querySelector(".lk")?.toggleAttribute("inert", true);
+  container.classList.remove("waiting", "previewed");
+  container.innerHTML = html;
+  container.querySelector(".lk")?.toggleAttribute("inert", true);
   document.documentElement.dataset.failed = "";
 }
 
 const recorders = {
   click({ target }) {
-    // A number is replaced by what is typed next, as in the program's own fields.
+    // Select the number so that typing replaces it, as the app's fields do.
     if (target.type === "text" && target.selectionStart === target.selectionEnd) target.select();
     const button = target.closest("button");
     if (!button) return;
@@ -45,7 +45,7 @@ const recorders = {
   },
   change({ target }) {
     isTyping = false;
-    if (target.closest("#simulator :is(.tale, .intro)")) showWaiting();
+    if (target.closest("#simulator :is(.sentence, .intro)")) showWaiting();
     const { value, checked } = target;
     queue.push(() => {
       const control = successor(target);
@@ -55,23 +55,23 @@ const recorders = {
     });
   },
   input: ({ target }) => (isTyping = target.type === "text"),
-  // Enter ends the typing also if the number is the same, when no change comes.
+  // Enter ends typing even if the value is unchanged and no change event fires.
   keydown: ({ key }) => (isTyping &&= key !== "Enter"),
   focusout: () => (isTyping = false),
 };
 for (const [type, record] of Object.entries(recorders)) document.body.addEventListener(type, record, { signal: recording.signal });
 
-/** Replaces the static HTML. `mount` puts the components in its place. */
+/** Calls `mount` to replace the static HTML, then replays the input. */
 export async function start(mount) {
-  // A control that is replaced now would lose half a number, a click or its open list.
+  // Replacing a control in use would drop partial input, a click or an open dropdown.
   while (isTyping || document.querySelector(":is(button:active, input:active, a:active, select:open)"))
     await new Promise((resolve) => setTimeout(resolve, 20));
   recording.abort();
   const focused = document.activeElement;
   mount();
-  // The program's effects add its listeners in a microtask.
+  // The app's effects add their listeners in a microtask.
   await null;
-  place.classList.remove("waiting", "previewed");
+  container.classList.remove("waiting", "previewed");
   if (!focused.isConnected) {
     successor(focused)?.focus({ preventScroll: true });
     successor(focused)?.select?.();
@@ -79,8 +79,8 @@ export async function start(mount) {
   for (const replay of queue) replay();
 }
 
-/** Resolves when a reader touches the page, or comes to it by keyboard. */
-export const touched = () =>
+/** Resolves on the user's first pointer or keyboard interaction. */
+export const firstInteraction = () =>
   new Promise((resolve) => {
     for (const type of ["pointerdown", "touchstart", "keydown", "focusin", "click", "change"])
       addEventListener(type, resolve, { passive: true, signal: recording.signal });

@@ -1,26 +1,26 @@
-// Loads and starts the program of a page.
+// Loads and starts the app.
 import { showFailure, showPreview, showWaiting, start } from "./replay.js";
 
 const { script, wasm } = document.querySelector("script[data-script]").dataset;
-const at = (file) => new URL(file, document.baseURI);
+const resolveUrl = (file) => new URL(file, document.baseURI);
 
 const query = new URLSearchParams(location.search);
 const theme = query.get("theme");
 if (theme === "light" || theme === "dark") document.documentElement.dataset.theme = theme;
-// Older links show a figure alone, which has a page of its own now.
+// Redirect legacy embed URLs to the figure page.
 if (["on", "1", "true"].includes(query.get("embed"))) location.replace(`v1/${location.search}`);
 
 async function load() {
-  const [program, code] = await Promise.all([import(at(script)), fetch(at(wasm))]);
-  await program.default({ module_or_path: code });
-  const components = program.load_components();
-  // The request for them leaves in a microtask, and is under way while the run is drawn.
+  const [app, code] = await Promise.all([import(resolveUrl(script)), fetch(resolveUrl(wasm))]);
+  await app.default({ module_or_path: code });
+  const components = app.load_components();
+  // Yield so that the components are already downloading while the preview is drawn.
   await null;
-  showPreview(program.preview);
+  showPreview(app.preview);
   const loaded = await components;
-  await start(() => loaded.mount(() => new Worker(new URL("worker.js", at(script)), { type: "module" })));
+  await start(() => loaded.mount(() => new Worker(new URL("worker.js", resolveUrl(script)), { type: "module" })));
 }
 
-const first = document.getElementById("simulator").innerHTML;
+const staticHtml = document.getElementById("simulator").innerHTML;
 if (location.search.length > 1 && !document.querySelector(".check")) showWaiting(query);
-load().catch((error) => showFailure(error, first));
+load().catch((error) => showFailure(error, staticHtml));

@@ -1,5 +1,5 @@
-// Earlier releases kept an offline copy with a service worker at this address. A browser that still
-// has that worker gets this one as its update, which deletes the copy and then itself.
+// Earlier releases served an offline cache from a service worker at this URL. Browsers that still
+// have it receive this script as an update, which deletes the cache and unregisters itself.
 addEventListener("install", () => skipWaiting());
 addEventListener("activate", (event) =>
   event.waitUntil(caches.delete(`lock-simulator ${registration.scope}`).then(() => registration.unregister())),

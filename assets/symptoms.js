@@ -1,7 +1,8 @@
-// Filters the page of symptoms. A pasted log line has much noise, so a known message in it wins.
+// Filters the symptoms page. Pasted log lines are noisy, so a known error message takes precedence
+// over keyword matches.
 
-const words = (text) => text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
-const textsOf = (entry, selector) => [...entry.querySelectorAll(selector)].map((it) => words(it.textContent).join(" "));
+const tokenize = (text) => text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
+const textsOf = (entry, selector) => [...entry.querySelectorAll(selector)].map((it) => tokenize(it.textContent).join(" "));
 const entries = [...document.querySelectorAll(".incidents > li")].map((element) => ({
   element,
   messages: textsOf(element, "samp"),
@@ -11,7 +12,7 @@ const entries = [...document.querySelectorAll(".incidents > li")].map((element) 
 function matching(typed) {
   const quoted = entries.filter(({ messages }) => messages.some((message) => typed.join(" ").includes(message)));
   if (quoted.length > 0) return quoted;
-  // The fewer entries have a word, the more it says.
+  // Weight each word by inverse document frequency.
   const hits = [...new Set(typed)].filter((word) => word.length > 2).map((word) => entries.filter(({ text }) => text.includes(` ${word}`)));
   const score = (entry) => hits.reduce((sum, found) => sum + (found.includes(entry) ? 1 / found.length : 0), 0);
   const best = Math.max(...entries.map(score));
@@ -22,7 +23,7 @@ const search = document.querySelector("search");
 const field = search.querySelector("textarea");
 
 function filter() {
-  const found = matching(words(field.value));
+  const found = matching(tokenize(field.value));
   for (const entry of entries) entry.element.hidden = found.length > 0 && !found.includes(entry);
   const result = found.length > 0 ? `Showing ${found.length} of ${entries.length} symptoms.` : "Nothing matches, so all symptoms are shown.";
   search.querySelector("[role=status]").textContent = field.value.trim() && result;
@@ -30,5 +31,5 @@ function filter() {
 
 search.hidden = false;
 field.addEventListener("input", filter);
-// The browser restores the text when a reader comes back from a run.
+// The browser restores the text when the user navigates back from a run.
 addEventListener("pageshow", filter);

@@ -1,4 +1,4 @@
-// Works out what can take seconds, so that the page never waits for it. src/app/tasks/worker.rs talks to it.
+// Runs slow computations off the main thread. Requests come from src/app/tasks/worker.rs.
 import load, { handle_message } from "./lock-simulator.js";
 
 const loaded = load();

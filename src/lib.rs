@@ -1,6 +1,6 @@
 //! The web app of the distributed lock simulator: Leptos components and the static site.
 //!
-//! The simulation is in the crate `locksim-model`. `ARCHITECTURE.md` describes the other crates.
+//! The simulation itself is in `locksim-model`. See `ARCHITECTURE.md` for the other crates.
 
 // Leptos views are deeply nested types.
 #![recursion_limit = "256"]

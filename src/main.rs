@@ -1,4 +1,5 @@
-//! The page's program. `assets/start.js` calls its functions in the order in which they stand here.
+//! The WebAssembly entry points. `assets/start.js` loads the components, shows a preview and then
+//! mounts them, while `assets/worker.js` calls `handle_message`.
 
 use lock_simulator::app;
 use wasm_bindgen::JsError;
@@ -9,35 +10,36 @@ use web_sys::js_sys::Function;
 ///
 /// # Errors
 ///
-/// If their code cannot be loaded.
+/// Fails if the code for the components cannot be fetched.
 #[wasm_bindgen]
 pub async fn load_components() -> Result<Components, JsError> {
     app::load_components().await.map(Components).map_err(|error| JsError::new(&error.to_string()))
 }
 
-/// Shows the run of the address meanwhile. Returns whether it did.
+/// Previews the run in the URL while the components load. Returns whether a preview was shown.
 #[wasm_bindgen]
 pub fn preview() -> bool {
     app::preview()
 }
 
-/// The components of the page, once their code is there.
+/// The page's components, loaded and ready to mount.
 #[wasm_bindgen]
 pub struct Components(app::Mount);
 
 #[wasm_bindgen]
 impl Components {
-    /// Replaces the static HTML. `start_worker` returns a new worker that runs `assets/worker.js`.
+    /// Replaces the static HTML with the components. `start_worker` must return a new worker that
+    /// runs `assets/worker.js`.
     pub fn mount(self, start_worker: Function) {
         app::mount(self.0, start_worker);
     }
 }
 
-/// Replies to a message to that worker.
+/// Handles a request in the web worker and returns the reply.
 ///
 /// # Errors
 ///
-/// If the code for that cannot be loaded.
+/// Fails if the code for the request cannot be fetched.
 #[wasm_bindgen]
 pub async fn handle_message(message: String) -> Result<String, JsError> {
     app::handle_message(&message).await.map_err(|error| JsError::new(&error.to_string()))

@@ -1,12 +1,12 @@
-// Makes WebAssembly modules smaller, as `wasm-opt -Oz` does. That program takes seconds to start, so
-// this does many in one go.
+// Optimizes WebAssembly modules for size, like `wasm-opt -Oz`. Because wasm-opt takes seconds to
+// start, this script handles many modules in one process.
 //
 //   node xtask/optimize.mjs INPUT OUTPUT [INPUT OUTPUT …]
 
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import binaryen from "binaryen";
 
-// The extensions of WebAssembly that the compiler uses by default.
+// The WebAssembly features that the Rust compiler enables by default.
 const { BulkMemory, BulkMemoryOpt, MutableGlobals, NontrappingFPToInt, ReferenceTypes, SignExt } = binaryen.Features;
 const FEATURES = BulkMemory | BulkMemoryOpt | MutableGlobals | NontrappingFPToInt | ReferenceTypes | SignExt;
 
@@ -16,7 +16,7 @@ for (const files = process.argv.slice(2); files.length; ) {
   const [input, output] = files.splice(0, 2);
   const module = binaryen.readBinary(readFileSync(input), FEATURES);
   module.optimize();
-  // A build that is interrupted must leave no half of a result.
+  // Write and then rename, so that an interrupted build leaves no partial output.
   writeFileSync(`${output}.${process.pid}`, module.emitBinary());
   renameSync(`${output}.${process.pid}`, output);
   module.dispose();

@@ -1,9 +1,9 @@
-// Packs the figure: for an iframe, for the element, as one file, and for npm.
+// Bundles the figure for iframes, for the custom element, as a standalone file, and for npm.
 //
-//   node xtask/pack.mjs [SITE STILLS PACKAGE]
+//   node xtask/pack.mjs [SITE PRERENDERED PACKAGE]
 //
-// SITE is a folder that Trunk has built, STILLS has the static figures, and PACKAGE gets the files
-// for npm. Without arguments this is a hook of Trunk, and needs only the site.
+// SITE is Trunk's output directory, PRERENDERED contains the prerendered figures, and PACKAGE
+// receives the npm package. Without arguments, this runs as a Trunk hook and only updates the site.
 
 import { createHash } from "node:crypto";
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build, transformSync } from "esbuild";
 
-const [site = process.env.TRUNK_STAGING_DIR, stills, npm] = process.argv.slice(2);
+const [site = process.env.TRUNK_STAGING_DIR, prerendered, npm] = process.argv.slice(2);
 const { SITE_ADDRESS = "", NPM_PACKAGE, GITHUB_REPOSITORY } = process.env;
 
 const source = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
@@ -28,7 +28,7 @@ function write(folder, files) {
   }
 }
 
-/** Compresses files into packs. A usual run has its own, and so has a chunk that loads on demand. */
+/** Compresses files into packs. Each prerendered figure and each lazy chunk gets its own pack. */
 function pack(files) {
   const groups = {};
   for (const [name, bytes] of files) (groups[/^split_(?!page|common)|\.html$/.test(name) ? name.split(".")[0] : "program"] ??= []).push([name, bytes]);
@@ -49,30 +49,30 @@ async function bundle(entry, options) {
     onResolve({ filter: /\/lock-simulator\.js$/ }, () => ({ path: resolve(site, "lock-simulator.js") }));
     onLoad({ filter: /./, namespace: "build" }, ({ path }) => ({ contents: generated[path] }));
   };
-  const usual = { bundle: true, minify: true, target: "es2022", write: false, logLevel: "error", loader: { ".css": "text" } };
-  const { outputFiles } = await build({ entryPoints: [source(entry)], plugins: [{ name: "build", setup }], ...usual, ...options });
+  const defaults = { bundle: true, minify: true, target: "es2022", write: false, logLevel: "error", loader: { ".css": "text" } };
+  const { outputFiles } = await build({ entryPoints: [source(entry)], plugins: [{ name: "build", setup }], ...defaults, ...options });
   return outputFiles[0].text;
 }
 
-/** A script that gets its files from another `fetch`. The program makes addresses for them, of which only the names count. */
+/** Bundles a script with a replacement for `fetch`, which uses only the file name of each URL. */
 const withFetch = (entry, fetch) => bundle(entry, { inject: [source(fetch)], define: { "import.meta.url": '"pack:/"' } });
 
 const named = (file) => [basename(file), readFileSync(file)];
-const program = pack([
-  // No figure opens the check.
+const appPacks = pack([
+  // Figures never open the checker, so its chunk is excluded.
   ...list(site).filter((file) => /(?<!split_check)\.wasm$/.test(file)).map(named),
   named(join(site, "page.css")),
   ["worker.js", Buffer.from(await withFetch("assets/worker.js", "assets/package/fetch-in-worker.js"))],
 ]);
-const packs = { ...program, ...pack(stills ? list(stills).map(named) : []) };
+const packs = { ...appPacks, ...pack(prerendered ? list(prerendered).map(named) : []) };
 const PACKS = Object.keys(packs);
-// So no cache mixes the script of one release with the program of another.
+// The content hash prevents caches from mixing scripts and WebAssembly from different releases.
 const FOLDER = `packs-${sha256(JSON.stringify(packs), "hex").slice(0, 16)}`;
 
 generated["build:packs"] = constants({ PACKS, FOLDER });
 generated["build:imports"] = `export default {${PACKS.map((name) => `"${name}": () => import("./${FOLDER}/${name}.js")`)}};`;
 
-/** A page with its styles and its script in it. With `saved` packs, it may load nothing at all. */
+/** Inlines a page's styles and script. With `saved` packs, the page is self-contained and its CSP blocks all requests. */
 async function inline(html, entry, saved) {
   const script = await withFetch(entry, "assets/package/fetch.js");
   const scripts = `${saved ? "" : "'self' "}'wasm-unsafe-eval' 'sha256-${sha256(script, "base64")}'`;
@@ -88,21 +88,21 @@ async function inline(html, entry, saved) {
 
 const figure = (saved) => inline(text(source("assets/v1/index.html")), "assets/v1/figure.js", saved);
 const FIGURE = await figure();
-generated["build:figure"] = constants({ FIGURE, ADDRESS: SITE_ADDRESS });
+generated["build:figure"] = constants({ FIGURE, SITE_URL: SITE_ADDRESS });
 
 const element = { "embed.js": await bundle("assets/package/embed.js") };
 for (const name of PACKS)
   element[`${FOLDER}/${name}.js`] = `(globalThis.lockSimulatorPacks ??= {})["${name}"] = ${JSON.stringify(packs[name])};\n`;
 
 rmSync(join(site, "v1"), { recursive: true });
-write(join(site, "v1"), { ...element, "index.html": FIGURE, "single.html": await figure(program) });
+write(join(site, "v1"), { ...element, "index.html": FIGURE, "single.html": await figure(appPacks) });
 
-// The file is far from the site. Without the site's address, it can have no links to other pages.
+// A standalone file needs absolute links, so the navigation is dropped if the site URL is unknown.
 const withLinks = (html) => (SITE_ADDRESS ? html.replace(/<a href="(\.\/)?/g, `<a href="${SITE_ADDRESS}`) : "");
 const exercises = text(source("assets/generated/exercises.html"))
   .replace("icon.svg", "data:,")
   .replace(/<nav .*?<\/nav>|<footer .*?<\/footer>/gs, withLinks);
-write(site, { "lock-exercises.html": await inline(exercises, "assets/package/exercises.js", program) });
+write(site, { "lock-exercises.html": await inline(exercises, "assets/package/exercises.js", appPacks) });
 
 if (npm) {
   const name = NPM_PACKAGE || "lock-simulator";

@@ -1,11 +1,11 @@
-name: A problem with the page
-description: Something does not work, or is hard to understand.
+name: Problem with the page
+description: Something does not work or is hard to understand.
 body:
   - type: input
     id: link
     attributes:
       label: Link to the run
-      description: Copy the address of the page. It contains the whole run.
+      description: Paste the page's URL, which contains all settings of the run.
   - type: textarea
     id: what
     attributes:

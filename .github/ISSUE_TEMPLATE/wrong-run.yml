@@ -1,4 +1,4 @@
-name: A run is wrong
+name: Incorrect simulation
 description: The simulator shows something that a real lock service would not do.
 labels: [model]
 body:
@@ -6,17 +6,17 @@ body:
     id: link
     attributes:
       label: Link to the run
-      description: Copy the address of the page. It contains the whole run.
+      description: Paste the page's URL, which contains all settings of the run.
     validations:
       required: true
   - type: textarea
     id: expected
     attributes:
-      label: What would really happen?
+      label: What would the real service do?
     validations:
       required: true
   - type: input
     id: source
     attributes:
       label: How do you know?
-      description: A link to documentation or source code, or how you tried it, with the version of the service.
+      description: Link to documentation or source code, or describe how you tested it. Include the service version.

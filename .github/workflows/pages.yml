@@ -8,13 +8,13 @@ on:
 permissions:
   contents: read
 
-# A deployment that has begun is let finish, so that the site is never left half published.
+# Let a running deployment finish, so that the site is never left partially published.
 concurrency:
   group: pages
   cancel-in-progress: false
 
 jobs:
-  # The slow checks are in test.yml. The site does not wait for them.
+  # The slow checks run in test.yml and do not block the deployment.
   site:
     runs-on: ubuntu-latest
     timeout-minutes: 60

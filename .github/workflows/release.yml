@@ -1,7 +1,7 @@
 name: Release
 
-# A tag such as v1.2.0 publishes the tested site as an archive, and the npm package if it has a name.
-# See docs/releasing.md.
+# Pushing a tag such as v1.2.0 publishes the tested site as an archive, and also publishes the npm
+# package if NPM_PACKAGE is set. See docs/releasing.md.
 on:
   push:
     tags: ["v*"]
@@ -16,13 +16,13 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      - name: The tag is the version in Cargo.toml
+      - name: Check that the tag matches the version in Cargo.toml
         run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
       - run: cargo xtask test --only lints,native,build,chromium
         env:
           NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
           SITE_ADDRESS: ${{ vars.SITE_ADDRESS }}
-      - name: The archive works at any address, and only the package keeps the owner's
+      - name: Rebuild the site to work at any URL, keeping the npm package built with SITE_ADDRESS
         run: |
           mv dist/lock-simulator.tgz "$RUNNER_TEMP"
           cargo xtask build
@@ -58,7 +58,7 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: site
-      # setup-node passes the token on only if it is told the registry.
+      # setup-node only passes the token to npm if registry-url is set.
       - id: registry
         run: echo "url=$(npm config get registry)" >> "$GITHUB_OUTPUT"
       - uses: actions/setup-node@v6

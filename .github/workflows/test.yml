@@ -5,7 +5,7 @@ on:
     branches: [main]
   pull_request:
   workflow_dispatch:
-  # Advisories come without a commit, and the properties get new inputs.
+  # The weekly run picks up new advisories and gives the property tests a new seed.
   schedule:
     - cron: "17 4 * * 1"
 
@@ -50,7 +50,7 @@ jobs:
       - run: cargo run --locked --package locksim -- run
       - run: cargo xtask build
 
-  # The next jobs are root in Debian, so xtask installs the packages that they need.
+  # The following jobs run as root on Debian, so xtask can install the packages that they need.
   chromium:
     runs-on: ubuntu-latest
     container:
@@ -85,7 +85,7 @@ jobs:
         with:
           name: dist
           path: dist
-      # Firefox refuses to run as root in a home folder that belongs to another user.
+      # Firefox refuses to run as root if the home directory belongs to another user.
       - run: HOME=/root cargo xtask test --only engines
 
   hosts:
@@ -105,7 +105,7 @@ jobs:
           path: dist
       - run: cargo xtask hosts
 
-  # A clock jump writes into the memory of a server, so it needs SYS_PTRACE.
+  # Injecting a clock jump writes to the server's memory, which requires SYS_PTRACE.
   servers:
     runs-on: ubuntu-latest
     container:

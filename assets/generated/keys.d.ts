@@ -1,129 +1,149 @@
-// Made from crates/params/src/schema.rs by cargo xtask codegen.
+// Generated from crates/params/src/schema.rs by cargo xtask codegen.
 
-/** The keys of a link, as attributes. */
+/** The URL keys, as element attributes. */
 export interface Keys {
-  /** The exercise that the run answers, or 0 for none. Without other keys, the page opens the start of that exercise, or says that there is none. */
-  exercise?: string | number;
-  /** A client library. The clients behave as it does. It also sets the service, the workload and its own defaults. Other keys override these. */
-  library?: "none" | "client-go" | "etcd" | "patroni" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";
+  /** The exercise that the run answers, or 0 for none. Without other keys, the page opens that exercise’s starting run, or reports that the exercise does not exist. */
+  "exercise"?: string | number;
+  /** The client library to simulate. It also sets the service, the workload and the library’s defaults, all of which other keys can override. */
+  "library"?: "none" | "client-go" | "etcd" | "patroni" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";
   /** The lock service. */
-  service?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby" | "kubernetes" | "postgres" | "shedlock" | "consul";
-  /** What clients do with the lock: one update, a scheduled job that sends an e-mail, or a leader that keeps writing. */
-  workload?: "update" | "cron" | "leader";
+  "service"?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby" | "kubernetes" | "postgres" | "shedlock" | "consul";
+  /** What clients do with the lock: a single update, a scheduled job that sends an email, or a leader that writes continuously. */
+  "workload"?: "update" | "cron" | "leader";
   /** What happens to client A. */
-  scenario?: "normal" | "pause" | "check-pause" | "overrun" | "delay" | "crash" | "partition" | "clock-jump" | "failover" | "outage" | "hang" | "stop" | "revoke" | "late" | "custom";
-  /** What the storage checks before it saves: nothing, fencing tokens, versions, lock values, the idempotency key of a scheduled job, or the lock itself, in the same transaction of an SQL database. */
-  storage?: "any" | "fencing" | "conditional" | "value" | "idempotent" | "transaction";
-  /** Whether clients also send their fencing token when they read, so that the storage remembers it from then on. */
-  mark?: boolean | "on" | "off";
-  /** How long a lease lasts, in seconds. With `none`, a key of Redis never expires. PostgreSQL has no lease. */
-  lease?: string | number;
-  /** How long the fault of the scenario lasts, in seconds. */
-  pause?: string | number;
-  /** The form of the outage in the scenario `outage`: requests hang until the client’s timeout, they are refused at once, or the servers restart and forget what they had not stored. */
-  down?: "hang" | "refuse" | "forget";
-  /** Whether clients renew their lease while they work. `auto` does what the service’s usual library does. `work` stops at the write, as `auto` does in the scenario `delay`. */
-  renew?: "auto" | "on" | "off" | "work";
-  /** Whether clients look at their lease right before they write. */
-  check?: boolean | "on" | "off";
-  /** Whether clients stop as soon as they learn that their lease is over. */
-  obey?: boolean | "on" | "off";
-  /** Whether clients start again, up to two times, if they end without a confirmed write. A leader that has given up competes again, any number of times. */
-  again?: boolean | "on" | "off";
-  /** How long clients work between reading and writing, in seconds. A leader takes at least 0.1. */
-  work?: string | number;
-  /** How often a scheduled job is due, in seconds. */
-  every?: string | number;
-  /** How long a client keeps the lock at the least, in seconds, as ShedLock’s `lockAtLeastFor`. A lease that is not renewed still ends it. */
-  hold?: string | number;
-  /** The time between two renewals, in seconds. `auto` is a third of the lease, half of it with Consul and ShedLock, and 2/15 with Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s. */
-  interval?: string | number;
-  /** How long a holder tries to renew before it stops its work, in seconds from the start of the first renewal that fails. `auto` does what the service’s usual library does. */
-  deadline?: string | number;
-  /** Whether a client releases when its write is confirmed, or already when it has sent it, as inside a transaction. */
-  unlock?: "confirmed" | "early";
-  /** Whether a client that is shut down releases its lock. `auto` does what the service’s usual library does. */
-  shutdown?: "auto" | "release" | "keep";
-  /** How many clients want the lock. */
-  clients?: string | number;
-  /** How long a message takes, in milliseconds. */
-  latency?: string | number;
-  /** How much longer a message can take, at random, in milliseconds. */
-  jitter?: string | number;
-  /** The random seed, for jitter, waits between two tries, and lock values. */
-  seed?: string | number;
-  /** The faults of the scenario `custom`. */
-  faults?: string | number;
-  /** What A does differently in the scenario `custom`: nothing, it checks its lease before it writes, it works for as long as `pause` says, or it works that long and renews its lease. */
-  job?: "same" | "checks" | "works" | "renews";
-  /** When each client asks for the lock, in seconds. */
-  starts?: string | number;
-  /** ZooKeeper’s tick, in seconds. */
-  tick?: string | number;
-  /** The longest session that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks. */
-  maxsession?: string | number;
-  /** How long a lock is kept back after its holder has failed, in seconds. `auto` is 0 with Chubby and 15 with Consul. */
-  lockdelay?: string | number;
-  /** Whether ShedLock goes by the database’s clock (`usingDbTime`), and not by the clock of each client. */
-  dbtime?: boolean | "on" | "off";
-  /** The pool mode of a PgBouncer in front of PostgreSQL. `session` is the same as no pool. */
-  pool?: "session" | "transaction";
-  /** How long PostgreSQL keeps the connection of a host that does not answer, in seconds: the idle time of TCP keepalive, and all its probes. */
-  keepalive?: string | number;
-  /** Whether a waiter that polls draws the random waits that delay its takeover most. */
-  unlucky?: boolean | "on" | "off";
-  /** How many servers Redlock has. */
-  nodes?: "1" | "3" | "5" | "7";
-  /** How long clients of Redis, Redlock and ShedLock wait before they try again, in milliseconds. Up to a quarter is added at random, unless a library has its own rule. */
-  retry?: string | number;
-  /** After how many tries a client of Redis, Redlock or ShedLock gives up. A scheduled job always tries once. */
-  tries?: string | number;
-  /** Whether a scheduled job on a single Redis also sets a key for its period, and never deletes it. Laravel’s `onOneServer()` keeps such a key for an hour. */
-  once?: boolean | "on" | "off";
-  /** Whether a Redis server counts its holders with `INCR`, as a fencing token. */
-  token?: "none" | "incr";
-  /** How clients of Redis, ShedLock and Kubernetes release the lock: `safe` frees it only if it is still their own. */
-  release?: "safe" | "naive";
-  /** What a Redis client does when it renews a key that it no longer owns. safe: nothing. naive: it sets the key again if it is gone. blind: it extends the key, whoever owns it. */
-  extend?: "safe" | "naive" | "blind";
-  /** Whether a client of etcd checks that its own key is still there when its turn comes. It does since version 3.5. */
-  recheck?: boolean | "on" | "off";
-  /** How far the replica of Redis, or of ShedLock’s database, is behind, in milliseconds. In the scenario `failover` it does not know A’s lock yet. `storage=transaction` assumes no lag. */
-  lag?: string | number;
-  /** Whether wrong clocks are set at once or little by little. */
-  clock?: "step" | "slew";
-  /** How much faster a clock runs while it is slewed, in parts per million. ntpd uses 500, chrony up to 83,333. */
-  slew?: string | number;
-  /** Whether the storage compares Chubby’s sequencer with the latest it has seen, or asks Chubby. */
-  sequencer?: "observed" | "checked";
-  /** Whether a server that has lost its keys comes back at once, or only when every lease is over. */
-  restart?: "prompt" | "delayed";
-  /** Which moment of the run is shown, in seconds. */
-  t?: string | number;
-  /** An old key. It opens `v1/`, which shows only the figure. */
-  embed?: boolean | "on" | "off";
-  /** The colours of the page. */
-  theme?: "auto" | "light" | "dark";
-  /** What readers of an embedded figure can change. */
-  controls?: string | number;
-  /** A question that stops the run until it is answered: what is stored, or who has the lock. */
-  quiz?: string | number;
-  /** With `search`, the page searches for a fault that breaks the lock. The old `lease` opens the check with the settings of the run. */
-  ask?: string | number;
-  /** Whether the run shows only what client A knows: no other lane, no freeze, and no verdict. */
-  veil?: boolean | "on" | "off";
-  /** Whether the run fills the screen, for a lecture. */
-  present?: boolean | "on" | "off";
-  /** Whether the answer to the exercise is that it cannot be done. */
-  impossible?: boolean | "on" | "off";
+  "scenario"?: "normal" | "pause" | "check-pause" | "overrun" | "delay" | "crash" | "partition" | "clock-jump" | "failover" | "outage" | "hang" | "stop" | "revoke" | "late" | "custom";
+  /** What storage checks before it accepts a write: nothing, a fencing token, a version (conditional write), the lock value, a scheduled job’s idempotency key, or the lock itself within the same SQL transaction. */
+  "storage"?: "any" | "fencing" | "conditional" | "value" | "idempotent" | "transaction";
+  /** Whether clients also send their fencing token with reads, so that storage records the token before the first write. */
+  "fence-reads"?: boolean | "on" | "off";
+  /** @deprecated Use `fence-reads`. */
+  "mark"?: Keys["fence-reads"];
+  /** The lease duration, in seconds. With `none`, a Redis key never expires. PostgreSQL has no lease. */
+  "lease"?: string | number;
+  /** The duration of the scenario’s fault, in seconds. */
+  "pause"?: string | number;
+  /** How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted. */
+  "outage-mode"?: "hang" | "refuse" | "forget";
+  /** @deprecated Use `outage-mode`. */
+  "down"?: Keys["outage-mode"];
+  /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. `work` stops renewing at the write, as `auto` does in the `delay` scenario. */
+  "renew"?: "auto" | "on" | "off" | "work";
+  /** Whether clients check their lease immediately before they write. */
+  "check"?: boolean | "on" | "off";
+  /** Whether clients abort their work as soon as they learn that their lease has expired. */
+  "abort"?: boolean | "on" | "off";
+  /** @deprecated Use `abort`. */
+  "obey"?: Keys["abort"];
+  /** Whether clients retry, up to twice, if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times. */
+  "retry-work"?: boolean | "on" | "off";
+  /** @deprecated Use `retry-work`. */
+  "again"?: Keys["retry-work"];
+  /** How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1. */
+  "work"?: string | number;
+  /** The period of a scheduled job, in seconds. */
+  "every"?: string | number;
+  /** The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease still expires earlier if it is not renewed. */
+  "hold"?: string | number;
+  /** The time between renewals, in seconds. `auto` is a third of the lease, half of it for Consul and ShedLock, and 2/15 of it for Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s. */
+  "interval"?: string | number;
+  /** How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library. */
+  "deadline"?: string | number;
+  /** Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write, as happens inside a transaction. */
+  "unlock"?: "confirmed" | "early";
+  /** Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library. */
+  "shutdown"?: "auto" | "release" | "keep";
+  /** The number of clients that contend for the lock. */
+  "clients"?: string | number;
+  /** The one-way message latency, in milliseconds. */
+  "latency"?: string | number;
+  /** The maximum random delay added to each message, in milliseconds. */
+  "jitter"?: string | number;
+  /** The random seed for jitter, retry delays and lock values. */
+  "seed"?: string | number;
+  /** The faults in the `custom` scenario. */
+  "faults"?: string | number;
+  /** How client A differs in the `custom` scenario: not at all, it checks its lease before writing, it works for the duration of `pause`, or it works that long and renews its lease. */
+  "client-a"?: "same" | "checks" | "works" | "renews";
+  /** @deprecated Use `client-a`. */
+  "job"?: Keys["client-a"];
+  /** When each client first requests the lock, in seconds. */
+  "starts"?: string | number;
+  /** ZooKeeper’s `tickTime`, in seconds. */
+  "tick"?: string | number;
+  /** The maximum session timeout that ZooKeeper grants (`maxSessionTimeout`), in seconds. `auto` is 20 ticks. */
+  "max-session"?: string | number;
+  /** @deprecated Use `max-session`. */
+  "maxsession"?: Keys["max-session"];
+  /** How long a lock stays unavailable after its holder fails, in seconds. `auto` is 0 for Chubby and 15 for Consul. */
+  "lock-delay"?: string | number;
+  /** @deprecated Use `lock-delay`. */
+  "lockdelay"?: Keys["lock-delay"];
+  /** Whether ShedLock uses the database’s clock (`usingDbTime`) instead of each client’s clock. */
+  "db-time"?: boolean | "on" | "off";
+  /** @deprecated Use `db-time`. */
+  "dbtime"?: Keys["db-time"];
+  /** The pool mode of PgBouncer in front of PostgreSQL. `session` is equivalent to no pool. */
+  "pool"?: "session" | "transaction";
+  /** How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes. */
+  "keepalive"?: string | number;
+  /** Whether a polling waiter uses the random backoff delays that postpone its takeover the most. */
+  "worst-backoff"?: boolean | "on" | "off";
+  /** @deprecated Use `worst-backoff`. */
+  "unlucky"?: Keys["worst-backoff"];
+  /** The number of Redlock servers. */
+  "nodes"?: "1" | "3" | "5" | "7";
+  /** How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Up to 25% of random jitter is added, unless the library has its own rule. */
+  "retry"?: string | number;
+  /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. A scheduled job always makes a single attempt. */
+  "tries"?: string | number;
+  /** Whether a scheduled job on a single Redis server also sets a key for the current period, which it never deletes. Laravel’s `onOneServer()` keeps such a key for an hour. */
+  "once"?: boolean | "on" | "off";
+  /** Whether a Redis server issues fencing tokens by counting its holders with `INCR`. */
+  "token"?: "none" | "incr";
+  /** How Redis, ShedLock and Kubernetes clients release the lock. With `safe`, a client releases it only if it is still the owner. */
+  "release"?: "safe" | "naive";
+  /** What happens when a Redis client renews a key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner. */
+  "extend"?: "safe" | "naive" | "blind";
+  /** Whether an etcd client checks that its own key still exists when it reaches the front of the queue. The client has done so since version 3.5. */
+  "recheck"?: boolean | "on" | "off";
+  /** The replication lag of Redis or of ShedLock’s database, in milliseconds. In the `failover` scenario, the replica has not yet received A’s lock. `storage=transaction` assumes no lag. */
+  "lag"?: string | number;
+  /** Whether an incorrect clock is stepped (immediately) or slewed (gradually). */
+  "clock"?: "step" | "slew";
+  /** How much faster a clock runs while it is slewed, in parts per million. ntpd uses 500, and chrony up to 83,333. */
+  "slew"?: string | number;
+  /** Whether storage compares a Chubby sequencer with the latest one it has seen, or asks Chubby to validate it. */
+  "sequencer"?: "observed" | "checked";
+  /** Whether a server that has lost its keys rejoins immediately, or only after every lease has expired. */
+  "restart"?: "prompt" | "delayed";
+  /** The point in the run that is shown, in seconds. */
+  "t"?: string | number;
+  /** A legacy key that opens `v1/`, which shows only the figure. */
+  "embed"?: boolean | "on" | "off";
+  /** The color theme. */
+  "theme"?: "auto" | "light" | "dark";
+  /** The controls that users of an embedded figure can see and change. */
+  "controls"?: string | number;
+  /** A question that stops playback until it is answered: which value is stored, or who holds the lock. */
+  "quiz"?: string | number;
+  /** With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings. */
+  "ask"?: string | number;
+  /** Whether to show only what client A knows, hiding the other lanes, the pause and the verdict. */
+  "client-view"?: boolean | "on" | "off";
+  /** @deprecated Use `client-view`. */
+  "veil"?: Keys["client-view"];
+  /** Whether the run fills the screen, for presentations. */
+  "present"?: boolean | "on" | "off";
+  /** Whether the answer to the exercise is that it has no solution. */
+  "impossible"?: boolean | "on" | "off";
   /** A second run, shown below this one. */
   compare?: string;
-  /** Several keys at once, as in a link after its question mark. Other attributes override it. */
+  /** Sets several keys at once, in the same format as a simulator URL. Other attributes override it. */
   query?: string | number;
-  /** The name of the figure, for screen readers and while it loads. The default names service and scenario. */
+  /** The name of the figure, used by screen readers and shown while it loads. Defaults to the service and scenario. */
   title?: string | number;
-  /** The minimum height, and the height until the figure is loaded. */
+  /** The minimum height, which is also the height while the figure loads. */
   height?: string | number;
-  /** With `eager`, an unusual run loads before a reader scrolls to it. So its picture is always printed. */
+  /** With `eager`, a run that is not prerendered loads before the reader scrolls to it, so its diagram always prints. */
   loading?: string | number;
 }

@@ -1,4 +1,4 @@
-/** Remembers what `load` resolves to for each name. After a failure, the next call tries again. */
+/** Memoizes an async `load` function by name. Failures are not cached, so the next call retries. */
 export function cached(load) {
   const results = new Map();
   return (name) => {

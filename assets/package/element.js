@@ -1,27 +1,27 @@
-// <lock-simulator>. It writes the figure's page into a frame, because a CDN may not serve HTML. It
-// also loads the packs for all frames, so each is downloaded once.
+// The <lock-simulator> element. It writes the figure page into an iframe, because a CDN may not serve
+// HTML. It also loads packs on behalf of all frames, so that each pack is downloaded only once.
 import { FIGURE } from "build:figure";
 import SWITCHES from "../generated/switches.json";
 import STYLE from "./element.css";
 import { isDark, watchTheme } from "./theme.js";
 
-// Each attribute is a key of the link, but for those that any element may have and our own.
+// Every attribute is a query key, except global HTML attributes, framework attributes and our own.
 const isKey = (name) =>
   /^(?!data-|aria-|ng-|[vx]-)[a-z-]+$/.test(name) &&
   !/^(on(?!ce$)|item|auto(?!play)|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(name);
 
 // A switch attribute without a value means "on".
-const read = (name, value) => value || (SWITCHES.includes(name) ? "on" : "");
+const attributeValue = (name, value) => value || (SWITCHES.includes(name) ? "on" : "");
 
-const make = (name, properties, ...children) => {
+const createElement = (name, properties, ...children) => {
   const element = Object.assign(document.createElement(name), properties);
   element.append(...children);
   return element;
 };
 
-/** Defines the element. `load` resolves to a pack by its name. `site` is the simulator's address, if known. */
+/** Defines the element. `load` fetches a pack by name. `site` is the simulator's URL, if known. */
 export function define(load, site) {
-  // A server has no elements, and a page may have this script more than once.
+  // Custom elements do not exist on a server, and a page may include this script more than once.
   if (!globalThis.customElements || customElements.get("lock-simulator")) return;
   customElements.define("lock-simulator", class extends LockSimulator {
     constructor() {
@@ -33,31 +33,31 @@ export function define(load, site) {
 class LockSimulator extends (globalThis.HTMLElement ?? Object) {
   #load;
   #site;
-  #notice = make("p", { role: "alert" });
-  #caption = make("figcaption");
-  #says = make("span", { role: "status" });
-  #link = make("a", { textContent: "Open this run in the full simulator" });
-  #place = make("div");
+  #notice = createElement("p", { role: "alert" });
+  #caption = createElement("figcaption");
+  #status = createElement("span", { role: "status" });
+  #link = createElement("a", { textContent: "Open this run in the full simulator" });
+  #container = createElement("div");
   #frame;
   #query;
   #connection;
-  #hasGreeted = false;
-  /** The commands that came before the frame listened. */
+  #isFrameReady = false;
+  /** The commands issued before the frame was ready to receive them. */
   #pending = [];
-  /** The program is not loaded until somebody needs this figure. */
-  #need;
-  #needed = new Promise((resolve) => (this.#need = resolve));
+  /** Allows the app to load. Loading is deferred until the figure is needed. */
+  #requestLoad;
+  #loadRequested = new Promise((resolve) => (this.#requestLoad = resolve));
 
-  // React and Vue set a property where an element has one. So the methods are not the element's own:
-  // `pause` is a key too.
+  // React and Vue set a property instead of an attribute if the element has one by that name. `pause`
+  // is also a query key, so the methods live on a separate object.
   player = Object.freeze({
-    play: () => this.#steer("play"),
-    pause: () => this.#steer("pause"),
-    step: () => this.#steer("step"),
-    reset: () => this.#steer("reset"),
+    play: () => this.#sendCommand("play"),
+    pause: () => this.#sendCommand("pause"),
+    step: () => this.#sendCommand("step"),
+    reset: () => this.#sendCommand("reset"),
     seek: (seconds) => {
-      if (!(seconds >= 0)) throw new RangeError(`seek(${seconds}): seconds can be 0 or more.`);
-      this.#steer("seek", Math.min(Math.round(seconds * 1e6), Number.MAX_SAFE_INTEGER));
+      if (!(seconds >= 0)) throw new RangeError(`Invalid value for seek(): ${seconds}. Expected 0 or more seconds.`);
+      this.#sendCommand("seek", Math.min(Math.round(seconds * 1e6), Number.MAX_SAFE_INTEGER));
     },
   });
 
@@ -66,28 +66,28 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
     this.#load = load;
     this.#site = site;
     const root = this.attachShadow({ mode: "open" });
-    // Where a page allows no styles of others, it still allows these.
+    // Constructed style sheets work even if the host page's CSP blocks inline styles.
     root.adoptedStyleSheets = [new CSSStyleSheet()];
     root.adoptedStyleSheets[0].replaceSync(STYLE);
-    this.#place.append(make("figure", {}, this.#caption, make("p", {}, this.#says, " ", site ? this.#link : make("slot"))));
-    root.append(this.#notice, this.#place);
-    new MutationObserver(() => this.isConnected && this.#follow()).observe(this, { attributes: true });
+    this.#container.append(createElement("figure", {}, this.#caption, createElement("p", {}, this.#status, " ", site ? this.#link : createElement("slot"))));
+    root.append(this.#notice, this.#container);
+    new MutationObserver(() => this.isConnected && this.#syncAttributes()).observe(this, { attributes: true });
   }
 
   connectedCallback() {
     this.#connection = new AbortController();
     const { signal } = this.#connection;
-    addEventListener("message", this.#hear, { signal });
-    watchTheme(() => this.#paint(), signal);
-    const sight = new IntersectionObserver((all) => all.some((it) => it.isIntersecting) && this.#need(), { rootMargin: "100%" });
-    sight.observe(this);
-    signal.addEventListener("abort", () => sight.disconnect());
-    const base = make("base", { href: this.#site ? `${this.#site}v1/` : "about:blank" }).outerHTML;
+    addEventListener("message", this.#onMessage, { signal });
+    watchTheme(() => this.#sendTheme(), signal);
+    const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && this.#requestLoad(), { rootMargin: "100%" });
+    observer.observe(this);
+    signal.addEventListener("abort", () => observer.disconnect());
+    const base = createElement("base", { href: this.#site ? `${this.#site}v1/` : "about:blank" }).outerHTML;
     const srcdoc = FIGURE.replace("<html", "<html data-element").replace("<title>", (title) => base + title);
     try {
       this.#open({ srcdoc }, () => this.#openSite());
     } catch {
-      // The page requires trusted types.
+      // The host page enforces Trusted Types.
       this.#openSite();
     }
   }
@@ -95,41 +95,41 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
   disconnectedCallback() {
     this.#connection.abort();
     this.#frame?.remove();
-    this.#hasGreeted = false;
+    this.#isFrameReady = false;
   }
 
-  #open(source, onSilence) {
+  #open(source, onTimeout) {
     this.#frame?.remove();
-    const onload = () => setTimeout(() => frame.isConnected && !this.#hasGreeted && onSilence(), 1000);
-    const frame = make("iframe", { allow: "clipboard-write", referrerPolicy: "no-referrer", onload, ...source });
+    const onload = () => setTimeout(() => frame.isConnected && !this.#isFrameReady && onTimeout(), 1000);
+    const frame = createElement("iframe", { allow: "clipboard-write", referrerPolicy: "no-referrer", onload, ...source });
     this.#frame = frame;
-    this.#place.dataset.state = "loading";
-    this.#says.textContent = "Loading the simulator …";
-    this.#follow();
-    this.#place.append(frame);
+    this.#container.dataset.state = "loading";
+    this.#status.textContent = "Loading the simulator …";
+    this.#syncAttributes();
+    this.#container.append(frame);
   }
 
-  // A page of the site is not bound by the content security policy of this one.
+  // A frame loaded from the site is not bound by the host page's content security policy.
   #openSite() {
     if (this.#site) this.#open({ src: `${this.#site}v1/#element` }, () => this.#fail());
     else this.#fail();
   }
 
   #fail() {
-    // A figure that is shown says so itself.
-    this.#says.textContent = "The simulator could not be loaded here.";
-    this.#tell("lock-simulator:failure", {});
+    // This text is hidden once the figure is visible, because the figure then shows its own error.
+    this.#status.textContent = "The simulator could not be loaded here.";
+    this.#emit("lock-simulator:failure", {});
   }
 
-  #paint() {
+  #sendTheme() {
     this.#post("theme", { theme: isDark(this) ? "dark" : "light" });
   }
 
-  // Does what the attributes say now.
-  #follow() {
+  // Applies the current attribute values.
+  #syncAttributes() {
     const query = new URLSearchParams(this.getAttribute("query") ?? "");
-    for (const { name, value } of this.attributes) if (isKey(name)) query.set(name, read(name, value));
-    // This has led here, and would lead back here from the full page.
+    for (const { name, value } of this.attributes) if (isKey(name)) query.set(name, attributeValue(name, value));
+    // The legacy `embed` key would redirect the full simulator back to the figure.
     query.delete("embed");
     const { service = "etcd", scenario = "pause" } = Object.fromEntries(query);
     this.#caption.textContent = this.title || `Distributed lock simulator: ${service}, ${scenario}`;
@@ -138,66 +138,66 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
 
     const [height, loading] = [this.getAttribute("height") ?? "0", this.getAttribute("loading") ?? "lazy"];
     const isHeight = /^\d{1,4}(px)?$/.test(height);
-    this.#place.style.minHeight = isHeight ? `${parseInt(height)}px` : "";
-    if (loading === "eager") this.#need();
+    this.#container.style.minHeight = isHeight ? `${parseInt(height)}px` : "";
+    if (loading === "eager") this.#requestLoad();
     this.#notice.textContent =
-      (isHeight ? "" : `height=${height}: height can be 0 to 9999 pixels. It is left out. `) +
-      (["lazy", "eager"].includes(loading) ? "" : `loading=${loading}: loading can be lazy or eager. Now it is lazy.`);
+      (isHeight ? "" : `Invalid value for height: ${height}. Expected 0 to 9999 pixels. Ignoring it. `) +
+      (["lazy", "eager"].includes(loading) ? "" : `Invalid value for loading: ${loading}. Expected lazy or eager. Using lazy.`);
 
     if (this.#query !== `${query}`) this.#post("command", { name: "show", argument: (this.#query = `${query}`) });
   }
 
-  #steer(name, argument) {
+  #sendCommand(name, argument) {
     // The observer has not yet seen an attribute that was set just before this call.
-    this.#follow();
-    this.#need();
-    if (this.#hasGreeted) this.#post("command", { name, argument });
+    this.#syncAttributes();
+    this.#requestLoad();
+    if (this.#isFrameReady) this.#post("command", { name, argument });
     else this.#pending.push({ name, argument });
   }
 
-  #hear = ({ source, origin, data }) => {
+  #onMessage = ({ source, origin, data }) => {
     const origins = [self.origin, location.origin, this.#site && new URL(this.#site).origin];
     if (source !== this.#frame?.contentWindow || !origins.includes(origin)) return;
     const { type, ...detail } = Object(data);
-    if (type === "lock-simulator:hello") this.#greet();
-    if (type === "lock-simulator:pack") this.#deliver(detail.name);
-    if (type === "lock-simulator:key") this.#press(detail);
-    const [, word] = /^lock-simulator:(height|ready|change|answer|exercise|failure)$/.exec(type) ?? [];
-    if (word === "ready") {
-      this.#place.dataset.state = "shown";
-      this.#need();
+    if (type === "lock-simulator:hello") this.#onHello();
+    if (type === "lock-simulator:pack") this.#sendPack(detail.name);
+    if (type === "lock-simulator:key") this.#forwardKey(detail);
+    const [, kind] = /^lock-simulator:(height|ready|change|answer|exercise|failure)$/.exec(type) ?? [];
+    if (kind === "ready") {
+      this.#container.dataset.state = "shown";
+      this.#requestLoad();
     }
-    if (word === "height") this.#resize(detail.height);
-    else if (word === "failure") this.#fail();
-    else if (word) this.#tell(type, detail);
+    if (kind === "height") this.#resize(detail.height);
+    else if (kind === "failure") this.#fail();
+    else if (kind) this.#emit(type, detail);
   };
 
-  #greet() {
-    this.#hasGreeted = true;
-    this.#paint();
+  #onHello() {
+    this.#isFrameReady = true;
+    this.#sendTheme();
     for (const command of [{ name: "show", argument: this.#query }, ...this.#pending.splice(0)]) this.#post("command", command);
   }
 
-  async #deliver(name) {
-    if (name === "program") await this.#needed;
+  async #sendPack(name) {
+    if (name === "program") await this.#loadRequested;
     this.#post("pack", { name, pack: await this.#load(name).catch(() => {}) });
   }
 
-  #press(key) {
-    const isUnused = this.dispatchEvent(new KeyboardEvent("keydown", { ...key, bubbles: true, composed: true, cancelable: true }));
-    // A deck has turned its slide. The next keys must not go to a figure that is out of sight.
-    if (!isUnused) this.#frame.blur();
+  #forwardKey(key) {
+    const isUnhandled = this.dispatchEvent(new KeyboardEvent("keydown", { ...key, bubbles: true, composed: true, cancelable: true }));
+    // A slide deck handled the key, so release the focus in case the figure is now off screen.
+    if (!isUnhandled) this.#frame.blur();
   }
 
   #resize(height) {
     if (Number.isFinite(height)) this.#frame.style.height = `${Math.min(Math.max(height, 100), 20_000)}px`;
   }
 
-  #post(word, data) {
-    if (this.#hasGreeted) this.#frame.contentWindow?.postMessage({ type: `lock-simulator:${word}`, ...data }, "*");
+  #post(kind, data) {
+    if (this.#isFrameReady) this.#frame.contentWindow?.postMessage({ type: `lock-simulator:${kind}`, ...data }, "*");
   }
 
-  #tell(type, detail) {
+  #emit(type, detail) {
     this.dispatchEvent(new CustomEvent(type, { detail, bubbles: true, composed: true }));
   }
 }

@@ -1,15 +1,15 @@
-// The entry for a script tag. It may be loaded as a module too, and before or after the elements.
-import { ADDRESS } from "build:figure";
+// The entry point for a script tag. It also works as a module, and before or after the elements.
+import { SITE_URL } from "build:figure";
 import { define } from "./element.js";
 import { cached } from "./cached.js";
 import { loadScript } from "./packs.js";
 
 // A module has no `currentScript`, and a classic script cannot contain `import.meta`. A stack trace
-// has the address in both.
-// An image that is named "currentScript" would take the place of the real one.
+// contains the script's URL in both cases. The `instanceof` check guards against DOM clobbering by an
+// image named "currentScript".
 const script = document.currentScript;
-const own = script instanceof HTMLScriptElement ? script.src : /https?:\S+?(?=:\d+:\d+\)?$)/m.exec(new Error().stack)?.[0];
-if (!own) throw new Error("<lock-simulator>: embed.js has to be loaded from its address, as <script src>.");
+const scriptUrl = script instanceof HTMLScriptElement ? script.src : /https?:\S+?(?=:\d+:\d+\)?$)/m.exec(new Error().stack)?.[0];
+if (!scriptUrl) throw new Error("<lock-simulator>: embed.js must be loaded by URL, with <script src>.");
 
-const isOnSite = new URL(own).pathname.endsWith("/v1/embed.js");
-define(cached((name) => loadScript(name, own)), isOnSite ? new URL("..", own).href : ADDRESS);
+const isOnSite = new URL(scriptUrl).pathname.endsWith("/v1/embed.js");
+define(cached((name) => loadScript(name, scriptUrl)), isOnSite ? new URL("..", scriptUrl).href : SITE_URL);

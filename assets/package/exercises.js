@@ -1,4 +1,4 @@
-// Starts the exercises where they are one file.
+// The entry point for the standalone exercises file.
 import { load } from "./program.js";
 import { showFailure, start } from "../replay.js";
 

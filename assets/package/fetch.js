@@ -1,11 +1,11 @@
-// Replaces `fetch` in a packed page, and answers from the packs.
+// Replaces `fetch` in a packed page and serves files from the packs.
 import { PACKS } from "build:packs";
 import { cached } from "./cached.js";
 import { loadScript } from "./packs.js";
 
 const saved = JSON.parse(document.getElementById("packs")?.textContent ?? "null");
 
-const askElement = (name) =>
+const requestFromElement = (name) =>
   new Promise((resolve) => {
     const type = "lock-simulator:pack";
     addEventListener("message", ({ source, data }) => source === parent && data?.type === type && data.name === name && resolve(data.pack));
@@ -14,20 +14,20 @@ const askElement = (name) =>
 
 function load(name) {
   if (saved) return saved[name];
-  // A pack is code. So only a frame that an element has written takes one from the page around it.
-  return "element" in document.documentElement.dataset ? askElement(name) : loadScript(name, location.href);
+  // Packs contain code, so only a frame created by the custom element accepts them from its host page.
+  return "element" in document.documentElement.dataset ? requestFromElement(name) : loadScript(name, location.href);
 }
 
 const unpack = cached(async (name) => {
   const pack = await load(name);
   if (!pack) throw new Error(`The pack ${name} could not be loaded.`);
-  const gzip = Uint8Array.fromBase64?.(pack.gzip) ?? Uint8Array.from(atob(pack.gzip), (letter) => letter.charCodeAt(0));
+  const gzip = Uint8Array.fromBase64?.(pack.gzip) ?? Uint8Array.from(atob(pack.gzip), (char) => char.charCodeAt(0));
   const stream = new Response(gzip).body.pipeThrough(new DecompressionStream("gzip"));
   return { bytes: await new Response(stream).arrayBuffer(), ranges: pack.ranges };
 });
 
-export async function fetch(address) {
-  const file = `${address}`.split("/").at(-1);
+export async function fetch(url) {
+  const file = `${url}`.split("/").at(-1);
   const [stem] = file.split(".");
   const name = PACKS.includes(stem) ? stem : !file.endsWith(".html") && "program";
   const pack = name && (await unpack(name));

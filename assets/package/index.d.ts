@@ -3,11 +3,11 @@ export type { Keys } from "./keys.js";
 export interface Player {
   play(): void;
   pause(): void;
-  /** Goes to the next turning point. */
+  /** Advances to the next key event. */
   step(): void;
-  /** Shows the run up to this moment. */
+  /** Pauses playback at the given simulation time. */
   seek(seconds: number): void;
-  /** Shows what the attributes say, without the reader's changes. */
+  /** Discards the user's changes and restores the run that the attributes specify. */
   reset(): void;
 }
 

@@ -1,9 +1,9 @@
-// The entry for bundlers. They make a chunk of each pack.
-import { ADDRESS } from "build:figure";
+// The entry point for bundlers, which emit each pack as a separate chunk.
+import { SITE_URL } from "build:figure";
 import IMPORTS from "build:imports";
 import { define } from "./element.js";
 
 define(async (name) => {
   await IMPORTS[name]();
   return globalThis.lockSimulatorPacks[name];
-}, ADDRESS);
+}, SITE_URL);

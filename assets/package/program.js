@@ -1,14 +1,14 @@
-// Loads the program of a packed page.
+// Loads the app in a packed page.
 import init, { handle_message, load_components } from "../lock-simulator.js";
 
-/** A worker that gets its files from the packs. Where a page's policy forbids workers, it works in that page. */
+/** A worker that loads its files from the packs. Falls back to the main thread if the CSP blocks workers. */
 class PackedWorker extends EventTarget {
   #worker;
   #hasStarted;
 
   constructor(script) {
     super();
-    // The first thing that a worker does is to ask for the program.
+    // A worker's first message requests the WebAssembly module, which shows that it has started.
     const started = new Promise((onmessage, onerror) => (this.#worker = Object.assign(new Worker(script), { onmessage, onerror })));
     this.#hasStarted = started.then(() => true, () => false);
     this.#worker?.addEventListener("message", ({ data, ports: [port] }) => (port ? sendFile(data, port) : this.#reply(data)));
@@ -28,9 +28,9 @@ class PackedWorker extends EventTarget {
   #fail = () => this.dispatchEvent(new Event("error"));
 }
 
-/** Answers `fetch-in-worker.js`. */
-async function sendFile(address, port) {
-  port.postMessage(await fetch(address).then((it) => it.arrayBuffer(), () => null));
+/** Serves a file request from `fetch-in-worker.js`. */
+async function sendFile(url, port) {
+  port.postMessage(await fetch(url).then((it) => it.arrayBuffer(), () => null));
 }
 
 /** Resolves to the function that mounts the components. */

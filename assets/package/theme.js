@@ -1,27 +1,27 @@
-// Few pages say whether they are dark, so this looks at the colours behind an element.
+// Detects the host page's theme from the background color behind an element, because few pages declare it.
 
 const DARK = "(prefers-color-scheme: dark)";
-let pen;
+let context;
 
 export function isDark(element) {
-  pen ??= document.createElement("canvas").getContext("2d", { willReadFrequently: true });
-  for (let behind = element; behind; behind = behind.parentElement ?? behind.getRootNode().host) {
-    pen.clearRect(0, 0, 1, 1);
-    pen.fillStyle = getComputedStyle(behind).backgroundColor;
-    pen.fillRect(0, 0, 1, 1);
-    const [red, green, blue, cover] = pen.getImageData(0, 0, 1, 1).data;
-    if (cover > 127) return red * 0.3 + green * 0.6 + blue * 0.1 < 128;
+  context ??= document.createElement("canvas").getContext("2d", { willReadFrequently: true });
+  for (let ancestor = element; ancestor; ancestor = ancestor.parentElement ?? ancestor.getRootNode().host) {
+    context.clearRect(0, 0, 1, 1);
+    context.fillStyle = getComputedStyle(ancestor).backgroundColor;
+    context.fillRect(0, 0, 1, 1);
+    const [red, green, blue, alpha] = context.getImageData(0, 0, 1, 1).data;
+    if (alpha > 127) return red * 0.3 + green * 0.6 + blue * 0.1 < 128;
   }
   const { colorScheme } = getComputedStyle(document.documentElement);
   return colorScheme.includes("dark") && (matchMedia(DARK).matches || !colorScheme.includes("light"));
 }
 
-/** Calls back whenever the colours may have changed, until the signal aborts. */
+/** Calls `callback` whenever the theme may have changed, until `signal` is aborted. */
 export function watchTheme(callback, signal) {
-  // A switch changes an attribute at the top of the page, and its transition may take a while.
-  const look = () => [0, 400, 1200].forEach((delay) => setTimeout(callback, delay));
-  const switches = new MutationObserver(look);
-  for (const place of [document.documentElement, document.body]) switches.observe(place, { attributes: true });
-  matchMedia(DARK).addEventListener("change", look, { signal });
-  signal.addEventListener("abort", () => switches.disconnect());
+  // Theme toggles change an attribute on <html> or <body>. Check repeatedly to allow for CSS transitions.
+  const scheduleChecks = () => [0, 400, 1200].forEach((delay) => setTimeout(callback, delay));
+  const observer = new MutationObserver(scheduleChecks);
+  for (const target of [document.documentElement, document.body]) observer.observe(target, { attributes: true });
+  matchMedia(DARK).addEventListener("change", scheduleChecks, { signal });
+  signal.addEventListener("abort", () => observer.disconnect());
 }

@@ -22,10 +22,10 @@ use super::state::url::UrlState;
 
 /// Creates the state for a query string, and provides it to the current reactive owner. An inline
 /// figure calls this too, and so shadows the state of the page around it.
-pub fn provide(query_string: &str, place: Placement) {
+pub fn provide(query_string: &str, placement: Placement) {
     let bridge = ContextBridge(StoredValue::default());
     bridge.add(bridge);
-    let url = bridge.add(UrlState::new(query_string, place));
+    let url = bridge.add(UrlState::new(query_string, placement));
     let panels = bridge.add(PanelState::new(&url.query_untracked()));
     let lesson = bridge.add(LessonState::new(url));
     let player = bridge.add(PlayerState::new());

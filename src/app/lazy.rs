@@ -41,14 +41,14 @@ fn replace_content<V: IntoView + 'static>(
     container: HtmlElement,
     view: impl FnOnce() -> V + 'static,
 ) {
-    let Ok(holder) = document().create_element("div") else {
+    let Ok(wrapper) = document().create_element("div") else {
         return;
     };
-    mount_to(holder.clone().unchecked_into(), view).forget();
-    let pressed = container.query_selector("[data-id][aria-busy]").ok().flatten();
-    container.replace_children_with_node_1(&holder);
-    if let Some(button) =
-        pressed.and_then(|it| browser::find_control(&container, &it.get_attribute("data-id")?))
+    mount_to(wrapper.clone().unchecked_into(), view).forget();
+    let pending_button = container.query_selector("[data-id][aria-busy]").ok().flatten();
+    container.replace_children_with_node_1(&wrapper);
+    if let Some(button) = pending_button
+        .and_then(|it| browser::find_control(&container, &it.get_attribute("data-id")?))
     {
         button.click();
     }

@@ -1,4 +1,4 @@
-//! The page, as Leptos components.
+//! The web app's Leptos components.
 //!
 //! Components render the output of `locksim-view`. They read the owners in `state` and call
 //! `controllers`, both through `context`. The same components prerender the first screen.
@@ -32,7 +32,7 @@ pub(crate) fn prerender_simulator() -> String {
     view! { <simulator::Simulator query=String::new() /> }.to_html()
 }
 
-/// Prerenders the table of services.
+/// Prerenders the service comparison table.
 #[cfg(feature = "ssr")]
 pub(crate) fn prerender_service_table() -> String {
     context::provide("", locksim_view::diagram::Placement::Page);
@@ -40,10 +40,10 @@ pub(crate) fn prerender_service_table() -> String {
 }
 
 /// Replaces the static HTML with the components. `start_worker` returns a new web worker that
-/// replies with [`work`].
+/// replies using [`handle_message`].
 pub fn mount(components: Mount, start_worker: Function) {
     tasks::worker::set_factory(start_worker);
-    if let Some(place) = browser::find("#simulator") {
-        components(place.unchecked_into());
+    if let Some(root) = browser::find("#simulator") {
+        components(root.unchecked_into());
     }
 }

@@ -1,4 +1,4 @@
-//! Puts the run of a link into the static HTML, while the components are still on their way.
+//! Renders the run in the URL into the static HTML while the components are still loading.
 
 use locksim_params::{Query, ResolvedQuery};
 use locksim_view::course::LessonPosition;
@@ -9,25 +9,25 @@ use wasm_bindgen::JsCast as _;
 use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
 
-/// Shows sentence, picture and verdict. Returns whether it did: a long run, and all that is not a
-/// whole run at rest, wait for the components.
+/// Renders the summary, diagram and verdict, and returns whether it succeeded. Long runs, quizzes,
+/// exercises, presentations and URLs with a playback position have to wait for the components.
 pub fn preview() -> bool {
     let query = Query::parse(&browser::query_string()).0;
     let view = query.view;
-    let is_at_rest =
+    let is_static_view =
         view.quiz.is_none() && view.time.is_zero() && !view.present && view.exercise == 0;
-    is_at_rest && render_preview(&query).is_some()
+    is_static_view && render_preview(&query).is_some()
 }
 
 fn render_preview(query: &ResolvedQuery) -> Option<()> {
-    let stage = find("#simulator .stage")?;
+    let stage = find("#simulator .diagram")?;
     let width = f64::from(stage.client_width());
     let scene = Scene::try_quick(SceneSpec::of(query), Placement::Page).filter(|_| width > 0.0)?;
     let peers = LessonPosition::of(query)
         .filter(|_| !scene.run.is_client_view)
-        .map(|stop| stop.chapter().runs());
+        .map(|step| step.chapter().runs());
     let axis = scene.shared_axis(&peers.unwrap_or_default(), width);
-    let picture =
+    let diagram =
         scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
 
     let canvas = stage.owner_document()?.create_element("canvas").ok()?;
@@ -35,13 +35,13 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     canvas.set_attribute("aria-label", &format!("Timeline. {}", scene.verdict.title)).ok()?;
     let theme = if browser::is_dark() { Theme::Dark } else { Theme::Light };
     let ratio = web_sys::window()?.device_pixel_ratio();
-    paint(canvas.unchecked_ref(), (picture.width, picture.height), &picture.shapes, theme, ratio);
+    paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
     stage.replace_children_with_node_1(&canvas);
 
     find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
-    find("#simulator .tale")?.set_text_content(Some(&run_summary(&scene.run)));
+    find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
-    find("#simulator .why")?.set_text_content(Some(&scene.verdict.reason));
+    find("#simulator .explanation")?.set_text_content(Some(&scene.verdict.reason));
     find("#simulator .strip")?.set_class_name(if scene.verdict.is_failure {
         "strip bad"
     } else {

@@ -15,28 +15,28 @@ use crate::app::lazy::views::{Chunk, Lazy};
 pub fn mount_run(root: HtmlElement) {
     let query = root.get_attribute("data-figure").unwrap_or_else(browser::query_string);
     let is_course = browser::find(".course").is_some() || Query::parse(&query).0.view.exercise > 0;
-    let place =
+    let placement =
         if browser::find(".embed").is_some() { Placement::Embedded } else { Placement::Page };
     let prepared = PrecomputedFollowUp::from_page();
     root.set_text_content(None);
     if is_course {
-        mount_to(root, move || view! { <Exercises query place /> }).forget();
-    } else if place == Placement::Embedded {
+        mount_to(root, move || view! { <Exercises query placement /> }).forget();
+    } else if placement == Placement::Embedded {
         mount_to(root, move || view! { <Figure query prepared /> }).forget();
     } else {
         mount_to(root, move || view! { <Simulator query /> }).forget();
     }
 }
 
-/// The root of the exercises, whose content is a chunk of its own.
+/// The root component of the exercises, whose content is loaded lazily.
 #[component]
-fn Exercises(query: String, place: Placement) -> impl IntoView {
-    init_page(&query, place);
-    if place == Placement::Embedded {
+fn Exercises(query: String, placement: Placement) -> impl IntoView {
+    init_page(&query, placement);
+    if placement == Placement::Embedded {
         commands::listen(query);
     }
     view! {
-        <div class="course" class:embed=place == Placement::Embedded>
+        <div class="course" class:embed=placement == Placement::Embedded>
             <Notices />
             <Lazy chunk=Chunk::Course is_wanted=Memo::new(|_| true) />
         </div>

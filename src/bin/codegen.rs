@@ -1,4 +1,4 @@
-//! Writes the generated files. `cargo xtask codegen` runs it in the root of the repository.
+//! Writes the generated files. `cargo xtask codegen` runs this binary in the repository root.
 
 use std::error::Error;
 use std::path::{Path, PathBuf};
@@ -7,10 +7,10 @@ use std::{fs, io};
 use clap::Parser;
 use lock_simulator::site;
 
-/// Writes the generated files of the repository.
+/// Regenerate the repository's generated files.
 #[derive(Parser)]
 struct Arguments {
-    /// Write the static figures of the presets into this folder instead.
+    /// Write the prerendered preset figures to this directory instead.
     #[arg(long, value_name = "FOLDER")]
     presets: Option<PathBuf>,
 }
@@ -30,7 +30,7 @@ fn main() -> Result<(), Box<dyn Error>> {
     Ok(())
 }
 
-/// Leaves a fresh file alone, so that nothing is rebuilt because of it.
+/// Writes a file only if its content differs, to avoid triggering a rebuild.
 fn write_if_changed(path: &Path, content: &[u8]) -> io::Result<()> {
     if fs::read(path).is_ok_and(|old| old == content) {
         return Ok(());

@@ -1,4 +1,4 @@
-//! The article: a section for each chapter of the lesson, each with its figure.
+//! The article, which has one section and one figure per lesson chapter.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -10,11 +10,11 @@ use locksim_view::diagram::{Placement, Scene, adaptive_svg_file};
 
 use super::incidents::{INCIDENTS, Incident};
 
-/// The cases that the article itself shows: the system, and the label of the report.
+/// The system name and report label of each incident that the article features.
 const FEATURED_INCIDENTS: [(&str, &str); 3] =
     [("etcd", "etcd#11457"), ("ShedLock", "ShedLock#1502"), ("Redisson", "redisson#5698")];
 
-/// The width of the figures' pictures, in pixels.
+/// The width of a figure's diagram, in pixels.
 const FIGURE_WIDTH: f64 = 480.0;
 
 #[derive(Template)]
@@ -29,7 +29,7 @@ fn featured_incidents() -> impl Iterator<Item = (&'static str, &'static Incident
     FEATURED_INCIDENTS.into_iter().filter_map(find)
 }
 
-/// The pictures that templates have asked for, by the names of their files.
+/// The SVG diagrams that templates have requested, keyed by file name.
 #[derive(Default)]
 pub struct Figures(RefCell<BTreeMap<String, String>>);
 
@@ -46,13 +46,13 @@ impl Figures {
     pub fn add(&self, query: &'static str) -> Figure {
         let scene = Scene::of(&Query::parse(query).0, Placement::Sidebar);
         let name = if query.is_empty() {
-            "usual".into()
+            "default".into()
         } else {
             query.replace(['=', '&', '.', ':', '~'], "-")
         };
-        let (file, picture) = (format!("runs/{name}.svg"), scene.static_diagram(FIGURE_WIDTH));
-        self.0.borrow_mut().insert(file.clone(), adaptive_svg_file(&picture, &scene.alt_text()));
-        Figure { query, scene, file, height: picture.height }
+        let (file, diagram) = (format!("runs/{name}.svg"), scene.static_diagram(FIGURE_WIDTH));
+        self.0.borrow_mut().insert(file.clone(), adaptive_svg_file(&diagram, &scene.alt_text()));
+        Figure { query, scene, file, height: diagram.height }
     }
 
     pub fn into_files(self) -> BTreeMap<String, String> {

@@ -1,4 +1,5 @@
-//! Publishes the record of runs on real servers: a page, and a paragraph below the table.
+//! Renders the recorded results from real servers, as the conformance page and as a summary below
+//! the service table.
 
 mod clients;
 
@@ -22,15 +23,15 @@ struct ConformancePage<'a> {
     clients: ClientRuns<'a>,
 }
 
-/// The cells of one service.
+/// The page section for one service.
 struct Section<'a> {
     service: ServiceKind,
     cells: Vec<&'a CellResult>,
-    /// The program that was run, with its version.
+    /// The name and version of the server software that was tested.
     server_version: String,
 }
 
-/// The page with all runs.
+/// Renders the conformance page, which lists all recorded runs.
 pub fn conformance_page(results: &MatrixResults, cases: &[Case]) -> String {
     let stalls = results.cells.iter().flat_map(|cell| &cell.runs).map(|run| run.stalls).sum();
     super::render(&ConformancePage {
@@ -42,7 +43,7 @@ pub fn conformance_page(results: &MatrixResults, cases: &[Case]) -> String {
 }
 
 #[derive(Template)]
-#[template(path = "tried.html")]
+#[template(path = "conformance-summary.html")]
 struct ConformanceSummary {
     defaults: Params,
     tally: Tally,
@@ -51,8 +52,8 @@ struct ConformanceSummary {
     untested: Vec<&'static str>,
 }
 
-/// The paragraph below the table. It counts only runs with the table's usual settings, apart from
-/// the latency.
+/// Renders the summary below the service table. It counts only runs that use the table's default
+/// settings, ignoring latency.
 pub fn conformance_summary(results: &MatrixResults, cases: &[Case]) -> String {
     let defaults = Params::default();
     let is_in_table = |cell: &&CellResult| {
@@ -62,9 +63,9 @@ pub fn conformance_summary(results: &MatrixResults, cases: &[Case]) -> String {
             && [StorageCheckKind::Unchecked, best_storage_check(&params)].contains(&storage)
     };
     let sections = sections(results);
-    let mut programs: Vec<String> = sections.iter().map(|it| it.server_version.clone()).collect();
-    programs.dedup();
-    let (partly_tried, untried): (Vec<ServiceKind>, Vec<ServiceKind>) = ServiceKind::ALL
+    let mut versions: Vec<String> = sections.iter().map(|it| it.server_version.clone()).collect();
+    versions.dedup();
+    let (partly_tested, untested): (Vec<ServiceKind>, Vec<ServiceKind>) = ServiceKind::ALL
         .iter()
         .filter(|&&service| sections.iter().all(|it| it.service != service))
         .partition(|&&service| clients::tested_services(cases).any(|it| it == service));
@@ -72,9 +73,9 @@ pub fn conformance_summary(results: &MatrixResults, cases: &[Case]) -> String {
     super::render(&ConformanceSummary {
         defaults,
         tally: Tally::of(results.cells.iter().filter(is_in_table)),
-        server_versions: join_with_and(&programs),
-        partly_tested: partly_tried.into_iter().map(|it| service_name(it).into()).collect(),
-        untested: untried.into_iter().map(service_name).collect(),
+        server_versions: join_with_and(&versions),
+        partly_tested: partly_tested.into_iter().map(|it| service_name(it).into()).collect(),
+        untested: untested.into_iter().map(service_name).collect(),
     })
 }
 
@@ -110,8 +111,9 @@ impl Section<'_> {
             .filter(move |it| it.coordinates() == Some((self.service, scenario, policy)))
     }
 
-    /// The lengths by scenario and lease, each group with its title. The storage makes no
-    /// difference to the lock, so lengths that are the same in the model are merged.
+    /// Returns the measured durations grouped by scenario and lease, with a title for each group.
+    /// The storage check does not affect the lock, so durations that are equal in the model are
+    /// merged.
     fn duration_groups(&self) -> Vec<(String, Vec<DurationResult>)> {
         let mut groups = Vec::new();
         for scenario in rows(WorkloadKind::Update) {
@@ -130,24 +132,24 @@ impl Section<'_> {
 }
 
 fn merge_durations<'a>(all: impl Iterator<Item = &'a DurationResult>) -> Vec<DurationResult> {
-    let mut lengths: Vec<DurationResult> = Vec::new();
-    for length in all {
+    let mut merged: Vec<DurationResult> = Vec::new();
+    for duration in all {
         let same = |known: &&mut DurationResult| {
             (&known.label, known.model, known.min_allowed, known.max_allowed)
-                == (&length.label, length.model, length.min_allowed, length.max_allowed)
+                == (&duration.label, duration.model, duration.min_allowed, duration.max_allowed)
         };
-        match lengths.iter_mut().find(same) {
+        match merged.iter_mut().find(same) {
             Some(known) => {
-                known.min = known.min.min(length.min);
-                known.max = known.max.max(length.max);
+                known.min = known.min.min(duration.min);
+                known.max = known.max.max(duration.max);
             }
-            None => lengths.push(length.clone()),
+            None => merged.push(duration.clone()),
         }
     }
-    lengths
+    merged
 }
 
-/// A recorded text, with each class of runs called as the table calls it.
+/// Replaces the outcome class keywords in recorded text with the names that the service table uses.
 fn with_class_names(text: &str) -> String {
     let rename = |word: &str| {
         let (bare, end) = word.split_at(word.trim_end_matches([' ', ',', ';', '.']).len());
@@ -157,15 +159,15 @@ fn with_class_names(text: &str) -> String {
     text.split_inclusive(' ').map(rename).collect()
 }
 
-/// From one length to another, or the only one.
-pub(super) fn format_range(least: u64, most: u64) -> String {
-    match [least, most].map(format_seconds) {
-        [least, most] if least == most => least,
-        [least, most] => [least, most].join("–"),
+/// Formats a range of milliseconds as seconds, or as one value if both ends round to it.
+pub(super) fn format_range(min: u64, max: u64) -> String {
+    match [min, max].map(format_seconds) {
+        [min, max] if min == max => min,
+        [min, max] => [min, max].join("–"),
     }
 }
 
-/// Milliseconds as seconds, to the nearest hundredth.
+/// Formats milliseconds as seconds, rounded to the nearest hundredth.
 pub(super) fn format_seconds(millis: u64) -> String {
     let hundredths = (millis + 5) / 10;
     format!("{}.{:02}", hundredths / 100, hundredths % 100)
@@ -176,7 +178,7 @@ mod tests {
     use crate::site::conformance::{format_range, format_seconds};
 
     #[test]
-    fn a_length_is_rounded_to_the_nearest_hundredth_of_a_second() {
+    fn rounds_durations_to_hundredths_of_second() {
         assert_eq!(
             [0, 4, 5, 994, 5_495, 10_000].map(format_seconds),
             ["0.00", "0.00", "0.01", "0.99", "5.50", "10.00"]

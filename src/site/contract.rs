@@ -1,66 +1,67 @@
-//! The attributes and events of an embedded figure. Other pages rely on them.
+//! The attributes and events of an embedded figure. Host pages depend on this public API.
 
-/// An attribute of the custom element that is no key of the query.
+/// A custom element attribute that is not a URL key.
 pub struct Attribute {
-    /// Its name in HTML.
+    /// The HTML attribute name.
     pub name: &'static str,
-    /// What it takes, with code between backticks.
+    /// The accepted values, with code in backticks.
     pub values: &'static str,
-    /// What it means.
+    /// The description shown in the reference.
     pub description: &'static str,
 }
 
-/// The attributes that exist only on the element, not in links.
+/// The attributes that exist only on the element, not in URLs.
 pub const ATTRIBUTES: [Attribute; 4] = [
     Attribute {
         name: "query",
-        values: "a query",
-        description: "Several keys at once, as in a link after its question mark. Other attributes override it.",
+        values: "a query string",
+        description: "Sets several keys at once, in the same format as a simulator URL. Other attributes override it.",
     },
     Attribute {
         name: "title",
-        values: "a text",
-        description: "The name of the figure, for screen readers and while it loads. The default names service and scenario.",
+        values: "text",
+        description: "The name of the figure, used by screen readers and shown while it loads. Defaults to the service and scenario.",
     },
     Attribute {
         name: "height",
         values: "pixels",
-        description: "The minimum height, and the height until the figure is loaded.",
+        description: "The minimum height, which is also the height while the figure loads.",
     },
     Attribute {
         name: "loading",
         values: "`lazy`, `eager`",
-        description: "With `eager`, an unusual run loads before a reader scrolls to it. So its picture is always printed.",
+        description: "With `eager`, a run that is not prerendered loads before the reader scrolls to it, so its diagram always prints.",
     },
 ];
 
-/// Who is told of an event.
+/// How an event reaches the host page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EventDelivery {
-    /// The page, by a message from the frame; the custom element hands it on as an event.
+    /// The iframe posts a message, which the custom element dispatches as a DOM event.
     MessageAndEvent,
-    /// Only a page that listens to messages from the frame. The custom element uses it itself.
+    /// The iframe posts a message, which the custom element handles without dispatching a DOM
+    /// event.
     MessageOnly,
 }
 
-/// Something that a figure tells the page around it.
+/// An event that a figure sends to its host page.
 pub struct FigureEvent {
-    /// The type of the message and of the event.
+    /// The message type, which is also the DOM event type.
     pub name: &'static str,
-    /// What comes with it: in the message itself, and in the `detail` of an event.
+    /// The payload, which is sent in the message itself and in the DOM event's `detail`.
     pub data: &'static str,
-    /// When it is told.
+    /// When the event fires.
     pub description: &'static str,
-    /// Who is told.
+    /// How the event reaches the host page.
     pub delivery: EventDelivery,
 }
 
-/// Everything that a figure tells the page around it.
+/// All events that a figure sends to its host page.
 pub const EVENTS: [FigureEvent; 6] = [
     FigureEvent {
         name: "lock-simulator:ready",
         data: "",
-        description: "The run is shown. It comes again if the element moves to another place in the page.",
+        description: "The run is displayed. Fires again if the element is moved within the page.",
         delivery: EventDelivery::MessageAndEvent,
     },
     FigureEvent {
@@ -71,20 +72,20 @@ pub const EVENTS: [FigureEvent; 6] = [
     },
     FigureEvent {
         name: "lock-simulator:change",
-        data: "`query`: the run, as in a link after its question mark; `headline`: `corrupted`, `duplicated`, `concurrent`, `stuck`, `interrupted`, `at-risk`, `incomplete`, `protected` or `safe`, or `null`: behind the veil, in an exercise, and while a question is open or a long run is worked out",
-        description: "Another run is shown, a question has been answered, or a long run is there. It also comes right after `ready`.",
+        data: "`query`: the query string of the run; `headline`: `corrupted`, `duplicated`, `concurrent`, `stuck`, `interrupted`, `at-risk`, `incomplete`, `protected` or `safe`; it is `null` in the client view, in an exercise, and while a question is unanswered or a long run is being computed",
+        description: "The run has changed, a question has been answered, or a long run has been computed. Also fires right after `ready`.",
         delivery: EventDelivery::MessageAndEvent,
     },
     FigureEvent {
         name: "lock-simulator:answer",
-        data: "`query`: the run that was asked; `question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
+        data: "`query`: the run that the question is about; `question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
         description: "The reader has answered the question.",
         delivery: EventDelivery::MessageAndEvent,
     },
     FigureEvent {
         name: "lock-simulator:exercise",
-        data: "`exercise`: its number; `solved`: `true` or `false`; `query`: the answer, for `locksim grade`",
-        description: "An answer to an exercise has been graded. The first answer is the start of the exercise.",
+        data: "`exercise`: the exercise number; `solved`: `true` or `false`; `query`: the answer, for `locksim grade`",
+        description: "An answer to an exercise has been graded. The first event is for the exercise’s starting run.",
         delivery: EventDelivery::MessageAndEvent,
     },
     FigureEvent {

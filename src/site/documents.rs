@@ -11,20 +11,23 @@ use locksim_view::diagram::{Placement, Scene};
 use super::guide::example_snippet;
 use super::reference::{aliases_table, attributes_table, events_table, grouped_keys_markdown};
 
-/// The documents below `root` with fresh text between their marks, as paths and contents.
+/// Returns the path and content of each Markdown document under `root`, with the sections between
+/// its markers regenerated.
 ///
 /// # Errors
 ///
-/// If a document cannot be read, or lacks a mark.
+/// Returns an error if a document cannot be read or is missing a marker.
 pub fn updated_documents(root: &Path) -> io::Result<Vec<(String, String)>> {
     let snippet = |host| format!("```html\n{}```\n", example_snippet(host));
     let fill = |name: &str, sections: &[(&str, String)]| {
         let mut text = fs::read_to_string(root.join(name))?;
-        for (mark, section) in sections {
-            let (start, end) = (format!("<!-- {mark} -->\n"), format!("<!-- end of {mark} -->"));
+        for (marker, section) in sections {
+            let (start, end) =
+                (format!("<!-- {marker} -->\n"), format!("<!-- end of {marker} -->"));
             let found = text.find(&start).zip(text.find(&end)).filter(|(from, to)| from < to);
-            let (from, to) = found
-                .ok_or_else(|| io::Error::other(format!("{name} lacks the marks of {mark}")))?;
+            let (from, to) = found.ok_or_else(|| {
+                io::Error::other(format!("{name} is missing the {marker} markers"))
+            })?;
             text.replace_range(from + start.len()..to, section);
         }
         io::Result::Ok((name.to_string(), text))
@@ -46,18 +49,18 @@ pub fn updated_documents(root: &Path) -> io::Result<Vec<(String, String)>> {
     ])
 }
 
-/// The notes for a lecture: a row for each stop of the lesson.
+/// Returns the lecture notes as a Markdown table with one row per lesson step.
 fn lecture_notes() -> String {
     let row = |position: LessonPosition| {
-        let (stop, chapter) = (position.step(), position.chapter());
+        let (step, chapter) = (position.step(), position.chapter());
         let number = position.chapter_number().map(|it| format!("{it}. ")).unwrap_or_default();
         let is_first = LessonPosition::chapter_starts().any(|it| it == position);
         let title = if is_first { number + chapter.title } else { String::new() };
-        let query = stop.query();
+        let query = step.query();
         let slide = Query { view: ViewOptions { present: true, ..query.view }, ..*query }.resolve();
-        let end = Scene::of(&slide, Placement::Page).verdict.title.replace('\u{a0}', " ");
-        format!("| {title} | `?{}` | {} | {end} |\n", slide.print(), stop.takeaway)
+        let verdict = Scene::of(&slide, Placement::Page).verdict.title.replace('\u{a0}', " ");
+        format!("| {title} | `?{}` | {} | {verdict} |\n", slide.print(), step.takeaway)
     };
-    let head = "| chapter | link | what to say | it ends with |\n| --- | --- | --- | --- |\n";
+    let head = "| chapter | link | what to say | verdict |\n| --- | --- | --- | --- |\n";
     [head.into()].into_iter().chain(LessonPosition::all().map(row)).collect()
 }

@@ -1,8 +1,8 @@
-//! The header and the footer of all pages, and the pages that are little more than these.
+//! The shared page header and footer, and the pages that have little other static content.
 
 use askama::Template;
 
-/// The links of the header: the address of a page, and its name.
+/// The URL and label of each link in the header.
 const NAV_LINKS: [(&str, &str); 4] = [
     ("./", "Learn"),
     ("exercises.html", "Exercises"),
@@ -13,23 +13,23 @@ const NAV_LINKS: [(&str, &str); 4] = [
 #[derive(Template)]
 #[template(path = "header.html")]
 pub struct Header {
-    /// The address of the page that it is on.
+    /// The URL of the current page.
     pub current: &'static str,
 }
 
 #[derive(Template)]
 #[template(path = "footer.html")]
 pub struct Footer {
-    /// Whether it has the list of colours. Only the simulator's program can carry that choice out.
+    /// Whether to show the theme picker, which works only on the simulator page.
     pub has_theme_picker: bool,
 }
 
-/// The header of the page at an address.
+/// Returns the header for the page at the URL `current`.
 pub fn header(current: &'static str) -> Header {
     Header { current }
 }
 
-/// The footer of any page but the first.
+/// Returns the footer for every page except the home page.
 pub fn footer() -> Footer {
     Footer { has_theme_picker: false }
 }

@@ -1,6 +1,6 @@
-//! Makes the files that are there before the program runs: the first screen, the article, the pages
-//! beside the simulator's, and pictures. They are in the repository, so that Trunk alone can build the
-//! page. `cargo xtask codegen` writes them.
+//! Generates the site's static content: the prerendered first screen, the article, the other pages
+//! and the images. The output is checked in so that Trunk alone can build the site. Run `cargo
+//! xtask codegen` to update it.
 
 mod article;
 
@@ -36,11 +36,12 @@ pub use symptoms::{Fix, SYMPTOMS, Symptom};
 
 use crate::app;
 
-/// Every generated text file: its path in the repository at `root`, and its content.
+/// Returns the repository-relative path and the content of every generated text file. `root` is the
+/// repository root.
 ///
 /// # Errors
 ///
-/// If a record in `crates/conformance` cannot be read.
+/// Returns an error if the recorded results in `crates/conformance` cannot be read.
 pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let results = serde_json::from_slice(&fs::read(root.join("crates/conformance/results.json"))?)?;
     let cases: Vec<_> =
@@ -56,7 +57,7 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         ("exercises", render(&layout::ExercisesPage)),
         ("404", render(&layout::NotFoundPage)),
         ("conformance", conformance_page(&results, &cases)),
-        ("tried", conformance_summary(&results, &cases)),
+        ("conformance-summary", conformance_summary(&results, &cases)),
         (
             "incidents",
             render(&symptoms::SymptomsPage { recorded_cases: &cases, figures: &figures }),
@@ -69,27 +70,27 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .chain(figures.into_files())
         .chain([("keys.d.ts".into(), reference::TypeDeclarations.to_string())])
         .chain([("switches.json".into(), reference::boolean_keys_json())])
-        .chain([("colours.css".into(), locksim_view::diagram::palette::style_sheet())])
+        .chain([("colors.css".into(), locksim_view::diagram::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets
-        .chain([("tests/browser/generated/runs-of-chance.json".into(), seeded_runs_json())])
+        .chain([("tests/browser/generated/random-runs.json".into(), seeded_runs_json())])
         .collect())
 }
 
-/// The steps of runs with many random values. A browser test compares them with what the page
-/// shows, so a link gives the same run in both.
+/// Returns the step logs of a few heavily randomized runs as JSON. A browser test compares them
+/// with the page to verify that a query produces the same run natively and in WebAssembly.
 fn seeded_runs_json() -> String {
-    let links = [
+    let queries = [
         "service=redlock&lease=2&work=1&clients=5&jitter=30&seed=7",
         "service=redis&scenario=delay&clients=4&latency=3.5&jitter=60.25&seed=4294967295",
         "service=zookeeper&scenario=overrun&clients=3&jitter=400&seed=1",
     ];
-    let runs = links.map(|link| {
-        let lines = step_log(&Run::of(Query::parse(link).0.run()));
+    let runs = queries.map(|query| {
+        let lines = step_log(&Run::of(Query::parse(query).0.run()));
         let steps = lines
             .iter()
             .map(|line| format!("{}{}", nowrap_duration(&format_instant(line.at)), line.text));
-        json!({ "link": link, "steps": steps.collect::<Vec<String>>() })
+        json!({ "link": query, "steps": steps.collect::<Vec<String>>() })
     });
     format!("{:#}\n", json!(runs))
 }

@@ -1,4 +1,4 @@
-//! The usual runs. Their figures are static HTML until a reader touches them.
+//! Preset runs, whose figures are prerendered as static HTML until the user interacts with them.
 
 use std::collections::BTreeMap;
 
@@ -10,8 +10,8 @@ use locksim_view::diagram::{Placement, Scene, svg};
 
 use crate::app::{Figure, PrecomputedFollowUp};
 
-/// Each service in each scenario, also with fencing tokens if it has them. The names are those that
-/// `assets/v1/still.js` asks for.
+/// Returns a preset for each service and scenario, plus a variant with fencing tokens if the
+/// service supports them. The names must match those that `assets/v1/prerendered.js` requests.
 pub fn presets() -> BTreeMap<String, ResolvedQuery> {
     let with_each = |(service, scenario)| {
         [StorageCheckKind::Unchecked, StorageCheckKind::Fencing].map(|storage| Params {
@@ -30,7 +30,7 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
     cells().flat_map(with_each).filter(|run| run.supports_policy(run.storage)).map(named).collect()
 }
 
-/// The figure of each preset, without a question and with each one, as file names and HTML.
+/// Returns the file name and HTML of each preset's figure, without a quiz and with each quiz.
 pub fn preset_files() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, preset)| {
         let prepared = PrecomputedFollowUp::compute(&preset);
@@ -52,7 +52,7 @@ pub fn preset_files() -> impl Iterator<Item = (String, String)> {
     })
 }
 
-/// The picture of a figure that fills a slide. `assets/v1/still.js` gives it its label.
+/// Returns the SVG for a figure that fills a slide. `assets/v1/prerendered.js` adds the accessible label.
 fn slide_svg(preset: &ResolvedQuery) -> String {
     const WIDTH: f64 = 1_256.0;
     let scene = Scene::of(preset, Placement::Embedded);
@@ -67,13 +67,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_preset_is_a_valid_query_of_a_quick_run_and_has_a_name_of_its_own() {
+    fn presets_are_valid_quick_and_uniquely_named() {
         let presets = presets();
         for preset in presets.values() {
             let (parsed, notices) = Query::parse(&preset.print());
             assert!(notices.is_empty(), "{}", preset.print());
             assert_eq!(parsed, *preset);
-            // A static figure cannot wait for its scene.
+            // A prerendered figure needs its scene synchronously.
             assert!(
                 Scene::try_quick(SceneSpec::of(preset), Placement::Embedded).is_some(),
                 "{}",
@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn only_services_with_tokens_have_pictures_with_a_storage_that_checks_them() {
+    fn only_services_with_tokens_have_fencing_presets() {
         let presets = presets();
         for name in
             ["etcd-pause-any", "etcd-pause-fencing", "redis-clock-jump-any", "chubby-crash-fencing"]

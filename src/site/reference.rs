@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::contract::{ATTRIBUTES, EVENTS, EventDelivery};
 
-/// The attributes of the element, for TypeScript.
+/// The TypeScript declarations of the custom element's attributes.
 #[derive(Template)]
 #[template(path = "keys.d.ts", escape = "none")]
 pub struct TypeDeclarations;
@@ -21,7 +21,7 @@ pub fn boolean_keys_json() -> String {
     format!("{}\n", json!(names))
 }
 
-/// A table whose cells are texts with code between backticks.
+/// A table of text cells, in which backticks mark code.
 #[derive(Template)]
 #[template(path = "reference.html")]
 pub struct Table {
@@ -30,7 +30,7 @@ pub struct Table {
 }
 
 impl Table {
-    /// The table in Markdown.
+    /// Renders the table as Markdown.
     pub fn markdown(&self) -> String {
         let row = |cells: &[String]| format!("| {} |\n", cells.join(" | "));
         let head: Vec<String> = self.head.iter().map(|name| name.to_string()).collect();
@@ -40,10 +40,10 @@ impl Table {
     }
 }
 
-/// A section of the reference of URL keys.
+/// A section of the URL key reference.
 struct KeyGroup {
     title: &'static str,
-    /// The names of its keys, separated by spaces.
+    /// The key names, separated by spaces.
     keys: &'static str,
 }
 
@@ -81,7 +81,7 @@ pub fn keys_table() -> Table {
     table_of_keys(&KEY_GROUPS)
 }
 
-/// Returns the reference of URL keys in Markdown, with a section for each group.
+/// Returns the URL key reference as Markdown, with a section for each group.
 pub fn grouped_keys_markdown() -> String {
     let sections = KEY_GROUPS.each_ref().map(|group| {
         format!("## {}\n\n{}", group.title, table_of_keys(std::slice::from_ref(group)).markdown())
@@ -103,7 +103,7 @@ pub fn aliases_table() -> Table {
     Table { head: &["old", "current", "kind"], rows: rows.collect() }
 }
 
-/// Every attribute of the custom element that is no key.
+/// Returns the table of custom element attributes that are not URL keys.
 pub fn attributes_table() -> Table {
     let rows = ATTRIBUTES.iter().map(|attribute| {
         vec![format!("`{}`", attribute.name), attribute.values.into(), attribute.description.into()]
@@ -111,16 +111,21 @@ pub fn attributes_table() -> Table {
     Table { head: &["attribute", "values", "meaning"], rows: rows.collect() }
 }
 
-/// Everything that a figure tells the page around it.
+/// Returns the table of events that a figure sends to its host page.
 pub fn events_table() -> Table {
     let rows = EVENTS.iter().map(|event| {
-        let told = match event.delivery {
+        let delivery = match event.delivery {
             EventDelivery::MessageAndEvent => "message, event",
             EventDelivery::MessageOnly => "message",
         };
-        vec![format!("`{}`", event.name), told.into(), event.data.into(), event.description.into()]
+        vec![
+            format!("`{}`", event.name),
+            delivery.into(),
+            event.data.into(),
+            event.description.into(),
+        ]
     });
-    Table { head: &["name", "comes as", "data", "meaning"], rows: rows.collect() }
+    Table { head: &["name", "sent as", "data", "meaning"], rows: rows.collect() }
 }
 
 #[cfg(test)]
@@ -137,7 +142,7 @@ mod tests {
     }
 
     #[test]
-    fn a_table_has_the_same_cells_in_markdown_and_html() {
+    fn table_has_same_cells_in_markdown_and_html() {
         let rows = vec![vec!["`a`".into(), "1 < `2,3`".into()], vec!["`b`".into(), String::new()]];
         let table = Table { head: &["key", "values"], rows };
         assert_eq!(
@@ -146,7 +151,7 @@ mod tests {
         );
         assert_eq!(
             table.to_string(),
-            "<div class=\"wrap\" tabindex=\"0\" role=\"region\" aria-label=\"Each key\">\n\
+            "<div class=\"wrap\" tabindex=\"0\" role=\"region\" aria-label=\"Reference by key\">\n\
              <table class=\"reference\">\n\
              <thead><tr><th scope=\"col\">key</th><th scope=\"col\">values</th></tr></thead>\n\
              <tbody>\n\

@@ -2,7 +2,7 @@
 
 use locksim_view::text::nowrap_units;
 
-/// A template as HTML.
+/// Renders a template as HTML, with nonbreaking spaces between numbers and their units.
 pub fn render(template: &impl askama::Template) -> String {
     nowrap_units(&template.to_string())
 }

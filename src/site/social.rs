@@ -1,4 +1,4 @@
-//! Bitmaps for places that take no SVG: link previews and app icons.
+//! Bitmaps for link previews, which do not support SVG.
 
 use locksim_params::Resolved;
 use locksim_view::diagram::export::rasterize;
@@ -8,21 +8,21 @@ use resvg::tiny_skia::Pixmap;
 /// The size of a link preview, in pixels.
 const PREVIEW_SIZE: (u32, u32) = (1200, 630);
 
-/// The room around everything, in pixels.
+/// The margin around the preview's content, in pixels.
 const MARGIN: f64 = 56.0;
 
-/// The PNG files, by their paths in the repository.
+/// Returns the repository-relative path and the pixels of each PNG file.
 pub fn bitmaps() -> [(&'static str, Pixmap); 1] {
     [("assets/generated/social.png", rasterize(&link_preview_svg(), PREVIEW_SIZE))]
 }
 
-/// The link preview as SVG: the site's name, the usual run, and how that ends.
+/// Returns the link preview as SVG, with the site name, the default run and its verdict.
 fn link_preview_svg() -> String {
     let scene = Scene::new(Resolved::default());
     let (width, height) = (f64::from(PREVIEW_SIZE.0), f64::from(PREVIEW_SIZE.1));
-    let run = scene.static_diagram(width - 2.0 * MARGIN);
-    let text = |words: &str, y: f64, size: i32, is_bold: bool, color: ColorRole| {
-        let (content, at) = (words.into(), (MARGIN, y));
+    let diagram = scene.static_diagram(width - 2.0 * MARGIN);
+    let text = |content: &str, y: f64, size: i32, is_bold: bool, color: ColorRole| {
+        let (content, at) = (content.into(), (MARGIN, y));
         Shape::Text(Text {
             content,
             at,
@@ -37,12 +37,18 @@ fn link_preview_svg() -> String {
     let mut shapes = vec![
         Shape::Polygon { corners, style: Style::fill(ColorRole::Background) },
         text("Distributed lock simulator", 62.0, 38, true, ColorRole::Foreground),
-        text("See how a lock loses data, and what saves it.", 108.0, 24, false, ColorRole::Muted),
+        text(
+            "See how a lock loses data, and how to prevent it.",
+            108.0,
+            24,
+            false,
+            ColorRole::Muted,
+        ),
     ];
     let top = 140.0;
-    shapes.extend(run.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
-    let below = top + run.height;
+    shapes.extend(diagram.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
+    let below = top + diagram.height;
     shapes.push(text(&scene.verdict.title, below + 36.0, 38, true, ColorRole::Danger));
     shapes.push(text(&scene.verdict.reason, below + 78.0, 22, false, ColorRole::Muted));
-    svg_file(&Diagram { width, height, shapes, ..run }, Theme::Light)
+    svg_file(&Diagram { width, height, shapes, ..diagram }, Theme::Light)
 }

@@ -1,4 +1,4 @@
-//! The page of symptoms: from an error text or a complaint to its cause and its fix.
+//! The symptoms page, which maps an error message or an observed problem to its cause and fix.
 
 use askama::Template;
 use locksim_analysis::{Run, explain};
@@ -15,38 +15,38 @@ use locksim_view::text::{Verdict, service_name, verdict};
 use super::article::Figures;
 use super::incidents::{INCIDENTS, Incident};
 
-/// Something that people see when their lock fails.
+/// A symptom of a lock failure.
 pub struct Symptom {
-    /// Its anchor on the page.
+    /// The symptom's ID, which is also its anchor on the page.
     pub id: SymptomId,
-    /// The usual cause.
+    /// The most common cause.
     pub cause: &'static str,
-    /// The query of a run that shows it.
+    /// The query of a run that reproduces the symptom.
     pub run_query: &'static str,
-    /// The query of the check whose changes are the fix.
+    /// The checker query whose recommendations are shown as the fix.
     pub check_query: &'static str,
-    /// What that check has to warn of, since no setting rules it out.
+    /// The risk that the checker must warn about, if no setting can prevent the symptom.
     pub risk: Option<Risk>,
-    /// The labels of the [`INCIDENTS`] that belong here.
+    /// The labels of the related [`INCIDENTS`].
     pub incidents: &'static [&'static str],
-    /// More reports, as paths on GitHub.
+    /// Additional reports, as GitHub URL paths.
     pub reports: &'static [&'static str],
 }
 
-/// What the check says about a symptom.
+/// The checker's advice for a symptom.
 pub struct Fix {
-    /// Its answer.
+    /// The checker's report.
     pub answer: Report,
-    /// What it says about the symptom's risk.
+    /// The warning about the symptom's risk, if it has one.
     pub warning: Option<String>,
-    /// The query of the symptom's run with the proposed settings, if those are others.
+    /// The query of the symptom's run with the proposed settings, if the checker proposes a change.
     pub run_query: Option<String>,
-    /// The query that opens the check.
+    /// The query that opens this example in the checker.
     pub check_query: String,
 }
 
 impl Symptom {
-    /// Asks the check.
+    /// Runs the checker on the symptom's example and returns its advice.
     pub fn fix(&self) -> Fix {
         let query = CheckQuery { symptom: Some(self.id), ..CheckQuery::parse(self.check_query).0 };
         let advice = advise(&query);
@@ -64,7 +64,7 @@ impl Symptom {
         symptom_info(self.id)
     }
 
-    /// The libraries and services with which it is seen.
+    /// Returns a comma-separated list of the libraries and services that show this symptom.
     fn systems(&self) -> String {
         let others = self.text().other_messages.iter().map(|(_, lock)| *lock);
         let locks =
@@ -77,7 +77,7 @@ impl Symptom {
         names.join(", ")
     }
 
-    /// The messages that libraries print for it.
+    /// Returns the log messages that libraries emit for this symptom.
     fn library_messages(
         &self,
     ) -> impl Iterator<Item = (&'static LibrarySpec, &'static LogMessage)> {
@@ -91,19 +91,19 @@ impl Symptom {
     }
 }
 
-/// All of them, as a page.
+/// The page that lists all symptoms.
 #[derive(Template)]
 #[template(path = "symptoms.html")]
 pub struct SymptomsPage<'a> {
-    /// The real runs, which show what brings each message about.
+    /// The recorded runs of real libraries, which show what triggers each log message.
     pub recorded_cases: &'a [Case],
-    /// The pictures that the template has asked for.
+    /// The diagrams that the template has requested.
     pub figures: &'a Figures,
 }
 
 impl SymptomsPage<'_> {
-    /// For each kind of fault after which a library has printed a message: its name, and the link of
-    /// the first such case.
+    /// Returns each kind of fault that made `library` log `message`, as a description and the query
+    /// of the first matching case.
     fn causes(&self, library: &LibrarySpec, message: &LogMessage) -> Vec<(&'static str, String)> {
         let mut causes = Vec::new();
         for case in self.recorded_cases.iter().filter(|it| it.find_log_line(message).is_some()) {
@@ -124,11 +124,11 @@ fn verdict_of(query: &str) -> Verdict {
     verdict(&run, &explain(&run))
 }
 
-/// All symptoms. The model says how each run ends.
+/// All symptoms. The outcome of each run is computed by the model.
 pub static SYMPTOMS: &[Symptom] = &[
     Symptom {
         id: SymptomId::LeaderElectionLost,
-        cause: "The leader could not renew its Lease within RenewDeadline, so it stopped on purpose. The default is 10 s. A restart of the control plane can take longer.",
+        cause: "The leader could not renew its Lease within RenewDeadline, so it deliberately stepped down. The default is 10 s, and a control plane restart can take longer than that.",
         run_query: "library=client-go&scenario=outage&pause=60",
         check_query: "library=client-go&outage=60&protects=work",
         risk: None,
@@ -137,7 +137,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::PrimaryDemoted,
-        cause: "The primary could not renew its leader key within retry_timeout, so it stopped taking writes on purpose. The default is 10 s. If your settings break its rule, Patroni warns and lowers them.",
+        cause: "The primary could not renew its leader key within retry_timeout, so it deliberately stopped accepting writes. The default is 10 s. If your settings violate Patroni’s timing rule, it logs a warning and lowers them.",
         run_query: "library=patroni&scenario=outage&pause=19",
         check_query: "library=patroni&outage=19&protects=work",
         risk: None,
@@ -146,7 +146,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::WaiterGivesUp,
-        cause: "The holder worked for longer than the waiter tried. node-redlock gives up after about 2 s, and redsync after about 5 s. Both use the same words if a release finds the lock gone.",
+        cause: "The waiter ran out of retries while the holder was still working. node-redlock gives up after about 2 s, and redsync after about 5 s. Both report the same error if the lock is already gone when it is released.",
         run_query: "library=node-redlock&scenario=normal&work=3",
         check_query: "library=node-redlock&work=3&protects=work",
         risk: None,
@@ -155,7 +155,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::JobRanTwice,
-        cause: "The first instance finished and released the lock. The second timer fired a little later, and found it free. So e-mails or invoices were sent twice, though the jobs never overlapped.",
+        cause: "The first instance finished and released the lock. The second instance’s timer fired slightly later and found the lock free. As a result, emails or invoices were sent twice even though the jobs never overlapped.",
         run_query: "library=shedlock&scenario=late&pause=2",
         check_query: "library=shedlock&work=30&skew=2",
         risk: None,
@@ -164,7 +164,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::LockNotOwned,
-        cause: "The Redis lock expired during the work, and another worker could get in. The error comes only at the release, after the harm. Here the work takes 40 s, and the timeout is 30 s. With Redisson, it mostly means a lease time below the work; unlocking from another thread gives the same error.",
+        cause: "The Redis lock expired during the work, so another worker could acquire it. The error appears only on release, after the damage is done. In this example, the work takes 40 s and the timeout is 30 s. With Redisson, the error usually means that the lease time is shorter than the work, but unlocking from another thread also causes it.",
         run_query: "library=redis-py&scenario=normal&lease=30&work=40",
         check_query: "library=redis-py&lease=30&work=40&protects=work",
         risk: None,
@@ -173,7 +173,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::PgBouncer,
-        cause: "In transaction mode, the lock belongs to a connection of the pool. Another worker on that connection gets the lock too. An unlock on another connection frees nothing.",
+        cause: "In transaction pooling mode, the lock belongs to a pooled server connection. Another worker that uses the same connection also acquires the lock, and unlocking on a different connection has no effect.",
         run_query: "service=postgres&scenario=normal&pool=transaction",
         check_query: "service=postgres&pool=transaction&work=1&protects=work",
         risk: None,
@@ -182,7 +182,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::JobStopped,
-        cause: "The job was killed while it had the lock. Every later run is skipped until the lock expires. Laravel’s default is 24 h.",
+        cause: "The job was killed while it held the lock, so every later run is skipped until the lock expires. Laravel’s default expiry is 24 h.",
         run_query: "library=laravel&scenario=crash&every=10m",
         check_query: "library=laravel&every=10m&work=40&protects=work",
         risk: None,
@@ -191,7 +191,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::Stuck,
-        cause: "The work hangs, but the library renews the lock from another thread. Everybody else waits until that process ends.",
+        cause: "The work hangs, but the library keeps renewing the lock from another thread. All other clients wait until that process exits.",
         run_query: "library=redisson&scenario=hang",
         check_query: "library=redisson&work=40&protects=work",
         risk: Some(Risk::Hang),
@@ -200,7 +200,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::RenewalFailed,
-        cause: "The holder could not reach the lock service for a whole lease, and worked on. It could still reach its database. node-redlock also refuses to extend a lock for which it has waited longer than its duration.",
+        cause: "The holder could not reach the lock service for a full lease period, but it could still reach its database and kept working. node-redlock also refuses to extend a lock if acquiring it took longer than the lock duration.",
         run_query: "library=redisson&scenario=partition&pause=60",
         check_query: "library=redisson&work=60&outage=60&protects=work",
         risk: Some(Risk::WorkAfterLeaseLoss),
@@ -209,7 +209,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::SessionExpired,
-        cause: "A garbage collection or a suspended machine froze the client and its renewals. It can write once more before it notices.",
+        cause: "Garbage collection or a suspended machine paused the client, which also stopped its renewals. After it resumes, the client can write once more before it notices.",
         run_query: "library=curator&pause=50",
         check_query: "library=curator&work=1&pause=50",
         risk: None,
@@ -218,7 +218,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::TwoHolders,
-        cause: "Redis lost the key before its time. A replica had not copied it yet, or the server’s clock jumped past its expiry.",
+        cause: "Redis lost the key early, either because it had not been replicated before a failover or because the server’s clock jumped past its expiry time.",
         run_query: "service=redis&scenario=failover",
         check_query: "service=redis&work=1&pause=1",
         risk: Some(Risk::LockLostOnRestart),
@@ -227,7 +227,7 @@ pub static SYMPTOMS: &[Symptom] = &[
     },
     Symptom {
         id: SymptomId::ForeignRelease,
-        cause: "A late client deleted the key without checking its owner. That let a third client in beside the second.",
+        cause: "A client whose lock had expired deleted the key without checking its owner. A third client then acquired the lock while the second was still working.",
         run_query: "service=redis&scenario=custom&lease=10&work=5&clients=3&seed=3&faults=pause:A:write~0.01:7&release=naive",
         check_query: "service=redis&lease=10&release=naive&clients=3&work=5&pause=7&protects=work",
         risk: None,

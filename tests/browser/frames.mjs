@@ -1,79 +1,77 @@
-// Measures how many frames a second the page shows while the story plays and while a handle is
-// dragged, and how long a redraw takes. It does so at full speed, and with the processor slowed
-// down four-fold. It is no test, because the results depend on what else the machine does:
+// Measures the frame rate and the redraw time during playback and while dragging a handle, both at
+// full speed and with 4x CPU throttling. This is not a test, because the results depend on machine
+// load:
 //
 //   cargo xtask build
 //   node tests/browser/frames.mjs [query]
 //
-// Prints medians of some rounds. For a Chromium elsewhere, set CHROMIUM.
+// Prints the medians of several rounds. Set CHROMIUM to use a different Chromium binary.
 
 import { launch, median } from "./measure.mjs";
 import { serve } from "./server.mjs";
 
 const QUERY = process.argv[2] ?? "";
 const ROUNDS = 7;
-const MILLIS = 2_500;
+const ROUND_MS = 2_500;
 
-/**
- * Plays the story or drags a handle for a while. Returns how many frames there were, and the time.
- */
-function round(page, isPulled) {
+/** Plays the run or drags a handle for one round. Returns the frame count and the elapsed time. */
+function round(page, isDragging) {
   return page.evaluate(
-    async ([millis, isPulled]) => {
+    async ([millis, isDragging]) => {
       const frame = () => new Promise(requestAnimationFrame);
-      const handle = document.querySelector("[aria-label='How long A is away']");
+      const handle = document.querySelector("[aria-label='Duration of A’s fault']");
       const { left, top, width, height } = handle.getBoundingClientRect();
-      const send = (type, by) => {
-        const place = { clientX: left + width / 2 + by, clientY: top + height / 2 };
-        handle.dispatchEvent(new PointerEvent(type, { bubbles: true, cancelable: true, buttons: 1, ...place }));
+      const send = (type, offset) => {
+        const position = { clientX: left + width / 2 + offset, clientY: top + height / 2 };
+        handle.dispatchEvent(new PointerEvent(type, { bubbles: true, cancelable: true, buttons: 1, ...position }));
       };
-      // The events are made up, so there is no pointer to capture.
+      // The events are synthetic, so there is no pointer to capture.
       handle.setPointerCapture = () => {};
-      if (isPulled) send("pointerdown", 0);
+      if (isDragging) send("pointerdown", 0);
       else document.querySelector(".play").click();
-      const begin = await frame();
-      let [frames, now] = [0, begin];
-      while (now - begin < millis) {
-        if (isPulled) send("pointermove", -200 + 150 * Math.sin((now - begin) / 300));
+      const start = await frame();
+      let [frames, now] = [0, start];
+      while (now - start < millis) {
+        if (isDragging) send("pointermove", -200 + 150 * Math.sin((now - start) / 300));
         now = await frame();
         frames++;
       }
-      if (isPulled) send("pointerup", 0);
+      if (isDragging) send("pointerup", 0);
       else document.querySelector(".skip").click();
       await frame();
-      return { frames, millis: now - begin };
+      return { frames, millis: now - start };
     },
-    [MILLIS, isPulled],
+    [ROUND_MS, isDragging],
   );
 }
 
 const server = serve();
-await new Promise((listens) => server.on("listening", listens));
+await new Promise((resolve) => server.on("listening", resolve));
 const browser = await launch();
 try {
   const page = await browser.newPage();
   const devtools = await page.context().newCDPSession(page);
   await devtools.send("Performance.enable");
-  /** How long the page's scripts and its program have worked so far, in milliseconds. */
-  const worked = async () => {
+  /** Returns the page's total script execution time so far, in milliseconds. */
+  const scriptTime = async () => {
     const { metrics } = await devtools.send("Performance.getMetrics");
     return metrics.find(({ name }) => name === "ScriptDuration").value * 1_000;
   };
   await page.goto(`http://127.0.0.1:${server.address().port}/locks/${QUERY}`);
-  await page.waitForSelector("#simulator:not(.waiting) .stage canvas");
-  for (const isPulled of [false, true]) {
+  await page.waitForSelector("#simulator:not(.waiting) .diagram canvas");
+  for (const isDragging of [false, true]) {
     for (const rate of [1, 4]) {
       await devtools.send("Emulation.setCPUThrottlingRate", { rate });
       const rounds = [];
       for (let index = 0; index < ROUNDS; index++) {
-        const before = await worked();
-        const { frames, millis } = await round(page, isPulled);
-        rounds.push({ second: (frames * 1_000) / millis, redraw: ((await worked()) - before) / frames });
+        const before = await scriptTime();
+        const { frames, millis } = await round(page, isDragging);
+        rounds.push({ fps: (frames * 1_000) / millis, redraw: ((await scriptTime()) - before) / frames });
       }
-      const [frames, redraw] = ["second", "redraw"].map((what) => median(rounds.map((round) => round[what])));
-      const what = isPulled ? "a handle pulled" : "the story told";
-      const said = `${frames.toFixed(0)} frames a second, ${redraw.toFixed(1)} ms for each`;
-      console.log(`${what}, processor slowed down ${rate}-fold: ${said}`);
+      const [frames, redraw] = ["fps", "redraw"].map((metric) => median(rounds.map((round) => round[metric])));
+      const activity = isDragging ? "dragging a handle" : "playback";
+      const result = `${frames.toFixed(0)} fps, ${redraw.toFixed(1)} ms per frame`;
+      console.log(`${activity}, ${rate}x CPU throttling: ${result}`);
     }
   }
 } finally {

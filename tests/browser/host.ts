@@ -9,18 +9,19 @@ import sirv from "sirv";
 import { DIST } from "./release";
 import { open } from "./simulator";
 
-/** The script tag for pages with figures. The test server puts in the address of the site. */
+/** The script tag for pages that embed figures. The test server substitutes the site's URL. */
 export const SCRIPT = '<script src="https://your.host/locks/v1/embed.js" async></script>';
 
-/** Matches the address of any pack, and that of the program's. */
+/** Matches the URL of any pack. */
 export const PACK = /\/packs-\w+\//;
-export const PROGRAM = /\/packs-\w+\/program\.js/;
+/** Matches the URL of the pack that contains the app. */
+export const APP_PACK = /\/packs-\w+\/program\.js/;
 
-/** An event of a figure: the element's id, the end of the event's name, and its detail. */
-type Told = [id: string, word: string, detail: Record<string, unknown>];
+/** An event from a figure: the element's id, the event name without its prefix, and the detail. */
+type FigureEvent = [id: string, name: string, detail: Record<string, unknown>];
 
-/** An address on `localhost`. Browsers treat that as another site than 127.0.0.1. */
-export function hostAddress(site: string, path: string): string {
+/** Returns a URL on `localhost`, which browsers treat as cross-site relative to 127.0.0.1. */
+export function hostUrl(site: string, path: string): string {
   return new URL(site).origin.replace("127.0.0.1", "localhost") + path;
 }
 
@@ -29,81 +30,83 @@ export async function openHost(page: Page, site: string, body: string, policy = 
   const html = `<!doctype html><html lang="en"><meta charset="utf-8">
     <meta name="viewport" content="width=device-width, initial-scale=1">
     <title>A post about locks</title><link rel="icon" href="data:,"><body>${body}</body></html>`;
-  // Events are recorded from the start, because the first ones may come before the test looks.
+  // Record events from the start, because the first ones may fire before the test checks for them.
   await page.addInitScript(() => {
-    const told: unknown[] = [];
-    Object.assign(window, { told });
-    for (const word of ["ready", "change", "answer", "exercise", "failure"])
-      document.addEventListener(`lock-simulator:${word}`, (event) =>
-        told.push([(event.target as Element).id, word, (event as CustomEvent).detail]),
+    const events: unknown[] = [];
+    Object.assign(window, { events });
+    for (const name of ["ready", "change", "answer", "exercise", "failure"])
+      document.addEventListener(`lock-simulator:${name}`, (event) =>
+        events.push([(event.target as Element).id, name, (event as CustomEvent).detail]),
       );
   });
-  await page.goto(hostAddress(site, `/page?${new URLSearchParams({ html, policy })}`), { waitUntil: "commit" });
+  await page.goto(hostUrl(site, `/page?${new URLSearchParams({ html, policy })}`), { waitUntil: "commit" });
 }
 
-/** The events that the page has received from its figures. */
-export function told(page: Page): Promise<Told[]> {
-  return page.evaluate(() => (window as unknown as { told: Told[] }).told);
+/** Returns the events that the page has received from its figures. */
+export function receivedEvents(page: Page): Promise<FigureEvent[]> {
+  return page.evaluate(() => (window as unknown as { events: FigureEvent[] }).events);
 }
 
-/** The names of the events that one element has sent, such as `ready`. */
-export async function words(page: Page, id = ""): Promise<string[]> {
-  return (await told(page)).filter((it) => it[0] === id).map((it) => it[1]);
+/** Returns the names of the events that one element has dispatched, such as `ready`. */
+export async function eventNames(page: Page, id = ""): Promise<string[]> {
+  return (await receivedEvents(page)).filter((it) => it[0] === id).map((it) => it[1]);
 }
 
-/** A `<lock-simulator>` in a page, with the parts that a reader sees. */
+/** A page object for a `<lock-simulator>` element. */
 export class Figure {
   readonly element: Locator;
   readonly frame: Locator;
   readonly status: Locator;
   readonly link: Locator;
-  readonly inside: FrameLocator;
-  /** The caption of the figure. */
-  readonly says: Locator;
+  readonly content: FrameLocator;
+  readonly caption: Locator;
 
   constructor(page: Page, selector = "lock-simulator") {
     this.element = page.locator(selector);
     this.frame = this.element.locator("iframe");
     this.status = this.element.getByRole("status");
     this.link = this.element.locator("figure a");
-    this.inside = this.element.frameLocator("iframe");
-    this.says = this.inside.locator(".cap");
+    this.content = this.element.frameLocator("iframe");
+    this.caption = this.content.locator(".cap");
   }
 
-  /** Waits until the figure shows its run, and its frame is as high as its content. */
-  async started() {
+  /** Waits until the figure shows its run and the frame fits its content. */
+  async waitUntilReady() {
     await expect(this.frame).toBeVisible();
-    await expect(this.inside.locator("[data-shown]")).toBeVisible();
-    await this.fits();
+    await expect(this.content.locator("[data-shown]")).toBeVisible();
+    await this.waitUntilSized();
   }
 
-  /** Starts the program with a click on the figure. */
-  async touch() {
-    await this.says.click();
-    await expect(this.inside.locator("canvas")).toBeVisible();
+  /** Starts the app by clicking the figure. */
+  async activate() {
+    await this.caption.click();
+    await expect(this.content.locator("canvas")).toBeVisible();
   }
 
-  /** Waits until the frame is as high as what is in it. */
-  async fits() {
-    const lacking = async () => {
-      const content = await this.inside.locator("html").evaluate((root) => root.getBoundingClientRect().height);
-      return Math.ceil(content) - (await this.frame.evaluate((frame) => frame.clientHeight));
+  /** Waits until the frame's height matches its content. */
+  async waitUntilSized() {
+    const heightDifference = async () => {
+      const contentHeight = await this.content.locator("html").evaluate((root) => root.getBoundingClientRect().height);
+      return Math.ceil(contentHeight) - (await this.frame.evaluate((frame) => frame.clientHeight));
     };
-    await expect.poll(lacking, "the frame is as high as its content").toBe(0);
+    await expect.poll(heightDifference, "content height minus frame height").toBe(0);
   }
 }
 
-/** Opens Share for a run, and makes choices by their labels. Returns the snippet. */
+/** Opens the Share panel for a run, selects the embed options by label, and returns the snippet. */
 export async function openShare(page: Page, run: string, choices: Record<string, string> = {}, title = ""): Promise<string> {
   await open(page, run);
   await page.getByRole("button", { name: "Share" }).click();
-  await page.getByText("Put it into your own page").click();
+  await page.getByText("Embed in your own page").click();
   for (const [name, choice] of Object.entries(choices)) await page.getByRole("combobox", { name, exact: true }).selectOption(choice);
   await page.getByRole("textbox", { name: "Title" }).fill(title);
   return page.getByRole("textbox", { name: "Snippet" }).inputValue();
 }
 
-/** Serves a folder on another origin, without caching or CORS, until the page closes. Returns its address. */
+/**
+ * Serves a folder on another origin, without caching or CORS, until the page closes. Returns the
+ * folder's URL.
+ */
 export async function serveFolder(page: Page, folder: string): Promise<string> {
   const server = createServer(sirv(folder, { dev: true })).listen(0, "127.0.0.1");
   page.on("close", () => server.close());

@@ -3,14 +3,15 @@ import { defineConfig } from "@playwright/test";
 
 const port = Number(process.env.LOCK_SIMULATOR_PORT ?? 41897);
 
-/** The site is tested below a sub-path, because that is where a project's pages are published. */
+/** The site is tested under a subpath, because that is how GitHub Pages publishes a project. */
 const site = `http://127.0.0.1:${port}/locks/`;
 
-/** Starts Chromium with the tests' own fonts. Outside Linux, it keeps those of the system. */
+/** Returns launch options that use the bundled fonts. Outside Linux, system fonts are used. */
 const withFont = (font: "wide" | "narrow") => ({
   executablePath: process.env.CHROMIUM ?? "/usr/bin/chromium",
   env: { ...process.env, FONTCONFIG_FILE: fileURLToPath(new URL(`fonts/${font}.conf`, import.meta.url)) },
-  // The sandbox does not work as root. Most other options stop requests that Chromium makes itself.
+  // The sandbox does not work as root. Most of the other flags disable Chromium's background
+  // requests.
   args: [
     "--no-sandbox",
     "--disable-gpu",
@@ -31,12 +32,12 @@ export default defineConfig({
   reporter: [["list"], ["./totals.ts"]],
   use: {
     baseURL: site,
-    // A control that cannot be used should fail a test at once, not after all of its time.
+    // Fail fast on an unusable control instead of waiting for the test timeout.
     actionTimeout: 5_000,
     browserName: "chromium",
     launchOptions: withFont("wide"),
   },
-  // Every test runs with a wide font. Those about the layout run again with a narrow one.
+  // Every test runs with a wide font. Layout tests run again with a narrow font.
   projects: [
     { name: "wide font" },
     { name: "narrow font", grep: /@layout/, use: { launchOptions: withFont("narrow") } },

@@ -6,15 +6,15 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import sirv from "sirv";
 
-/** The site as it was built. */
+/** The directory of the built site. */
 export const DIST = fileURLToPath(new URL("../../dist/", import.meta.url));
 
-/** A web server for the site. Tests can let it serve another release. */
+/** A web server for the site, which tests can switch to another release. */
 export class Host {
   private server?: Server;
   private serve = sirv(DIST, { dev: true });
 
-  /** Begins to serve the site, and returns its address. */
+  /** Starts serving the site and returns its URL. */
   async start(): Promise<string> {
     this.server = createServer((request, response) => {
       const missing = () => response.writeHead(404).end("Not found");
@@ -26,7 +26,7 @@ export class Host {
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}/locks/`;
   }
 
-  /** Serves another release from now on, and nothing of the one before. */
+  /** Replaces the served release with the one in `folder`. */
   publish(folder: string) {
     this.serve = sirv(folder, { dev: true });
   }
@@ -39,14 +39,14 @@ export class Host {
   }
 }
 
-/** Copies the site as another release, with this title and another name for the `app-` folder. */
-export async function another(title: string): Promise<string> {
+/** Copies the site as a new release with the given title and a different `app-` folder name. */
+export async function createRelease(title: string): Promise<string> {
   const site = await mkdtemp(join(tmpdir(), "lock-simulator-release-"));
   await cp(DIST, site, { recursive: true });
-  const files = (await readdir(site)).find((name) => name.startsWith("app-"))!;
-  await rename(join(site, files), join(site, "app-0123456789abcdef"));
+  const appFolder = (await readdir(site)).find((name) => name.startsWith("app-"))!;
+  await rename(join(site, appFolder), join(site, "app-0123456789abcdef"));
   const page = join(site, "index.html");
   const html = await readFile(page, "utf8");
-  await writeFile(page, html.replaceAll(files, "app-0123456789abcdef").replace(/<title>[^<]*/, `<title>${title}`));
+  await writeFile(page, html.replaceAll(appFolder, "app-0123456789abcdef").replace(/<title>[^<]*/, `<title>${title}`));
   return site;
 }

@@ -1,5 +1,5 @@
-// Serves the built site at 127.0.0.1, below /locks/ as a static host does. At localhost, which
-// browsers treat as another site, it serves pages that embed it.
+// Serves the built site on 127.0.0.1 under /locks/, like a static host. On localhost, which
+// browsers treat as a different site, it serves host pages that embed the simulator.
 
 import { createServer } from "node:http";
 import { fileURLToPath } from "node:url";
@@ -8,9 +8,8 @@ import sirv from "sirv";
 const base = "/locks";
 const folder = (path) => fileURLToPath(new URL(path, import.meta.url));
 
-// With `dev`, sirv reads a file anew at each request, so it notices a new build. The headers are
-// those of public hosts: any page may load the files, which a module script needs, and
-// browsers may keep them for a while.
+// With `dev`, sirv rereads files on every request, so it picks up a new build. The headers match
+// those of public hosts: CORS is open, which module scripts require, and responses are cacheable.
 const serveSite = sirv(folder("../../dist"), {
   dev: true,
   setHeaders: (response) => {
@@ -19,22 +18,22 @@ const serveSite = sirv(folder("../../dist"), {
   },
 });
 
-// Pages that embed the site contain the address from the guide, which is replaced here. For /page,
-// a test sends the HTML along in the query.
+// Serves /page, whose HTML the test passes in the query string. The guide's placeholder URL is
+// replaced with the site's real URL.
 function serveHost(request, response, missing) {
-  const own = `http://127.0.0.1:${request.socket.localPort}${base}/`;
-  const { pathname, searchParams } = new URL(request.url, own);
+  const siteUrl = `http://127.0.0.1:${request.socket.localPort}${base}/`;
+  const { pathname, searchParams } = new URL(request.url, siteUrl);
   const html = searchParams.get("html");
   if (pathname !== "/page" || html === null) return missing();
   const policy = searchParams.get("policy");
-  if (policy) response.setHeader("Content-Security-Policy", policy.replaceAll("https://your.host/locks/", own));
+  if (policy) response.setHeader("Content-Security-Policy", policy.replaceAll("https://your.host/locks/", siteUrl));
   response.setHeader("Content-Type", "text/html;charset=utf-8");
-  response.end(html.replaceAll("https://your.host/locks/", own));
+  response.end(html.replaceAll("https://your.host/locks/", siteUrl));
 }
 
-/** A server on a port of this machine, or on any that is free. */
+/** Starts a server on the given local port, or on any free port. */
 export function serve(port = 0) {
-  // Links can have up to 64 KiB, which is more than Node accepts by default.
+  // URLs can be up to 64 KiB long, which exceeds Node's default limit.
   const server = createServer({ maxHeaderSize: 256 * 1024 }, (request, response) => {
     const missing = () => response.writeHead(404).end("Not found");
     if (request.headers.host?.startsWith("localhost:")) return serveHost(request, response, missing);

@@ -1,6 +1,6 @@
 import type { FullConfig, Reporter, Suite } from "@playwright/test/reporter";
 
-/** Prints the totals last and alone on a line, where a script finds them easily. */
+/** A reporter that prints the totals on the last line, where scripts can easily find them. */
 export default class Totals implements Reporter {
   private suite?: Suite;
 

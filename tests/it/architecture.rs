@@ -37,7 +37,7 @@ fn assert_no_line(path: &str, rule: &str, violates: impl Fn(&Path, &str) -> bool
 
 /// Returns whether `code` contains `name` other than as part of a longer identifier.
 fn uses(code: &str, name: &str) -> bool {
-    let is_identifier = |letter: char| letter.is_alphanumeric() || letter == '_';
+    let is_identifier = |character: char| character.is_alphanumeric() || character == '_';
     code.match_indices(name).any(|(start, _)| {
         let (before, after) = (&code[..start], &code[start + name.len()..]);
         !before.ends_with(is_identifier) && !after.starts_with(is_identifier)
@@ -50,7 +50,7 @@ fn assert_unused(path: &str, names: &[&str]) {
 }
 
 #[test]
-fn the_model_knows_no_real_time_and_no_chance_and_no_floating_point() {
+fn model_avoids_real_time_nondeterminism_and_floating_point() {
     let model = "crates/model/src";
     assert_unused(model, &["std::time", "SystemTime", "Instant::now", "HashMap", "HashSet"]);
     assert_unused(model, &["thread_rng", "rand::rng", "rand::random", "f32"]);
@@ -61,11 +61,11 @@ fn the_model_knows_no_real_time_and_no_chance_and_no_floating_point() {
 }
 
 #[test]
-fn the_model_knows_no_scenario_and_its_parts_do_not_ask_for_each_other() {
+fn model_components_are_independent_of_scenarios_and_each_other() {
     assert_unused("crates/model/src", &["Scenario"]);
-    let workload = &["Workload", "WorkloadKind", "Task"][..];
-    let protocol = &["Protocol", "Service", "ServiceKind", "Profile"][..];
-    let storage = &["Check", "Policy"][..];
+    let workload = &["Workload", "WorkloadKind", "TaskState"][..];
+    let protocol = &["Protocol", "Service", "ServiceKind", "ServiceProfile"][..];
+    let storage = &["StorageCheck", "StorageCheckKind"][..];
     assert_unused("crates/model/src/protocol", &[workload, storage].concat());
     assert_unused("crates/model/src/service", &[workload, storage].concat());
     assert_unused("crates/model/src/workload", &[protocol, storage].concat());
@@ -73,10 +73,10 @@ fn the_model_knows_no_scenario_and_its_parts_do_not_ask_for_each_other() {
 }
 
 #[test]
-fn the_text_neither_runs_the_model_nor_reads_its_events() {
+fn text_neither_runs_model_nor_reads_events() {
     let runs = ["World", "Trace::of", "Outcome::of", "Run::of", "Limits::of", "Search::new"];
     let analyses = ["advise", "diagnose", "explain", "next_step"];
-    let events = ["EventKind", "trace.events", "Judge"];
+    let events = ["EventKind", "trace.events", "OutcomeTracker"];
     for path in
         ["crates/view/src/text", "crates/check/src/text", "crates/check/src/next_step/button.rs"]
     {
@@ -93,23 +93,24 @@ fn assert_no_english(path: &str, allowed: &[&str]) {
 }
 
 #[test]
-fn the_analysis_has_no_english() {
+fn analysis_has_no_user_facing_text() {
     assert_no_english("crates/analysis/src", &[]);
 }
 
 #[test]
-fn the_model_has_no_english() {
+fn model_has_no_user_facing_text() {
     // The exception is the value of `stored` in the JSON export.
     assert_no_english("crates/model/src", &["from {client}"]);
 }
 
 #[test]
-fn every_file_and_folder_that_the_documents_name_is_there() {
+fn paths_mentioned_in_docs_exist() {
     let paths = walk(root());
     let is_path = |name: &&str| {
         let extensions = [".rs", ".js", ".ts", ".mjs", ".css", ".toml"];
         let directories = ["crates/", "src/", "tests/", "xtask/"];
-        name.chars().all(|letter| letter.is_ascii_alphanumeric() || "./-_".contains(letter))
+        name.chars()
+            .all(|character| character.is_ascii_alphanumeric() || "./-_".contains(character))
             && (extensions.iter().any(|it| name.ends_with(it))
                 || directories.iter().any(|it| name.starts_with(it)))
     };
@@ -124,7 +125,7 @@ fn every_file_and_folder_that_the_documents_name_is_there() {
 }
 
 #[test]
-fn a_name_is_found_as_a_whole_only() {
+fn uses_matches_whole_identifiers_only() {
     assert!(uses("let now = Instant::now();", "Instant"));
     assert!(uses("use std::time::Duration;", "std::time"));
     assert!(!uses("let instants = Instants;", "Instant"));

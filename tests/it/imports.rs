@@ -1,5 +1,4 @@
-//! Checks that no two source files import each other, directly or through others. Cargo rules out
-//! cycles only between crates.
+//! Checks that source files have no import cycles, which Cargo prevents only between crates.
 //!
 //! A module and its own descendants may import each other. A name that is imported through a
 //! re-export counts as imported from the file that defines it.
@@ -17,22 +16,23 @@ type ModulePath = Vec<String>;
 type Imports = BTreeMap<ModulePath, Vec<(String, ModulePath)>>;
 
 fn read_imports(path: &Path, module: ModulePath, imports: &mut Imports) {
-    let name = path.file_stem().expect("it has a name").to_string_lossy().into_owned();
+    let name = path.file_stem().expect("the path has a file name").to_string_lossy().into_owned();
     if path.is_dir() {
-        for entry in fs::read_dir(path).expect("the folder can be read") {
-            let child = entry.expect("the folder can be read").path();
-            let stem = child.file_stem().expect("it has a name").to_string_lossy().into_owned();
-            let is_own = ["mod", "lib", "main"].contains(&stem.as_str());
-            let inner = module.iter().cloned().chain((!is_own).then_some(stem)).collect();
+        for entry in fs::read_dir(path).expect("the directory is readable") {
+            let child = entry.expect("the directory is readable").path();
+            let stem =
+                child.file_stem().expect("the path has a file name").to_string_lossy().into_owned();
+            let is_module_root = ["mod", "lib", "main"].contains(&stem.as_str());
+            let inner = module.iter().cloned().chain((!is_module_root).then_some(stem)).collect();
             read_imports(&child, inner, imports);
         }
     } else if path.extension().is_some_and(|it| it == "rs") {
-        let text = fs::read_to_string(path).expect("the file can be read");
+        let text = fs::read_to_string(path).expect("the file is readable");
         let file = syn::parse_file(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
-        let own = imports.entry(module).or_default();
+        let file_imports = imports.entry(module).or_default();
         for item in file.items {
             if let Item::Use(item) = item {
-                flatten(&item.tree, Vec::new(), own);
+                flatten(&item.tree, Vec::new(), file_imports);
             }
         }
     }
@@ -55,18 +55,18 @@ fn flatten(tree: &UseTree, mut path: ModulePath, into: &mut Vec<(String, ModuleP
     into.push((name, path));
 }
 
-/// Returns the file that defines what `path` names in the file `from`. For a name from another crate,
-/// that is `from` itself.
+/// Returns the file that defines the item that `path` refers to in the file `from`. Returns `from`
+/// itself for an item from another crate.
 fn defining_file(imports: &Imports, from: &[String], path: &[String]) -> ModulePath {
     let mut module = from.to_vec();
-    for (place, segment) in path.iter().enumerate() {
+    for (index, segment) in path.iter().enumerate() {
         let child = [&module[..], std::slice::from_ref(segment)].concat();
         match segment.as_str() {
             "crate" => module.clear(),
             "super" => drop(module.pop()),
             "self" => {}
             _ if imports.contains_key(&child) => module = child,
-            _ if place == 0 => break,
+            _ if index == 0 => break,
             _ => {
                 let reexport = imports[&module].iter().find(|(name, _)| name == segment);
                 return reexport
@@ -80,8 +80,8 @@ fn defining_file(imports: &Imports, from: &[String], path: &[String]) -> ModuleP
 /// Returns the files that are part of a cycle, or lie between two cycles.
 fn files_in_cycles(imports: &Imports) -> BTreeSet<String> {
     let mut edges = BTreeSet::new();
-    for (from, own) in imports {
-        let targets = own.iter().map(|(_, path)| defining_file(imports, from, path));
+    for (from, file_imports) in imports {
+        let targets = file_imports.iter().map(|(_, path)| defining_file(imports, from, path));
         // Imports of a descendant count, so that a cycle cannot hide in a submodule.
         let others = targets.filter(|to| !from.starts_with(to));
         edges.extend(others.map(|to| (from.join("::"), to.join("::"))));
@@ -96,10 +96,10 @@ fn files_in_cycles(imports: &Imports) -> BTreeSet<String> {
 }
 
 #[test]
-fn no_files_import_each_other_except_a_module_and_its_descendants() {
+fn source_files_have_no_import_cycles() {
     let root = Path::new(env!("CARGO_MANIFEST_DIR"));
-    let crates = fs::read_dir(root.join("crates")).expect("the folder can be read");
-    let crates = crates.map(|entry| entry.expect("the folder can be read").path());
+    let crates = fs::read_dir(root.join("crates")).expect("the directory is readable");
+    let crates = crates.map(|entry| entry.expect("the directory is readable").path());
     let mut found = BTreeMap::new();
     for package in crates.chain([root.into(), root.join("xtask")]) {
         let mut imports = Imports::new();
@@ -111,7 +111,7 @@ fn no_files_import_each_other_except_a_module_and_its_descendants() {
 }
 
 #[test]
-fn a_cycle_through_a_reexport_is_found() {
+fn detects_cycle_through_reexport() {
     let path = |text: &str| text.split_terminator("::").map(String::from).collect::<ModulePath>();
     let imports = Imports::from([
         (path(""), vec![("B".into(), path("b::B"))]),

@@ -1,6 +1,6 @@
-"""Runs the recipes that the page shows. `cargo xtask test --only snippets` runs this.
+"""Tests the recipes that the page shows. Run with `cargo xtask test --only snippets`.
 
-Each test class names its file in `recipe`. A report starts as ">", and each writer appends its name.
+Each test class names its file in `recipe`. The report starts as ">", and each writer appends its name.
 """
 
 import os
@@ -39,7 +39,7 @@ def read(recipe):
 
 
 def statements(recipe):
-    """The statements of an SQL recipe, with parameters as psycopg2 spells them."""
+    """Returns the statements of an SQL recipe, with parameters in psycopg2 syntax."""
     code = re.sub(r":(\w+)", r"%(\1)s", re.sub("--.*", "", read(recipe)))
     return [statement for statement in code.split(";") if statement.strip()]
 
@@ -66,30 +66,30 @@ def reset_database(recipe):
 
 
 def wait_until_blocked():
-    """Returns when a session of PostgreSQL waits for a lock."""
+    """Waits until a PostgreSQL session is blocked on a lock."""
     eventually(lambda: query("SELECT pid FROM pg_locks WHERE NOT granted")[0])
 
 
 class Writer:
-    """A recipe that changes the report.
+    """Tests for a recipe that updates the report.
 
-    `write(change)` runs it, and returns whether the storage accepted the write. The recipe calls
-    `change` between its read and its write. `stored()` returns the report.
+    `write(change)` runs the recipe and returns whether storage accepted the write. The recipe calls
+    `change` between its read and its write. `stored()` returns the stored report.
     """
 
-    def test_a_lone_writer_succeeds_again_and_again(self):
+    def test_sequential_writes_succeed(self):
         self.assertTrue(self.write(lambda body: body + "A"))
         self.assertTrue(self.write(lambda body: body + "B"))
         self.assertEqual(self.stored(), ">AB")
 
 
 class VersionCheck(Writer):
-    def test_the_late_writer_is_refused_and_succeeds_after_it_reads_again(self):
-        def overtaken(body):
+    def test_stale_write_is_rejected_and_retry_succeeds(self):
+        def let_b_write_first(body):
             self.assertTrue(self.write(lambda body: body + "B"))
             return body + "A"
 
-        self.assertFalse(self.write(overtaken))
+        self.assertFalse(self.write(let_b_write_first))
         self.assertEqual(self.stored(), ">B")
         self.assertTrue(self.write(lambda body: body + "A"))
         self.assertEqual(self.stored(), ">BA")
@@ -122,23 +122,23 @@ class SqlVersion(SqlWriter, VersionCheck, unittest.TestCase):
 class RowLock(SqlWriter, Writer, unittest.TestCase):
     recipe = "row-lock.sql"
 
-    def test_the_second_writer_waits_and_nothing_is_lost(self):
-        def meet_b(body):
+    def test_second_writer_blocks_and_no_update_is_lost(self):
+        def start_concurrent_writer(body):
             pool.submit(self.write, lambda body: body + "B")
             wait_until_blocked()
             return body + "A"
 
         with ThreadPoolExecutor() as pool:
-            self.write(meet_b)
+            self.write(start_concurrent_writer)
         self.assertEqual(self.stored(), ">AB")
 
-    def test_a_frozen_writer_loses_the_row_and_cannot_commit(self):
-        def freeze_until_b_has_written(body):
+    def test_paused_writer_loses_row_lock_and_cannot_commit(self):
+        def pause_until_b_has_written(body):
             self.write(lambda body: body + "B")
             return body + "A"
 
         with self.assertRaises(psycopg2.Error):
-            self.write(freeze_until_b_has_written, timeout="1s")
+            self.write(pause_until_b_has_written, timeout="1s")
         self.assertEqual(self.stored(), ">B")
 
 
@@ -149,7 +149,7 @@ class Etcd(VersionCheck, unittest.TestCase):
         subprocess.check_output(["etcdctl", "put", "report/7", ">"])
 
     def write(self, change):
-        # The script's `change` passes the old text to this test, and waits for the new one.
+        # The script's `change` function sends the old text to this test and waits for the new text.
         script = "exec 3<&0 4>&1; change() { base64 -w0 >&4; echo >&4; cat <&3; }\n" + read(self.recipe)
         pipe = subprocess.PIPE
         with subprocess.Popen(["bash", "-c", script], stdin=pipe, stdout=pipe, text=True) as bash:
@@ -162,7 +162,7 @@ class Etcd(VersionCheck, unittest.TestCase):
         get = ["etcdctl", "get", "report/7", "--print-value-only"]
         return subprocess.check_output(get, text=True).removesuffix("\n")
 
-    def test_special_characters_and_empty_text_are_kept(self):
+    def test_special_characters_and_empty_text_are_preserved(self):
         for text in ["""-x "a" 'b' \\n $HOME %s é\t\n\ndel report/7""", ""]:
             self.assertTrue(self.write(lambda _: text))
             self.assertTrue(self.write(lambda body: body))
@@ -179,13 +179,13 @@ class AwsWriter(VersionCheck):
             return False
         return True
 
-    def test_a_lost_answer_does_not_look_like_a_conflict(self):
-        def lose_answer(body):
-            aws.loses_next_answer = True
+    def test_lost_response_is_not_mistaken_for_conflict(self):
+        def drop_response(body):
+            aws.drop_next_response = True
             return body + "A"
 
         with self.assertRaisesRegex(ClientError, "500"):
-            self.write(lose_answer)
+            self.write(drop_response)
         self.assertEqual(self.stored(), ">A")
 
 
@@ -232,7 +232,7 @@ class IdempotentReceiver(unittest.TestCase):
             query(self.pay, {"key": f"invoice-{invoice}", "invoice": invoice, "amount": 900})
         self.assertEqual(query("SELECT invoice FROM payment ORDER BY 1"), [(1,), (2,)])
 
-    def test_two_requests_at_once_pay_once(self):
+    def test_concurrent_requests_pay_once(self):
         with ThreadPoolExecutor() as pool, connect() as connection, connection.cursor() as first:
             first.execute("BEGIN;" + self.pay, self.payment)
             second = pool.submit(query, self.pay, self.payment)
@@ -241,7 +241,7 @@ class IdempotentReceiver(unittest.TestCase):
             second.result()
         self.assertEqual(query("TABLE payment"), [(4711, 900)])
 
-    def test_a_failed_payment_does_not_use_up_its_key(self):
+    def test_failed_payment_does_not_consume_key(self):
         with self.assertRaises(psycopg2.IntegrityError):
             query(self.pay, self.payment | {"amount": 0})
         query(self.pay, self.payment)
@@ -251,7 +251,7 @@ class IdempotentReceiver(unittest.TestCase):
 class IdempotentRequest(unittest.TestCase):
     recipe = "idempotency-key.http"
 
-    def test_a_request_that_is_sent_twice_pays_once(self):
+    def test_duplicate_request_pays_once(self):
         @Request.application
         def receiver(request):
             [pay] = statements(IdempotentReceiver.recipe)
@@ -268,12 +268,12 @@ class IdempotentRequest(unittest.TestCase):
             self.assertEqual(query("TABLE payment"), [(4711, 900)])
 
 
-class Folder(unittest.TestCase):
+class RecipeFiles(unittest.TestCase):
     def test_every_recipe_has_a_test(self):
         tested = [case.recipe for case in unittest.TestCase.__subclasses__() if hasattr(case, "recipe")]
         self.assertCountEqual(os.listdir(RECIPES), tested)
 
-    def test_every_line_fits_into_64_columns(self):
+    def test_every_line_fits_in_64_columns(self):
         lines = [line for recipe in os.listdir(RECIPES) for line in read(recipe).splitlines()]
         self.assertEqual([line for line in lines if len(line) > 64], [])
 

@@ -1,4 +1,4 @@
-"""PostgreSQL, etcd and an emulator of AWS, on free ports of the loopback."""
+"""Starts PostgreSQL, etcd and an AWS emulator on free loopback ports."""
 
 import logging
 import os
@@ -23,14 +23,14 @@ def free_port():
         return listener.getsockname()[1]
 
 
-def folder():
-    made = tempfile.TemporaryDirectory()
-    addModuleCleanup(made.cleanup)
-    return made.name
+def temp_dir():
+    directory = tempfile.TemporaryDirectory()
+    addModuleCleanup(directory.cleanup)
+    return directory.name
 
 
 def eventually(attempt):
-    """Returns the first result of `attempt` that is no exception, within a minute."""
+    """Retries `attempt` for up to a minute until it stops raising, and returns its result."""
     deadline = time.monotonic() + 60
     while True:
         try:
@@ -43,7 +43,7 @@ def eventually(attempt):
 
 def serve(port, command, stop=signal.SIGKILL, user=None):
     quiet = subprocess.DEVNULL
-    server = subprocess.Popen(command, cwd=folder(), stdout=quiet, stderr=quiet, user=user)
+    server = subprocess.Popen(command, cwd=temp_dir(), stdout=quiet, stderr=quiet, user=user)
     addModuleCleanup(server.wait)
     addModuleCleanup(server.send_signal, stop)
     eventually(lambda: socket.create_connection((HOST, port)).close())
@@ -58,20 +58,20 @@ def start_etcd():
 
 
 def start_postgres():
-    port, programs, data = free_port(), sorted(glob("/usr/lib/postgresql/*/bin"))[-1], folder()
+    port, bin_dir, data = free_port(), sorted(glob("/usr/lib/postgresql/*/bin"))[-1], temp_dir()
     # PostgreSQL refuses to run as root.
     user = "postgres" if os.getuid() == 0 else None
     if user:
         subprocess.check_call(["chown", user, data])
     os.environ.update(PGHOST=HOST, PGPORT=str(port), PGUSER="me", PGDATABASE="reports")
-    initdb = [f"{programs}/initdb", data, "--auth=trust", "--no-sync", "-U", "me"]
+    initdb = [f"{bin_dir}/initdb", data, "--auth=trust", "--no-sync", "-U", "me"]
     subprocess.check_output(initdb, user=user, cwd=data)
-    serve(port, [f"{programs}/postgres", "-D", data, "-h", HOST, "-k", data], signal.SIGQUIT, user)
-    eventually(lambda: subprocess.run([f"{programs}/createdb", "reports"], check=True, capture_output=True))
+    serve(port, [f"{bin_dir}/postgres", "-D", data, "-h", HOST, "-k", data], signal.SIGQUIT, user)
+    eventually(lambda: subprocess.run([f"{bin_dir}/createdb", "reports"], check=True, capture_output=True))
 
 
 def start_http(application):
-    """Serves a WSGI application, and returns its port."""
+    """Serves a WSGI application and returns its port."""
     logging.getLogger("werkzeug").setLevel(logging.ERROR)
     server = make_server(HOST, 0, application, threaded=True)
     threading.Thread(target=server.serve_forever, daemon=True).start()
@@ -79,17 +79,17 @@ def start_http(application):
 
 
 class Aws:
-    """DynamoDB and S3. They can fail to answer a request that they have carried out."""
+    """An emulator of DynamoDB and S3 that can execute a request and then return an error."""
 
     def __init__(self):
-        self.loses_next_answer = False
+        self.drop_next_response = False
         self.moto = DomainDispatcherApplication(create_backend_app)
-        url = f"http://{HOST}:{start_http(self.answer)}"
+        url = f"http://{HOST}:{start_http(self.handle)}"
         os.environ.update(AWS_ENDPOINT_URL=url, AWS_DEFAULT_REGION="us-east-1")
         os.environ.update(AWS_ACCESS_KEY_ID="test", AWS_SECRET_ACCESS_KEY="test")
 
     @Request.application
-    def answer(self, request):
+    def handle(self, request):
         response = Response.from_app(self.moto, request.environ, buffered=True)
-        is_lost, self.loses_next_answer = self.loses_next_answer, False
+        is_lost, self.drop_next_response = self.drop_next_response, False
         return Response(status=500) if is_lost else response

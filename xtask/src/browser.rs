@@ -1,4 +1,4 @@
-//! The browser tests, on the site that is in `dist/`.
+//! Runs the browser tests against the site in `dist/`.
 
 use std::env;
 use std::net::{Ipv4Addr, TcpListener};
@@ -12,7 +12,7 @@ use crate::packages::{self, MissingPrerequisite, Package};
 use crate::step::step;
 use crate::tools;
 
-/// Where systems install Chrome or Chromium.
+/// The usual names and install locations of Chrome and Chromium.
 const CHROMIUM_CANDIDATES: [&str; 6] = [
     "google-chrome",
     "chromium",
@@ -29,7 +29,7 @@ const ENGINE_PACKAGES: [Package; 4] = [
     ("xauth", "xauth"),
 ];
 
-/// Runs Playwright with these arguments.
+/// Runs the Playwright tests with the given arguments.
 pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
     let chromium = find_chromium(sh)?;
     let _folder = enter_test_dir(sh)?;
@@ -41,7 +41,8 @@ pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
     })
 }
 
-/// Builds a site with each tool that *Share* has a snippet for, and tests its figures.
+/// Builds a site with each generator for which *Share* offers a snippet, and tests the embedded
+/// figures.
 pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     packages::require(sh, &[("hugo", "hugo"), ("jekyll", "jekyll"), ("python3-pip", "pip3")])?;
     tools::require_npm_packages(sh, "tests/hosts")?;
@@ -51,8 +52,8 @@ pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     test(sh, &[&["--config=hosts".into()], arguments].concat())
 }
 
-/// Uses each function of the page once in Firefox and in WebKit. WebDriver drives them, because
-/// Playwright needs builds of its own for these two.
+/// Smoke-tests each feature of the page in Firefox and WebKit. Uses WebDriver because Playwright
+/// requires its own builds of these browsers.
 pub fn test_engines(sh: &Shell) -> Result<()> {
     packages::require(sh, &ENGINE_PACKAGES)?;
     let _folder = enter_test_dir(sh)?;
@@ -64,7 +65,7 @@ pub fn test_engines(sh: &Shell) -> Result<()> {
     })
 }
 
-/// Installs the tests' npm packages, and changes into their folder.
+/// Installs the tests’ npm packages and changes to the test directory.
 fn enter_test_dir(sh: &Shell) -> Result<PushDir<'_>> {
     tools::require_npm_packages(sh, "tests/browser")?;
     ensure!(
@@ -74,11 +75,11 @@ fn enter_test_dir(sh: &Shell) -> Result<PushDir<'_>> {
     Ok(sh.push_dir("tests/browser"))
 }
 
-/// Finds Chromium, and installs it if possible.
+/// Returns the path of Chromium, installing it if necessary and possible.
 fn find_chromium(sh: &Shell) -> Result<PathBuf> {
-    let chosen = env::var_os("CHROMIUM").filter(|value| !value.is_empty()).map(PathBuf::from);
+    let configured = env::var_os("CHROMIUM").filter(|value| !value.is_empty()).map(PathBuf::from);
     if let Some(chromium) =
-        chosen.or_else(|| CHROMIUM_CANDIDATES.iter().find_map(|name| which(name).ok()))
+        configured.or_else(|| CHROMIUM_CANDIDATES.iter().find_map(|name| which(name).ok()))
     {
         return Ok(chromium);
     }
@@ -90,8 +91,8 @@ fn find_chromium(sh: &Shell) -> Result<PathBuf> {
     Ok(which("chromium")?)
 }
 
-/// A free port for the tests' server, so that two runs at once do not use the same one.
+/// Returns a free port for the test server, so that concurrent runs do not collide.
 fn free_port() -> Result<u16> {
-    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).context("no port is free")?;
+    let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).context("no free port found")?;
     Ok(listener.local_addr()?.port())
 }

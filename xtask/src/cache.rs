@@ -1,4 +1,4 @@
-//! The folder of installed tools, which every checkout of the project shares.
+//! The cache of installed tools, shared by all checkouts of the project.
 
 use std::env;
 use std::ffi::OsString;
@@ -7,33 +7,38 @@ use std::path::{self, Path, PathBuf};
 
 use anyhow::{Context as _, Result};
 
-/// The folder that holds the installation with this name. If there is none, `fill` makes it.
+/// Returns the directory of the named installation, calling `install` to create it if it is
+/// missing.
 ///
-/// `fill` writes into a folder beside the final one, and only a complete folder gets the final
-/// name. So an interrupted installation is never mistaken for a finished one. If two runs need the
-/// same tool at once, the second waits for the first and uses its installation.
-pub fn get_or_install(name: &str, fill: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
+/// `install` writes to a temporary sibling directory that is renamed only on success, so an
+/// interrupted installation is never mistaken for a complete one. If two processes need the same
+/// tool concurrently, the second waits for the first and reuses its installation.
+pub fn get_or_install(name: &str, install: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
     let cache = cache_dir(|variable| env::var_os(variable))
-        .context("no place to install tools: set LOCK_SIMULATOR_CACHE to a folder")?;
-    install_in(&path::absolute(cache)?, name, fill)
+        .context("no cache directory for tools: set LOCK_SIMULATOR_CACHE")?;
+    install_in(&path::absolute(cache)?, name, install)
 }
 
-fn install_in(cache: &Path, name: &str, fill: impl FnOnce(&Path) -> Result<()>) -> Result<PathBuf> {
-    let whole = cache.join(name);
-    if whole.is_dir() {
-        return Ok(whole);
+fn install_in(
+    cache: &Path,
+    name: &str,
+    install: impl FnOnce(&Path) -> Result<()>,
+) -> Result<PathBuf> {
+    let installed = cache.join(name);
+    if installed.is_dir() {
+        return Ok(installed);
     }
 
     fs::create_dir_all(cache).with_context(|| format!("cannot create {}", cache.display()))?;
-    // The lock ends with the process that holds it, however that process ends.
+    // The file lock is released when this process exits, even if it crashes.
     let lock = cache.join(format!("{name}.lock"));
     let lock = File::create(&lock).with_context(|| format!("cannot create {}", lock.display()))?;
     if lock.try_lock().is_err() {
-        println!("    waiting for another run, which is installing {name}");
-        lock.lock().context("cannot lock the folder of tools")?;
+        println!("    waiting for another process to install {name}");
+        lock.lock().context("cannot lock the tool cache")?;
     }
-    if whole.is_dir() {
-        return Ok(whole);
+    if installed.is_dir() {
+        return Ok(installed);
     }
 
     let partial = cache.join(format!("{name}.partial"));
@@ -41,12 +46,14 @@ fn install_in(cache: &Path, name: &str, fill: impl FnOnce(&Path) -> Result<()>) 
         fs::remove_dir_all(&partial)
             .with_context(|| format!("cannot remove {}", partial.display()))?;
     }
-    fill(&partial)?;
-    fs::rename(&partial, &whole).with_context(|| format!("cannot create {}", whole.display()))?;
-    Ok(whole)
+    install(&partial)?;
+    fs::rename(&partial, &installed)
+        .with_context(|| format!("cannot create {}", installed.display()))?;
+    Ok(installed)
 }
 
-/// The place of the cache: the project's own variable, the user's cache folder, or its default.
+/// Returns `LOCK_SIMULATOR_CACHE` if it is set, or else a subdirectory of the user’s cache
+/// directory.
 fn cache_dir(variable: impl Fn(&str) -> Option<OsString>) -> Option<PathBuf> {
     let path = |name| variable(name).filter(|value| !value.is_empty()).map(PathBuf::from);
     path("LOCK_SIMULATOR_CACHE")
@@ -61,7 +68,7 @@ mod tests {
 
     use super::*;
 
-    /// The cache folder in an environment of just these variables.
+    /// Returns the cache directory for an environment that has only these variables.
     fn cache_dir_with(variables: &[(&str, &str)]) -> Option<PathBuf> {
         cache_dir(|name| {
             let (_, value) = variables.iter().find(|(variable, _)| *variable == name)?;
@@ -69,15 +76,15 @@ mod tests {
         })
     }
 
-    /// An empty folder for one test.
+    /// Creates an empty directory for one test.
     fn scratch_dir(test: &str) -> PathBuf {
         let folder = env::temp_dir().join(format!("xtask-{test}-{}", std::process::id()));
-        fs::create_dir_all(&folder).expect("the temporary folder is writable");
+        fs::create_dir_all(&folder).expect("the temporary directory is writable");
         folder
     }
 
     #[test]
-    fn the_projects_own_variable_comes_first() {
+    fn project_variable_takes_precedence() {
         let variables = [
             ("HOME", "/home/ann"),
             ("XDG_CACHE_HOME", "/var/ann"),
@@ -90,7 +97,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_variable_counts_as_unset() {
+    fn empty_variable_counts_as_unset() {
         assert_eq!(
             cache_dir_with(&[("LOCK_SIMULATOR_CACHE", ""), ("HOME", "/home/ann")]),
             Some("/home/ann/.cache/lock-simulator".into())
@@ -98,29 +105,29 @@ mod tests {
     }
 
     #[test]
-    fn an_installation_is_made_once() {
+    fn tool_is_installed_only_once() {
         let cache = scratch_dir("once");
         let first = install_in(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?));
         let second = install_in(&cache, "tool-1", |_| bail!("installed twice"));
         assert_eq!(
             first.expect("the first run installs"),
-            second.expect("the second run finds it")
+            second.expect("the second run reuses the installation")
         );
-        fs::remove_dir_all(cache).expect("the temporary folder can be removed");
+        fs::remove_dir_all(cache).expect("the temporary directory can be removed");
     }
 
     #[test]
-    fn a_failed_installation_is_begun_again() {
+    fn failed_installation_is_retried_from_scratch() {
         let cache = scratch_dir("again");
         let failed = install_in(&cache, "tool-1", |folder| {
             fs::create_dir(folder)?;
             fs::write(folder.join("half"), "")?;
             bail!("interrupted")
         });
-        assert!(failed.is_err(), "a failure was hidden");
-        let whole = install_in(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?))
+        assert!(failed.is_err(), "the error was swallowed");
+        let installed = install_in(&cache, "tool-1", |folder| Ok(fs::create_dir(folder)?))
             .expect("the second run installs");
-        assert!(!whole.join("half").exists(), "the first attempt was kept");
-        fs::remove_dir_all(cache).expect("the temporary folder can be removed");
+        assert!(!installed.join("half").exists(), "files from the failed attempt remain");
+        fs::remove_dir_all(cache).expect("the temporary directory can be removed");
     }
 }

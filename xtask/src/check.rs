@@ -1,4 +1,4 @@
-//! Every check of the project, in suites.
+//! Runs the project’s test suites.
 
 use std::env;
 
@@ -22,7 +22,8 @@ impl Suite {
             }),
             Suite::Dependencies => {
                 let deny = tools::CARGO_DENY.find_or_install(sh)?;
-                // Advisories change without a commit and need GitHub, so a workflow checks them.
+                // Advisories change without a commit and require access to GitHub, so only CI
+                // checks them.
                 step("Dependencies", || {
                     Ok(cmd!(sh, "{deny} --workspace --locked check bans licenses sources").run()?)
                 })
@@ -36,7 +37,7 @@ impl Suite {
     }
 }
 
-/// Runs the selected suites, and lists those for which this machine lacks something.
+/// Runs the selected suites, and lists those that were skipped for a missing prerequisite.
 pub fn run(sh: &Shell, selection: &SuiteSelection) -> Result<()> {
     let suites = Suite::value_variants().iter().copied().filter(|it| selection.includes(*it));
     let is_ci = env::var("CI").is_ok_and(|value| value == "true");
@@ -44,23 +45,23 @@ pub fn run(sh: &Shell, selection: &SuiteSelection) -> Result<()> {
     Ok(())
 }
 
-/// Stops at the first failure. Returns the summary.
+/// Runs each suite and returns a summary. Stops at the first failure.
 fn run_each(
     suites: impl IntoIterator<Item = Suite>,
     is_ci: bool,
     mut run: impl FnMut(Suite) -> Result<()>,
 ) -> Result<String> {
-    let mut left_out = String::new();
+    let mut skipped = String::new();
     for suite in suites {
         if let Err(error) = run(suite) {
-            left_out += &format!("\n  {suite:?}: {}", error.downcast::<MissingPrerequisite>()?);
+            skipped += &format!("\n  {suite:?}: {}", error.downcast::<MissingPrerequisite>()?);
         }
     }
-    if left_out.is_empty() {
+    if skipped.is_empty() {
         return Ok("All selected checks passed.".into());
     }
-    ensure!(!is_ci, "with CI=true, only a flag may exclude a suite. Left out:{left_out}");
-    Ok(format!("The checks that ran passed. Left out:{left_out}"))
+    ensure!(!is_ci, "with CI=true, a suite must be run or explicitly excluded. Skipped:{skipped}");
+    Ok(format!("All checks that could run passed. Skipped:{skipped}"))
 }
 
 fn run_lints(sh: &Shell) -> Result<()> {
@@ -69,9 +70,12 @@ fn run_lints(sh: &Shell) -> Result<()> {
     step("Lints", || {
         cmd!(sh, "cargo fmt --all --check").run()?;
         lint(sh, &[])?;
-        let page = ["--target", WASM_TARGET, "--no-default-features", "--features", "split"];
-        Ok(cmd!(sh, "cargo clippy --locked --bin lock-simulator {page...} -- --deny warnings")
-            .run()?)
+        let wasm_flags = ["--target", WASM_TARGET, "--no-default-features", "--features", "split"];
+        Ok(cmd!(
+            sh,
+            "cargo clippy --locked --bin lock-simulator {wasm_flags...} -- --deny warnings"
+        )
+        .run()?)
     })
 }
 
@@ -88,19 +92,19 @@ mod tests {
     }
 
     #[test]
-    fn a_suite_that_cannot_run_is_listed_and_the_next_one_is_tried() {
-        let summary = run_each(SUITES, false, fail_with_missing_tool).expect("nothing failed");
+    fn missing_prerequisite_skips_suite_and_continues() {
+        let summary = run_each(SUITES, false, fail_with_missing_tool).expect("no suite fails");
         assert!(summary.ends_with("Chromium: get Chromium\n  Engines: get Engines"), "{summary}");
     }
 
     #[test]
-    fn in_ci_a_suite_that_cannot_run_is_a_failure() {
+    fn missing_prerequisite_fails_in_ci() {
         assert!(run_each(SUITES, true, fail_with_missing_tool).is_err());
         assert!(run_each(SUITES, true, |_| Ok(())).is_ok());
     }
 
     #[test]
-    fn a_failure_is_never_taken_for_a_missing_program() {
+    fn test_failure_is_not_treated_as_missing_prerequisite() {
         assert!(run_each(SUITES, false, |_| bail!("a test failed")).is_err());
     }
 }

@@ -1,26 +1,27 @@
-//! The command line.
+//! The command-line interface.
 
 use clap::{Args, Parser, ValueEnum};
 
-/// Builds, serves and checks the simulator.
+/// Build, serve and test the simulator.
 #[derive(Debug, PartialEq, Eq, Parser)]
 #[command(
     bin_name = "cargo xtask",
-    after_help = "Missing tools are installed into $LOCK_SIMULATOR_CACHE, or else into your cache \
-                  folder.\n$CHROMIUM names the browser that the tests drive."
+    after_help = "Missing tools are installed into $LOCK_SIMULATOR_CACHE, or into your cache \
+                  directory if it is unset.\nSet $CHROMIUM to choose the browser for the tests."
 )]
 pub enum Command {
-    /// Serve the site on this machine, and rebuild it on every change.
+    /// Serve the site locally and rebuild it on every change.
     Serve {
-        /// The port. The default is the first free one from 8080 on.
+        /// The port to listen on. Defaults to the first free port, starting at 8080.
         #[arg(long)]
         port: Option<u16>,
     },
     /// Build the site into dist/.
     Build,
-    /// Write the generated files, and the generated parts of the documents.
+    /// Regenerate the generated files and the generated sections of the docs.
     Codegen,
-    /// Run every check that can run here. With CI=true, a check that cannot run is a failure.
+    /// Run all checks whose prerequisites are available. With CI=true, a missing prerequisite is a
+    /// failure.
     Test(SuiteSelection),
     /// Test the site in dist/ with Chromium.
     Browser {
@@ -28,7 +29,7 @@ pub enum Command {
         #[arg(last = true)]
         arguments: Vec<String>,
     },
-    /// Paste the snippets of the site in dist/ into real site generators, and test their figures.
+    /// Test the embed snippets from dist/ in real static site generators.
     Hosts {
         /// Arguments for Playwright.
         #[arg(last = true)]
@@ -43,46 +44,47 @@ pub enum Command {
     },
 }
 
-/// Checks that need the same programs. The fastest come first, so that mistakes show early.
+/// A group of checks with the same prerequisites. The fastest suites come first, so that failures
+/// show up early.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Suite {
     /// rustfmt, Clippy and rustdoc.
     Lints,
-    /// All tests that need nothing but Rust, with every input of each sweep.
+    /// All tests that require only Rust, with exhaustive sweeps.
     Native,
-    /// Licences and sources of the dependencies.
+    /// Dependency licenses and sources.
     Dependencies,
-    /// The release build into dist/, which the next two suites test.
+    /// The release build in dist/, which the two browser suites test.
     Build,
-    /// The page in Chromium.
+    /// Browser tests in Chromium.
     Chromium,
-    /// The page in Firefox and WebKit.
+    /// Browser tests in Firefox and WebKit.
     Engines,
-    /// The code that the page recommends, on real servers.
+    /// The recommended code snippets, run against real servers.
     Snippets,
-    /// The model against real lock services.
+    /// Conformance of the model with real lock services.
     Conformance,
 }
 
-/// Which suites `test` runs.
+/// The flags that select which suites `test` runs.
 #[derive(Debug, PartialEq, Eq, Args)]
 pub struct SuiteSelection {
-    /// Only the lints and all native tests.
+    /// Run only the lints and the native tests.
     #[arg(long, conflicts_with = "only")]
     quick: bool,
-    /// Only these suites.
+    /// Run only these suites.
     #[arg(long, value_delimiter = ',', value_name = "SUITES")]
     only: Vec<Suite>,
-    /// Leave out the suites that need a browser.
+    /// Skip the suites that need a browser.
     #[arg(long)]
     no_browser: bool,
-    /// Leave out the suites that need real servers.
+    /// Skip the suites that need real servers.
     #[arg(long)]
     no_servers: bool,
 }
 
 impl SuiteSelection {
-    /// Whether the flags ask for a suite.
+    /// Returns whether the flags select `suite`.
     pub fn includes(&self, suite: Suite) -> bool {
         let is_excluded = match suite {
             Suite::Lints | Suite::Native => false,
@@ -103,13 +105,13 @@ mod tests {
     }
 
     #[test]
-    fn serve_takes_a_port_or_none() {
+    fn serve_accepts_optional_port() {
         assert_eq!(parse("serve"), Some(Command::Serve { port: None }));
         assert_eq!(parse("serve --port 9000"), Some(Command::Serve { port: Some(9000) }));
     }
 
     #[test]
-    fn test_runs_all_checks_but_those_left_out() {
+    fn test_flags_select_suites() {
         use Suite::*;
         let suites = |line| -> Vec<Suite> {
             let Some(Command::Test(selection)) = parse(line) else { panic!("{line}") };
@@ -126,20 +128,20 @@ mod tests {
     }
 
     #[test]
-    fn what_follows_conformance_goes_to_the_harness() {
+    fn conformance_forwards_arguments_to_harness() {
         let arguments = vec!["run".to_string(), "service=redis".to_string()];
-        let wanted = Some(Command::Conformance { arguments });
-        assert_eq!(parse("conformance run service=redis"), wanted);
+        let expected = Some(Command::Conformance { arguments });
+        assert_eq!(parse("conformance run service=redis"), expected);
     }
 
     #[test]
-    fn what_follows_the_dashes_goes_to_playwright() {
+    fn browser_forwards_arguments_after_dashes_to_playwright() {
         let arguments = vec!["--headed".to_string(), "size".to_string()];
         assert_eq!(parse("browser -- --headed size"), Some(Command::Browser { arguments }));
     }
 
     #[test]
-    fn anything_else_is_no_command() {
+    fn rejects_invalid_command_lines() {
         for line in [
             "",
             "deploy",
@@ -149,7 +151,7 @@ mod tests {
             "build now",
             "browser size",
         ] {
-            assert_eq!(parse(line), None, "{line:?} was taken for a command");
+            assert_eq!(parse(line), None, "{line:?} was accepted");
         }
     }
 }

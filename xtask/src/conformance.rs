@@ -1,4 +1,4 @@
-//! Tests the model, and the code that the page recommends, on real services.
+//! Tests the model and the recommended code snippets against real services.
 
 use std::path::PathBuf;
 
@@ -11,7 +11,7 @@ use crate::packages::{self, MissingPrerequisite, Package};
 use crate::step::step;
 use crate::{cache, tools};
 
-/// The Python packages of the snippets.
+/// The requirements file for the snippet tests.
 const SNIPPET_REQUIREMENTS: &str = "tests/snippets/requirements.txt";
 
 const LOCK_SERVICES: [Package; 4] = [
@@ -21,7 +21,7 @@ const LOCK_SERVICES: [Package; 4] = [
     ("default-jre-headless", "java"),
 ];
 
-/// The harness needs these to compile its client of etcd.
+/// The packages that the harness needs to compile its etcd client.
 const PROTOC_PACKAGES: [Package; 2] = [
     ("protobuf-compiler", "protoc"),
     ("libprotobuf-dev", "/usr/include/google/protobuf/descriptor.proto"),
@@ -44,18 +44,21 @@ const CLIENT_PACKAGES: &[Package] = &[
     ("maven", "mvn"),
 ];
 
-/// A client in each language but Go. They need nothing from conda-forge.
+/// Clients that cover every language except Go and need nothing from conda-forge.
 const QUICK_CLIENTS: [&str; 5] = ["postgres", "redis-py", "node-redlock", "shedlock", "curator"];
 
 fn require_harness(sh: &Shell) -> Result<()> {
     ensure!(
         cfg!(all(target_os = "linux", target_arch = "x86_64")),
-        MissingPrerequisite("it needs Linux on x86-64. Use the container `rust:bookworm`.".into())
+        MissingPrerequisite(
+            "the harness requires Linux on x86-64. Use the `rust:bookworm` container.".into()
+        )
     );
     packages::require(sh, &[&LOCK_SERVICES[..], &PROTOC_PACKAGES].concat())
 }
 
-/// Runs the harness in `crates/harness`. Without arguments, it tries a sample of the table.
+/// Runs the harness in `crates/harness`. Without arguments, the harness runs a sample of the
+/// matrix.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     require_harness(sh)?;
     let mut harness =
@@ -74,7 +77,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     step("Real lock services", || Ok(harness.run()?))
 }
 
-/// Whether `clients` may need Kubernetes or Consul with these arguments.
+/// Returns whether `clients` may need Kubernetes or Consul when run with these arguments.
 fn needs_conda(arguments: &[String]) -> bool {
     let mut names = arguments
         .iter()
@@ -84,16 +87,17 @@ fn needs_conda(arguments: &[String]) -> bool {
     names.peek().is_none() || names.any(|it| ["client-go", "consul"].contains(&it.as_str()))
 }
 
-/// The folder with Kubernetes and Consul. Debian 12 has neither.
+/// Installs Kubernetes and Consul, which Debian 12 does not package, and returns their directory.
 fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     let packages = ["kubernetes-server=1.34.3", "consul=1.7.3"];
     cache::get_or_install(&packages.join("-").replace('=', "-"), |root| {
         ensure!(
             which("micromamba").is_ok(),
             MissingPrerequisite(format!(
-                "Kubernetes and Consul are missing. Install micromamba, which needs no root \
-                 (https://mamba.readthedocs.io), or put kube-apiserver and consul on the PATH. To leave \
-                 them out, name other clients: `cargo xtask conformance clients {}`",
+                "Kubernetes and Consul are missing. Install micromamba \
+                 (https://mamba.readthedocs.io), which does not require root, or put kube-apiserver \
+                 and consul on the PATH. To skip them, list other clients: \
+                 `cargo xtask conformance clients {}`",
                 QUICK_CLIENTS.join(" ")
             ))
         );
@@ -104,11 +108,11 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     })
 }
 
-/// Checks the harness itself, and then tries the samples.
+/// Lints and tests the harness, then runs a sample of the matrix and of the client cases.
 pub fn test(sh: &Shell) -> Result<()> {
     require_harness(sh)?;
     tools::require_linters(sh)?;
-    step("Lints and tests of the harness", || {
+    step("Harness lints and tests", || {
         lint(sh, &["--package", "locksim-harness"])?;
         Ok(cmd!(sh, "cargo test --locked --package locksim-harness").run()?)
     })?;
@@ -117,11 +121,11 @@ pub fn test(sh: &Shell) -> Result<()> {
     run(sh, &arguments.map(String::from).collect::<Vec<_>>())
 }
 
-/// Runs the code that the page recommends, on real servers and on emulators.
+/// Runs the recommended code snippets against real servers and emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
     packages::require(sh, SNIPPET_PACKAGES)?;
     let packages = tools::python_packages(sh, SNIPPET_REQUIREMENTS)?;
-    step("The code that the page recommends", || {
+    step("Snippet tests", || {
         Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
     })
 }

@@ -1,9 +1,9 @@
-//! The project's tasks: building the site, serving it and checking it.
+//! Development tasks for building, serving and testing the site.
 //!
-//! Run as `cargo xtask <command>`. A command first installs the tools that it needs and that are
-//! missing, most of them into a cache folder of this project.
+//! Run as `cargo xtask <command>`. Each command first installs any missing tools that it needs,
+//! mostly into the project’s cache directory.
 
-#![expect(clippy::disallowed_methods, reason = "only the simulator must work without the clock")]
+#![expect(clippy::disallowed_methods, reason = "only the simulator has to avoid the system clock")]
 
 mod browser;
 mod cache;
@@ -41,7 +41,7 @@ fn main() -> ExitCode {
     }
 }
 
-/// Carries a command out in the project's folder.
+/// Runs a command in the project root.
 fn run(command: &Command) -> Result<()> {
     let sh = Shell::new()?;
     sh.change_dir(project_root()?);
@@ -56,10 +56,10 @@ fn run(command: &Command) -> Result<()> {
     }
 }
 
-/// The folder of the checkout, which is the one above this package's.
+/// Returns the project root, which is the parent of this package’s directory.
 fn project_root() -> Result<PathBuf> {
-    let package = env::var_os("CARGO_MANIFEST_DIR")
-        .context("this program has to be started by cargo, as `cargo xtask`")?;
+    let package =
+        env::var_os("CARGO_MANIFEST_DIR").context("this program must be run as `cargo xtask`")?;
     let mut folder = PathBuf::from(package);
     folder.pop();
     Ok(folder)

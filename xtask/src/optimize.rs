@@ -1,4 +1,4 @@
-//! Makes WebAssembly modules smaller, on all cores, and only those that the last build did not have.
+//! Optimizes WebAssembly modules for size, in parallel, reusing the results of the previous build.
 
 use std::cmp::Reverse;
 use std::path::{Path, PathBuf};
@@ -11,17 +11,17 @@ use xshell::{Shell, cmd};
 
 const SCRIPT: &str = "xtask/optimize.mjs";
 
-/// A module, and where its result is kept.
+/// A module to optimize, and the path of its cached result.
 struct Job<'a> {
     module: &'a Path,
     size: usize,
     cache_path: PathBuf,
 }
 
-/// Replaces each module. `cache` keeps the results until the next build.
+/// Optimizes each module in place. The `cache` directory keeps the results for the next build.
 pub fn optimize(sh: &Shell, modules: &[PathBuf], cache: &Path) -> Result<()> {
     sh.create_dir(cache)?;
-    // The lock file has the version of Binaryen.
+    // The lockfile is part of the cache key because it pins the Binaryen version.
     let tool =
         Sha256::new_with_prefix(sh.read_file("xtask/package-lock.json")? + &sh.read_file(SCRIPT)?);
     let mut jobs = Vec::new();
@@ -36,13 +36,13 @@ pub fn optimize(sh: &Shell, modules: &[PathBuf], cache: &Path) -> Result<()> {
     }
 
     let cores = thread::available_parallelism().map_or(1, usize::from);
-    let start = |share: Vec<&Job>| {
-        let files = share.iter().flat_map(|job| [job.module, &job.cache_path]);
-        // It warns of the names in each module, which it drops anyway.
+    let start = |batch: Vec<&Job>| {
+        let files = batch.iter().flat_map(|job| [job.module, &job.cache_path]);
+        // Capture stderr because Binaryen warns about each module’s names, which it strips anyway.
         Command::from(cmd!(sh, "node {SCRIPT} {files...}"))
             .stderr(Stdio::piped())
             .spawn()
-            .context("Node.js cannot be started")
+            .context("cannot start Node.js")
     };
     let missing = jobs.iter().filter(|job| !job.cache_path.exists()).collect();
     for process in
@@ -62,18 +62,18 @@ pub fn optimize(sh: &Shell, modules: &[PathBuf], cache: &Path) -> Result<()> {
     Ok(stale.try_for_each(|file| sh.remove_path(file))?)
 }
 
-/// Divides jobs into at most so many shares of about the same size. None is empty.
-fn balance_jobs<'a>(mut jobs: Vec<&'a Job<'a>>, most: usize) -> Vec<Vec<&'a Job<'a>>> {
+/// Splits `jobs` into at most `max_batches` non-empty batches of roughly equal total size.
+fn balance_jobs<'a>(mut jobs: Vec<&'a Job<'a>>, max_batches: usize) -> Vec<Vec<&'a Job<'a>>> {
     jobs.sort_by_key(|job| Reverse(job.size));
-    let mut shares = vec![Vec::<&Job>::new(); most.min(jobs.len())];
+    let mut batches = vec![Vec::<&Job>::new(); max_batches.min(jobs.len())];
     for job in jobs {
-        if let Some(share) =
-            shares.iter_mut().min_by_key(|it| it.iter().map(|job| job.size).sum::<usize>())
+        if let Some(batch) =
+            batches.iter_mut().min_by_key(|it| it.iter().map(|job| job.size).sum::<usize>())
         {
-            share.push(job);
+            batch.push(job);
         }
     }
-    shares
+    batches
 }
 
 #[cfg(test)]
@@ -81,16 +81,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_large_module_has_a_core_to_itself_and_no_process_starts_without_work() {
+    fn large_module_gets_own_batch_and_no_batch_is_empty() {
         let jobs = [2, 9, 3, 1].map(|size| Job {
             module: Path::new(""),
             size,
             cache_path: PathBuf::new(),
         });
-        let sizes = |share: Vec<&Job>| share.iter().map(|job| job.size).collect::<Vec<usize>>();
-        let divided: Vec<_> =
+        let sizes = |batch: Vec<&Job>| batch.iter().map(|job| job.size).collect::<Vec<usize>>();
+        let balanced: Vec<_> =
             balance_jobs(jobs.iter().collect(), 2).into_iter().map(sizes).collect();
-        assert_eq!(divided, [vec![9], vec![3, 2, 1]]);
+        assert_eq!(balanced, [vec![9], vec![3, 2, 1]]);
         assert!(balance_jobs(Vec::new(), 2).is_empty());
     }
 }

@@ -1,4 +1,4 @@
-//! Programs that come with the system's own packages.
+//! Installs system packages.
 
 use std::fmt;
 use std::path::Path;
@@ -9,7 +9,8 @@ use xshell::{Shell, cmd};
 
 use crate::step::step;
 
-/// This machine lacks something that cannot be installed from here. The text says how to get it.
+/// The error for a prerequisite that cannot be installed automatically. The message explains how to
+/// install it.
 #[derive(Debug)]
 pub struct MissingPrerequisite(pub String);
 
@@ -21,19 +22,21 @@ impl fmt::Display for MissingPrerequisite {
 
 impl std::error::Error for MissingPrerequisite {}
 
-/// The name of a Debian package, and a program on the `PATH` or an absolute path that it provides.
+/// A Debian package name, and a file that the package provides: either an executable on the `PATH`
+/// or an absolute path.
 pub type Package = (&'static str, &'static str);
 
-/// Installs the packages that are missing.
+/// Installs any of `packages` that are missing.
 ///
 /// # Errors
 ///
-/// [`Missing`], unless the user is root and apt has all of them.
+/// Returns [`MissingPrerequisite`] if a package is missing, unless the user is root and apt can
+/// install it.
 pub fn require(sh: &Shell, packages: &[Package]) -> Result<()> {
-    let is_there = |file: &str| {
+    let is_installed = |file: &str| {
         if file.starts_with('/') { Path::new(file).exists() } else { which(file).is_ok() }
     };
-    let missing = packages.iter().filter(|(_, file)| !is_there(file));
+    let missing = packages.iter().filter(|(_, file)| !is_installed(file));
     let names: &Vec<&str> = &missing.map(|(name, _)| *name).collect();
     if names.is_empty() {
         return Ok(());
@@ -48,11 +51,11 @@ pub fn require(sh: &Shell, packages: &[Package]) -> Result<()> {
     ensure!(which("apt-get").is_ok() && is_root(), missing());
     step(&format!("Installing {list}"), || {
         cmd!(sh, "apt-get update").run()?;
-        let trial = cmd!(sh, "apt-get install --simulate {names...}").quiet().ignore_stdout();
-        ensure!(trial.run().is_ok(), missing());
+        let dry_run = cmd!(sh, "apt-get install --simulate {names...}").quiet().ignore_stdout();
+        ensure!(dry_run.run().is_ok(), missing());
         Ok(cmd!(sh, "apt-get install --yes --no-install-recommends {names...}")
             .env("DEBIAN_FRONTEND", "noninteractive")
-            // At this run level, Debian does not start the services that it installs.
+            // Run level 1 keeps Debian from starting the services that it installs.
             .env("RUNLEVEL", "1")
             .run()?)
     })

@@ -1,7 +1,7 @@
-//! Makes a release of what Trunk has built.
+//! Turns Trunk’s output into a release.
 //!
-//! All files that the page loads move into a folder whose name is a hash of their content. So no
-//! cache and no open tab mixes the files of two releases. Each page also gets a content security
+//! All files that the page loads are moved into a directory named after their content hash, so
+//! caches and open tabs never mix files from two releases. Each page also gets a content security
 //! policy.
 
 use std::path::{Path, PathBuf};
@@ -16,7 +16,7 @@ use crate::{site_url, tools};
 /// The files in `dist/` that the page loads.
 const APP_FILES: [&str; 8] = [
     "check.css",
-    "colours.css",
+    "colors.css",
     "figure.css",
     "page.css",
     "start.js",
@@ -30,9 +30,9 @@ const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wa
                       'unsafe-inline'; img-src 'self' blob: data:; connect-src 'self'; \
                       frame-src 'self'; base-uri 'self'; form-action 'none'";
 
-/// Makes a release of the site in `dist/`. `address` is where it will be published, if known.
-pub fn finalize(sh: &Shell, address: Option<&str>) -> Result<()> {
-    step("Making a release of it", || {
+/// Turns the site in `dist/` into a release. `url` is where it will be published, if known.
+pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
+    step("Finalizing the release", || {
         let esbuild = tools::npm_program(sh, "esbuild")?;
         for script in ["lock-simulator.js", "start.js", "sw.js"] {
             let file = Path::new("dist").join(script);
@@ -48,23 +48,24 @@ pub fn finalize(sh: &Shell, address: Option<&str>) -> Result<()> {
         let pages = sh.read_dir("dist")?.into_iter().filter(is_page);
         for page in pages {
             let html = sh.read_file(&page)?;
-            // A packed page has its files and its policy in it.
+            // A packed page already inlines its files and has its own policy.
             if !html.contains("Content-Security-Policy") {
                 sh.write_file(page, with_csp(&prefix_file_names(&html, &folder))?)?;
             }
         }
         allow_figures(sh, "dist/embedding.html")?;
-        address.map_or(Ok(()), |address| site_url::write_site_url(sh, address))
+        url.map_or(Ok(()), |url| site_url::write_site_url(sh, url))
     })
 }
 
-/// Adds the figure's script and its worker to the policy of a page. An element's frame inherits it.
+/// Allows the figure’s script and worker in a page’s policy, which the iframe of a
+/// `<lock-simulator>` element inherits.
 fn allow_figures(sh: &Shell, page: &str) -> Result<()> {
     let figure = sh.read_file("dist/v1/index.html")?;
     let hash = figure
         .split('\'')
         .find(|part| part.starts_with("sha256-"))
-        .context("the figure has no hash")?;
+        .context("the figure has no script hash")?;
     let html = sh.read_file(page)?.replacen(
         "; style-src",
         &format!(" '{hash}'; worker-src blob:; style-src"),
@@ -73,7 +74,8 @@ fn allow_figures(sh: &Shell, page: &str) -> Result<()> {
     Ok(sh.write_file(page, html)?)
 }
 
-/// Moves the files and the program's chunks into their folder, and returns its name.
+/// Moves the app files and WebAssembly chunks into a content-hashed directory, and returns its
+/// name.
 fn move_to_hashed_dir(sh: &Shell) -> Result<String> {
     let mut files = sh.read_dir("dist")?;
     files.retain(|file| {
@@ -85,27 +87,28 @@ fn move_to_hashed_dir(sh: &Shell) -> Result<String> {
         hash.update(Sha256::digest(sh.read_binary_file(file)?));
     }
     let folder = format!("app-{:.16x}", hash.finalize());
-    let to = sh.create_dir(Path::new("dist").join(&folder))?;
+    let destination = sh.create_dir(Path::new("dist").join(&folder))?;
     for file in files {
-        sh.copy_file(&file, &to)?;
+        sh.copy_file(&file, &destination)?;
         sh.remove_path(file)?;
     }
     Ok(folder)
 }
 
-/// Puts the folder before the name of each of the files in a text.
+/// Prefixes every app file name in `text` with `folder`.
 fn prefix_file_names(text: &str, folder: &str) -> String {
     APP_FILES
         .iter()
         .fold(text.to_string(), |text, file| text.replace(file, &format!("{folder}/{file}")))
 }
 
-/// Adds the content security policy to a page, before everything that it applies to.
+/// Inserts the content security policy into a page, ahead of everything that it applies to.
 fn with_csp(html: &str) -> Result<String> {
     let meta = format!(
         "<meta http-equiv=\"Content-Security-Policy\" content=\"{CONTENT_SECURITY_POLICY}\">"
     );
-    let head = html.find("<meta ").context("the page has no head that could have a policy")?;
+    let head =
+        html.find("<meta ").context("the page has no <meta> tag to insert the policy before")?;
     Ok(format!("{}{meta}{}", &html[..head], &html[head..]))
 }
 
@@ -114,16 +117,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_file_is_named_with_its_folder_and_nothing_else_is() {
+    fn prefixes_only_app_file_names() {
         let html = "<link href=./page.css><script src=../start.js data-script=./lock-simulator.js></script>";
-        let wanted = "<link href=./a/page.css><script src=../a/start.js data-script=./a/lock-simulator.js></script>";
-        assert_eq!(prefix_file_names(html, "a"), wanted);
+        let expected = "<link href=./a/page.css><script src=../a/start.js data-script=./a/lock-simulator.js></script>";
+        assert_eq!(prefix_file_names(html, "a"), expected);
         assert_eq!(prefix_file_names("<lock-simulator>", "a"), "<lock-simulator>");
     }
 
     #[test]
-    fn the_policy_comes_first_in_the_head() {
-        let page = with_csp("<html lang=en><meta charset=utf-8>").expect("a head");
+    fn policy_comes_first_in_head() {
+        let page = with_csp("<html lang=en><meta charset=utf-8>").expect("the page has a meta tag");
         assert!(
             page.starts_with("<html lang=en><meta http-equiv=\"Content-Security-Policy\""),
             "{page}"

@@ -1,4 +1,4 @@
-//! Building the site and serving it, both with Trunk.
+//! Builds and serves the site with Trunk.
 
 use std::collections::BTreeMap;
 use std::ffi::OsString;
@@ -13,54 +13,55 @@ use crate::stamp::Stamp;
 use crate::step::step;
 use crate::{release, site_url, split, tools};
 
-/// The ports that `serve` tries when it is not told one.
+/// The ports that `serve` tries if none is specified.
 const PORTS: std::ops::Range<u16> = 8080..8180;
 
-/// What the programs are compiled from.
+/// The inputs of the Rust build.
 const SOURCES: [&str; 7] =
     [".cargo", "Cargo.lock", "Cargo.toml", "askama.toml", "assets", "crates", "src"];
 
-/// What else the site is made from.
+/// The additional inputs of the site build.
 const SITE_SOURCES: [&str; 6] =
     ["LICENSE-APACHE", "LICENSE-MIT", "Trunk.toml", "index.html", "style", "xtask"];
 
-/// How the names of the variables begin that change what Cargo, Trunk or `xtask/pack.mjs` make.
+/// Prefixes of the environment variables that affect the output of Cargo, Trunk or
+/// `xtask/pack.mjs`.
 const BUILD_ENV_PREFIXES: [&str; 4] =
     ["CARGO_PROFILE_", "TRUNK_", "NPM_PACKAGE", "GITHUB_REPOSITORY"];
 
-/// Where the static figures wait to be packed.
-const PRERENDERED_DIR: &str = "target/stills";
+/// The staging directory for prerendered figures before they are packed.
+const PRERENDERED_DIR: &str = "target/prerendered";
 
-/// Builds the site into `dist/`, such that it works below any path.
+/// Builds the site into `dist/`. The result can be served from any base path.
 pub fn build(sh: &Shell) -> Result<()> {
-    // These come first, so that they fail before the long build and not after it.
-    let address = site_url::from_env()?;
+    // Check these first, so that they fail before the long build.
+    let url = site_url::from_env()?;
     tools::require_npm_packages(sh, "xtask")?;
-    let counts = |name: &OsString| {
+    let affects_build = |name: &OsString| {
         BUILD_ENV_PREFIXES.iter().any(|it| name.as_encoded_bytes().starts_with(it.as_bytes()))
     };
-    let variables: BTreeMap<_, _> = env::vars_os().filter(|(name, _)| counts(name)).collect();
-    let settings = format!("{address:?} {variables:?}");
-    let is_new = stamp(sh, "dist", &[&SOURCES[..], &SITE_SOURCES].concat(), &settings)?
+    let variables: BTreeMap<_, _> =
+        env::vars_os().filter(|(name, _)| affects_build(name)).collect();
+    let settings = format!("{url:?} {variables:?}");
+    let was_rebuilt = stamp(sh, "dist", &[&SOURCES[..], &SITE_SOURCES].concat(), &settings)?
         .run_if_stale(|| {
-            // Most of the time, the compiler keeps only one core busy with the program.
+            // Compiling the app uses only one core most of the time, so prerender in parallel.
             thread::scope(|scope| {
-                let other = sh.clone();
-                let stills = scope.spawn(move || prerender_figures(&other));
-                build_app(sh).and(
-                    stills.join().map_err(|_| anyhow!("the thread for the figures panicked"))?,
-                )
+                let figure_shell = sh.clone();
+                let figures = scope.spawn(move || prerender_figures(&figure_shell));
+                build_app(sh)
+                    .and(figures.join().map_err(|_| anyhow!("the prerendering thread panicked"))?)
             })?;
-            pack(sh, address.as_deref())?;
-            release::finalize(sh, address.as_deref())
+            pack(sh, url.as_deref())?;
+            release::finalize(sh, url.as_deref())
         })?;
-    if !is_new {
+    if !was_rebuilt {
         println!("==> dist/ is up to date");
     }
     Ok(())
 }
 
-/// The stamp of a step that fills a folder.
+/// Creates the stamp for a build step that writes to `folder`.
 fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<Stamp> {
     let root = sh.current_dir();
     Ok(Stamp {
@@ -71,20 +72,20 @@ fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<St
     })
 }
 
-/// Writes the pages and their program into `dist/`.
+/// Builds the pages and the WebAssembly app into `dist/`.
 fn build_app(sh: &Shell) -> Result<()> {
     let trunk = trunk(sh, "build")?;
     step("Building the site into dist/", || {
         Ok(trunk
             .args(["--release", "--locked", "--features", "split"])
-            // This variable overrides all other ways to set the compiler's flags.
+            // This variable overrides every other source of compiler flags.
             .env("CARGO_ENCODED_RUSTFLAGS", split::RUSTFLAGS)
             .run()?)
     })?;
-    step("Splitting the program into chunks", || split::split(sh, &wasm_bindgen(sh)?))
+    step("Splitting the app into chunks", || split::split(sh, &wasm_bindgen(sh)?))
 }
 
-/// Writes the static figures.
+/// Prerenders the figures, unless they are up to date.
 fn prerender_figures(sh: &Shell) -> Result<()> {
     let write = || {
         sh.remove_path(PRERENDERED_DIR)?;
@@ -93,13 +94,13 @@ fn prerender_figures(sh: &Shell) -> Result<()> {
     stamp(sh, PRERENDERED_DIR, &SOURCES, "")?.run_if_stale(write).map(drop)
 }
 
-/// Writes the figures into `dist/v1`, and the npm package beside them.
-fn pack(sh: &Shell, address: Option<&str>) -> Result<()> {
+/// Packs the figures into `dist/v1`, and the npm package into `dist/`.
+fn pack(sh: &Shell, url: Option<&str>) -> Result<()> {
     let package = "target/pack/npm";
     sh.remove_path("target/pack")?;
     step("Packing the figure", || {
         cmd!(sh, "node xtask/pack.mjs dist {PRERENDERED_DIR} {package}")
-            .env("SITE_ADDRESS", address.unwrap_or_default())
+            .env("SITE_ADDRESS", url.unwrap_or_default())
             .run()?;
         let npm = which::which("npm")?;
         let archive =
@@ -108,11 +109,12 @@ fn pack(sh: &Shell, address: Option<&str>) -> Result<()> {
     })
 }
 
-/// The path of Trunk's configuration for `serve`. With Node.js, it has a hook that packs the figure.
-/// That is not in `Trunk.toml`, because Trunk alone must work without Node.js.
+/// Returns the path of the Trunk configuration for `serve`. If Node.js is available, it includes a
+/// hook that packs the figure. The hook is not in `Trunk.toml` because plain Trunk must work
+/// without Node.js.
 fn serve_config(sh: &Shell) -> Result<&'static str> {
     if let Err(error) = tools::require_npm_packages(sh, "xtask") {
-        println!("The element and the single file are left out: {error:#}");
+        println!("Skipping the custom element and the single-file export: {error:#}");
         return Ok("Trunk.toml");
     }
     let config = sh.read_file("Trunk.toml")? + include_str!("../templates/serve.toml");
@@ -122,35 +124,37 @@ fn serve_config(sh: &Shell) -> Result<&'static str> {
 
 /// Runs `src/bin/codegen.rs`.
 pub fn codegen(sh: &Shell, arguments: &[&str]) -> Result<()> {
-    step("Generating HTML and pictures", || {
+    step("Generating HTML and images", || {
         Ok(cmd!(sh, "cargo run --locked --bin codegen -- {arguments...}").run()?)
     })
 }
 
-/// Serves the site on this machine only, building it again at every change. It is larger and slower
-/// than the one that [`build`] makes, but it is built faster.
+/// Serves the site on localhost and rebuilds it on every change. The result is larger and slower
+/// than that of [`build`], but it compiles faster.
 pub fn serve(sh: &Shell, port: Option<u16>) -> Result<()> {
     let port = match port {
-        Some(port) => port_if_free(port).with_context(|| format!("port {port} is taken"))?,
-        None => PORTS.into_iter().find_map(port_if_free).context("no port is free")?,
+        Some(port) => {
+            port_if_free(port).with_context(|| format!("port {port} is already in use"))?
+        }
+        None => PORTS.into_iter().find_map(port_if_free).context("no free port found")?,
     };
     let trunk = trunk(sh, "serve")?
         .args(["--config", serve_config(sh)?])
         .args(["--release=false", "--dist", "target/serve"])
         .args(["--address", "127.0.0.1", "--disable-address-lookup"])
         .args(["--port", &port.to_string()]);
-    println!("==> Building the site, then serving it at http://127.0.0.1:{port}/ (Ctrl-C ends it)");
+    println!("==> Building the site, then serving it at http://127.0.0.1:{port}/ (Ctrl-C to stop)");
     exec_command(trunk)
 }
 
-/// Replaces this process, so that a signal for it reaches the command.
+/// Replaces this process with `command`, so that the command receives its signals.
 #[cfg(unix)]
 fn exec_command(command: Cmd<'_>) -> Result<()> {
     use std::os::unix::process::CommandExt as _;
-    Err(std::process::Command::from(command).exec()).context("Trunk cannot be started")
+    Err(std::process::Command::from(command).exec()).context("cannot start Trunk")
 }
 
-/// Windows sends Ctrl-C to every process of the console.
+/// Runs `command` as a child process. Windows sends Ctrl-C to every process in the console.
 #[cfg(not(unix))]
 fn exec_command(command: Cmd<'_>) -> Result<()> {
     Ok(command.run()?)
@@ -160,7 +164,7 @@ fn wasm_bindgen(sh: &Shell) -> Result<PathBuf> {
     tools::wasm_bindgen(&sh.read_file("Cargo.lock")?)?.find_or_install(sh)
 }
 
-/// A command of Trunk. It finds wasm-bindgen on the `PATH`, so it downloads no program itself.
+/// Builds a Trunk command with wasm-bindgen on the `PATH`, so that Trunk downloads nothing itself.
 fn trunk<'a>(sh: &'a Shell, command: &str) -> Result<Cmd<'a>> {
     tools::require_wasm_target(sh)?;
     let trunk = tools::TRUNK.find_or_install(sh)?;
@@ -171,7 +175,7 @@ fn trunk<'a>(sh: &'a Shell, command: &str) -> Result<Cmd<'a>> {
         .env("PATH", tools::prepend_to_path(&wasm_bindgen(sh)?)?))
 }
 
-/// The port, if nothing listens on it.
+/// Returns `port` if it is free.
 fn port_if_free(port: u16) -> Option<u16> {
     TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok().map(|_| port)
 }

@@ -1,5 +1,4 @@
-//! Writes what other sites read about this one, such as link previews. They need full addresses,
-//! not relative paths.
+//! Writes the metadata that other sites read, such as link previews, which requires absolute URLs.
 
 use std::env;
 
@@ -8,12 +7,12 @@ use askama::Template;
 use serde_json::{Value, json};
 use xshell::Shell;
 
-/// The environment variable with the site's address.
+/// The environment variable that holds the site’s URL.
 const SITE_URL_VAR: &str = "SITE_ADDRESS";
 /// The file that tells other sites how to embed this one.
 const OEMBED_FILE: &str = "oembed.json";
 
-/// The address of the site's folder, if it is known.
+/// Reads the site’s base URL from the environment, if it is set.
 pub fn from_env() -> Result<Option<String>> {
     match env::var(SITE_URL_VAR) {
         Ok(text) if !text.is_empty() => normalize(&text).map(Some),
@@ -22,33 +21,36 @@ pub fn from_env() -> Result<Option<String>> {
     }
 }
 
-/// The address with a slash at its end. It is an error if it cannot be the address of a folder.
+/// Validates a base URL and ensures that it ends with a slash.
 fn normalize(text: &str) -> Result<String> {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
-    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "-._~:/%[]".contains(letter);
+    let is_allowed =
+        |character: char| character.is_ascii_alphanumeric() || "-._~:/%[]".contains(character);
     match host {
-        Some(host) if !host.is_empty() && !host.starts_with('/') && host.chars().all(is_plain) => {
+        Some(host)
+            if !host.is_empty() && !host.starts_with('/') && host.chars().all(is_allowed) =>
+        {
             Ok(format!("{}/", text.trim_end_matches('/')))
         }
         _ => bail!(
-            "{SITE_URL_VAR} is {text:?}; it has to be the address of the site’s folder, with http or \
-             https and without a query, such as https://someone.github.io/locks/"
+            "invalid {SITE_URL_VAR}: {text:?}. Expected the site’s base URL, with http or https \
+             and without a query, such as https://someone.github.io/locks/"
         ),
     }
 }
 
-/// Writes the site's address into the files in `dist/` that need it.
-pub fn write_site_url(sh: &Shell, address: &str) -> Result<()> {
+/// Writes the site’s URL into the files in `dist/` that need it.
+pub fn write_site_url(sh: &Shell, url: &str) -> Result<()> {
     let page = "dist/index.html";
-    sh.write_file(page, with_url_tags(&sh.read_file(page)?, address)?)?;
-    let missing = "dist/404.html";
-    let html = sh.read_file(missing)?;
-    sh.write_file(missing, html.replace("\"./\"", &format!("\"{address}\"")))?;
-    Ok(sh.write_file(format!("dist/{OEMBED_FILE}"), oembed(address)?.to_string())?)
+    sh.write_file(page, with_url_tags(&sh.read_file(page)?, url)?)?;
+    let not_found_page = "dist/404.html";
+    let html = sh.read_file(not_found_page)?;
+    sh.write_file(not_found_page, html.replace("\"./\"", &format!("\"{url}\"")))?;
+    Ok(sh.write_file(format!("dist/{OEMBED_FILE}"), oembed(url)?.to_string())?)
 }
 
 #[derive(Template)]
-#[template(path = "address-tags.html")]
+#[template(path = "url-tags.html")]
 struct UrlTags<'a> {
     url: &'a str,
 }
@@ -75,10 +77,10 @@ fn oembed(url: &str) -> Result<Value> {
     }))
 }
 
-/// Adds the tags that need the address, before the first link in the page's head.
+/// Inserts the tags that need the site’s URL before the page’s first `<link>` tag.
 fn with_url_tags(html: &str, url: &str) -> Result<String> {
-    let place = html.find("<link ").context("the page has no head with links")?;
-    Ok(format!("{}{}{}", &html[..place], UrlTags { url }, &html[place..]))
+    let index = html.find("<link ").context("the page has no <link> tag")?;
+    Ok(format!("{}{}{}", &html[..index], UrlTags { url }, &html[index..]))
 }
 
 #[cfg(test)]
@@ -86,15 +88,18 @@ mod tests {
     use super::{normalize, oembed, with_url_tags};
 
     #[test]
-    fn an_address_gets_a_slash_at_its_end() {
+    fn normalize_adds_trailing_slash() {
         for text in ["https://someone.github.io/locks", "https://someone.github.io/locks/"] {
-            assert_eq!(normalize(text).expect("an address"), "https://someone.github.io/locks/");
+            assert_eq!(
+                normalize(text).expect("the URL is valid"),
+                "https://someone.github.io/locks/"
+            );
         }
-        assert_eq!(normalize("http://[::1]:8080").expect("an address"), "http://[::1]:8080/");
+        assert_eq!(normalize("http://[::1]:8080").expect("the URL is valid"), "http://[::1]:8080/");
     }
 
     #[test]
-    fn the_error_for_a_wrong_address_says_what_is_allowed() {
+    fn invalid_url_error_describes_expected_format() {
         for text in [
             "locks",
             "/locks/",
@@ -104,18 +109,18 @@ mod tests {
             "https://a/?b",
             "https://a/\"b",
         ] {
-            let refused = normalize(text).expect_err("no address").to_string();
+            let error = normalize(text).expect_err("the URL is invalid").to_string();
             assert!(
-                refused.starts_with(&format!("SITE_ADDRESS is {text:?}; it has to be")),
-                "{refused}"
+                error.starts_with(&format!("invalid SITE_ADDRESS: {text:?}. Expected")),
+                "{error}"
             );
         }
     }
 
     #[test]
-    fn the_tags_with_the_address_come_before_the_links() {
+    fn url_tags_precede_existing_links() {
         let html = "<meta charset=utf-8><link href=icon.svg rel=icon><link href=a.css>";
-        let page = with_url_tags(html, "https://a.b/c/").expect("a head");
+        let page = with_url_tags(html, "https://a.b/c/").expect("the page has a link tag");
         assert!(
             page.starts_with(
                 "<meta charset=utf-8><link rel=\"canonical\" href=\"https://a.b/c/\">"
@@ -132,12 +137,12 @@ mod tests {
     }
 
     #[test]
-    fn the_oembed_answer_is_json_with_the_address_in_it() {
-        let answer = oembed("https://a.b/c/").expect("the template renders");
-        assert_eq!(answer["version"], "1.0");
-        assert_eq!(answer["type"], "rich");
-        assert_eq!(answer["thumbnail_url"], "https://a.b/c/social.png");
-        let html = answer["html"].as_str().expect("HTML");
+    fn oembed_response_contains_site_url() {
+        let response = oembed("https://a.b/c/").expect("the template renders");
+        assert_eq!(response["version"], "1.0");
+        assert_eq!(response["type"], "rich");
+        assert_eq!(response["thumbnail_url"], "https://a.b/c/social.png");
+        let html = response["html"].as_str().expect("HTML");
         assert!(html.starts_with("<iframe src=\"https://a.b/c/v1/\""), "{html}");
     }
 }

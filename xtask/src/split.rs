@@ -1,7 +1,8 @@
-//! Splits the program into the chunks that `src/app/lazy.rs` names.
+//! Splits the WebAssembly app into the chunks declared in `src/app/lazy.rs`.
 //!
-//! The splitter has to run between the compiler and wasm-bindgen, and Trunk has no step there. So
-//! this starts again from the compiler's output, and replaces the program that Trunk put in `dist/`.
+//! The splitter must run between the compiler and wasm-bindgen, where Trunk has no hook. This
+//! module therefore starts over from the compiler’s output and replaces the binary that Trunk put
+//! in `dist/`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
@@ -13,27 +14,28 @@ use xshell::{Shell, cmd};
 use crate::optimize::optimize;
 use crate::tools::{self, WASM_TARGET};
 
-/// The splitter needs the linker's relocations.
+/// Compiler flags that keep the linker’s relocations, which the splitter needs.
 pub const RUSTFLAGS: &str = "-Clink-args=--emit-relocs";
 
-/// Files that most readers fetch anyway. A module is in the first whose chunks all need it.
+/// Bundles that most users download anyway, each with its chunks. A module goes into the first
+/// bundle whose chunks all need it.
 const COMMON_BUNDLES: [(&str, &[&str]); 3] =
     [("common", &["page", "check"]), ("page", &["page"]), ("advice", &["advice"])];
 
-/// Writes the core, its script and the chunks into `dist/`.
+/// Writes the core module, its JavaScript glue and the chunks into `dist/`.
 pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
     let target = tools::target_dir(sh)?;
-    let program = sh.read_binary_file(target.join(WASM_TARGET).join("wasm/lock-simulator.wasm"))?;
+    let binary = sh.read_binary_file(target.join(WASM_TARGET).join("wasm/lock-simulator.wasm"))?;
     let scratch = sh.create_temp_dir()?;
     let folder = scratch.path();
     let main = folder.join("lock-simulator.wasm");
-    let mut options = Options::new(&program);
+    let mut options = Options::new(&binary);
     (options.output_dir, options.main_out_path) = (folder, &main);
     (options.link_name, options.main_module) = ("./chunks.js", "./lock-simulator.js");
     let split = transform(options).map_err(|error| anyhow!("{error:#}"))?;
-    ensure!(!split.split_modules.is_empty(), "the program has no chunks");
+    ensure!(!split.split_modules.is_empty(), "the splitter produced no chunks");
 
-    // The chunks call the core's functions by the names that the linker gave them.
+    // Keep the linker’s exports because the chunks call the core’s functions by those names.
     cmd!(
         sh,
         "{wasm_bindgen} --target web --no-typescript --keep-lld-exports --out-dir {folder} {main}"
@@ -44,39 +46,40 @@ pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
     sh.copy_file(core, "dist")?;
     join_modules(sh, folder, &group_modules(split.prefetch_map))?;
 
-    // As one script, it saves the browser a round trip.
+    // Bundling everything into one script saves the browser a round trip.
     let (esbuild, script) = (tools::npm_program(sh, "esbuild")?, folder.join("lock-simulator.js"));
     let bundle =
         cmd!(sh, "{esbuild} {script} --bundle --format=esm --log-level=error").quiet().read()?;
     Ok(sh.write_file("dist/lock-simulator.js", bundle)?)
 }
 
-/// The modules in each file, from the modules that each chunk needs.
+/// Groups modules into files, given the modules that each chunk needs.
 ///
-/// The splitter makes a module for each set of chunks that share code. Those are dozens, and most are
-/// tiny.
+/// The splitter creates one module for each set of chunks that share code, which results in dozens
+/// of mostly tiny modules.
 fn group_modules(
-    needs: impl IntoIterator<Item = (String, Vec<String>)>,
+    dependencies: impl IntoIterator<Item = (String, Vec<String>)>,
 ) -> BTreeMap<String, Vec<String>> {
     let mut users = BTreeMap::<String, BTreeSet<String>>::new();
-    for (chunk, modules) in needs {
+    for (chunk, modules) in dependencies {
         for module in modules {
             users.entry(module).or_default().insert(chunk.clone());
         }
     }
     let mut files = BTreeMap::<String, Vec<String>>::new();
     for (module, chunks) in users {
-        let only = chunks.first().filter(|_| chunks.len() == 1).map(String::as_str);
-        let usual = COMMON_BUNDLES
+        let sole_chunk = chunks.first().filter(|_| chunks.len() == 1).map(String::as_str);
+        let common = COMMON_BUNDLES
             .into_iter()
             .find(|(_, users)| users.iter().all(|it| chunks.contains(*it)));
-        let name = usual.map(|(name, _)| name).or(only).unwrap_or("shared");
+        let name = common.map(|(name, _)| name).or(sole_chunk).unwrap_or("shared");
         files.entry(format!("split_{name}.wasm")).or_default().push(module);
     }
     files
 }
 
-/// Writes these files into `dist/`, and tells the splitter's loader where each module is.
+/// Concatenates the modules of each file into `dist/`, and patches the splitter’s loader with each
+/// module’s byte range.
 fn join_modules(sh: &Shell, folder: &Path, files: &BTreeMap<String, Vec<String>>) -> Result<()> {
     let mut loader = sh.read_file(folder.join("chunks.js"))?;
     for (file, modules) in files {
@@ -86,7 +89,7 @@ fn join_modules(sh: &Shell, folder: &Path, files: &BTreeMap<String, Vec<String>>
             bytes.extend(sh.read_binary_file(folder.join(module).with_extension("wasm"))?);
             let (before, after) = loader
                 .split_once(&format!("\"./{module}.wasm\""))
-                .with_context(|| format!("the loader does not name {module}"))?;
+                .with_context(|| format!("the loader does not reference {module}"))?;
             loader = format!("{before}\"./{file}#{from}-{}\"{after}", bytes.len());
         }
         sh.write_file(Path::new("dist").join(file), bytes)?;
@@ -102,27 +105,27 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_module_is_in_the_file_of_a_usual_chunk_of_its_only_chunk_or_in_a_shared_one() {
-        let needs = [
+    fn modules_are_grouped_into_common_per_chunk_or_shared_files() {
+        let dependencies = [
             ("page", "ui all"),
             ("advice", "all sums"),
             ("share", "ui all sums both gif"),
             ("run", "both"),
             ("check", "all"),
         ];
-        let needs =
-            needs.map(|(chunk, it)| (chunk.into(), it.split(' ').map(Into::into).collect()));
-        let files: Vec<String> = group_modules(needs)
+        let dependencies =
+            dependencies.map(|(chunk, it)| (chunk.into(), it.split(' ').map(Into::into).collect()));
+        let files: Vec<String> = group_modules(dependencies)
             .iter()
             .map(|(file, it)| format!("{file}: {}", it.join(" ")))
             .collect();
-        let wanted = [
+        let expected = [
             "split_advice.wasm: sums",
             "split_common.wasm: all",
             "split_page.wasm: ui",
             "split_share.wasm: gif",
             "split_shared.wasm: both",
         ];
-        assert_eq!(files, wanted);
+        assert_eq!(files, expected);
     }
 }

@@ -1,4 +1,4 @@
-//! Leaves out a step of the build whose input has not changed.
+//! Skips build steps whose inputs have not changed.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -6,61 +6,64 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context as _, Result};
 use sha2::{Digest as _, Sha256};
 
-/// Folders that hold only what is built or fetched.
+/// Directories that contain only build output or downloads.
 const IGNORED_DIRS: [&str; 2] = ["node_modules", "target"];
 
-/// All that decides what a step makes, and what it has made.
+/// The inputs and output of a build step.
 pub struct Stamp {
-    /// Where the hash of the last time is kept.
+    /// The file that stores the hashes from the previous run.
     pub file: PathBuf,
-    /// Whatever counts and is in no file, such as the version of the compiler.
+    /// Inputs that are not files, such as the compiler version.
     pub settings: String,
-    /// Files and folders.
+    /// The input files and directories.
     pub inputs: Vec<PathBuf>,
-    /// A folder.
+    /// The output directory.
     pub output: PathBuf,
 }
 
 impl Stamp {
-    /// Does the work, unless input and output are as it left them the last time. Whether it did.
+    /// Runs `work` unless the inputs and output are unchanged since the previous run. Returns
+    /// whether it ran.
     pub fn run_if_stale(&self, work: impl FnOnce() -> Result<()>) -> Result<bool> {
         let input = self.input_hash()?;
         if fs::read_to_string(&self.file).ok() == Some(input.clone() + &self.output_hash()?) {
             return Ok(false);
         }
         work()?;
-        // If a file was saved meanwhile, nobody knows what the output was made from.
-        let made_from = if self.input_hash()? == input { input } else { String::new() };
+        // If an input changed during the build, the output may be stale, so record no input hash.
+        let recorded_input = if self.input_hash()? == input { input } else { String::new() };
         self.file.parent().map_or(Ok(()), fs::create_dir_all)?;
-        fs::write(&self.file, made_from + &self.output_hash()?)?;
+        fs::write(&self.file, recorded_input + &self.output_hash()?)?;
         Ok(true)
     }
 
     fn input_hash(&self) -> Result<String> {
-        let mut all = Sha256::new_with_prefix(&self.settings);
-        self.inputs.iter().try_for_each(|path| hash_path(path, &mut all))?;
-        Ok(format!("{:x}", all.finalize()))
+        let mut hasher = Sha256::new_with_prefix(&self.settings);
+        self.inputs.iter().try_for_each(|path| hash_path(path, &mut hasher))?;
+        Ok(format!("{:x}", hasher.finalize()))
     }
 
     fn output_hash(&self) -> Result<String> {
-        let mut all = Sha256::new();
-        hash_path(&self.output, &mut all)?;
-        Ok(format!("{:x}", all.finalize()))
+        let mut hasher = Sha256::new();
+        hash_path(&self.output, &mut hasher)?;
+        Ok(format!("{:x}", hasher.finalize()))
     }
 }
 
-/// Adds names and content of a file or a folder. One that is missing adds only its name.
-fn hash_path(path: &Path, into: &mut Sha256) -> Result<()> {
+/// Hashes the names and contents of a file or directory tree. A missing path contributes only its
+/// name.
+fn hash_path(path: &Path, hasher: &mut Sha256) -> Result<()> {
     let unreadable = || format!("cannot read {}", path.display());
-    into.update(path.as_os_str().as_encoded_bytes());
+    hasher.update(path.as_os_str().as_encoded_bytes());
     if path.is_file() {
-        into.update(Sha256::digest(fs::read(path).with_context(unreadable)?));
+        hasher.update(Sha256::digest(fs::read(path).with_context(unreadable)?));
     } else if path.is_dir() {
         let entries = fs::read_dir(path).with_context(unreadable)?;
-        let mut inner = entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>>>()?;
-        inner.retain(|it| !IGNORED_DIRS.iter().any(|name| it.ends_with(name)));
-        inner.sort();
-        inner.iter().try_for_each(|it| hash_path(it, into))?;
+        let mut children =
+            entries.map(|entry| Ok(entry?.path())).collect::<Result<Vec<PathBuf>>>()?;
+        children.retain(|it| !IGNORED_DIRS.iter().any(|name| it.ends_with(name)));
+        children.sort();
+        children.iter().try_for_each(|it| hash_path(it, hasher))?;
     }
     Ok(())
 }
@@ -72,8 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn work_is_done_again_after_a_change_of_input_settings_or_output_and_after_a_failure()
-    -> Result<()> {
+    fn reruns_after_failure_or_change_to_input_settings_or_output() -> Result<()> {
         let sh = xshell::Shell::new()?;
         let scratch = sh.create_temp_dir()?;
         let at = |name| scratch.path().join(name);

@@ -1,6 +1,6 @@
-//! The build tools: which versions the project uses, and how they are installed.
+//! Pins and installs the build tools.
 //!
-//! They come from Cargo, npm and rustup, which verify the checksum of each download.
+//! The tools come from Cargo, npm and rustup, all of which verify the checksum of each download.
 
 use std::env;
 use std::ffi::OsString;
@@ -15,13 +15,13 @@ use crate::packages::MissingPrerequisite;
 use crate::step::step;
 use crate::{cache, version};
 
-/// The oldest Node.js that the tools and tests run on.
+/// The oldest Node.js major version that the tools and tests support.
 const MIN_NODE_VERSION: u32 = 20;
 
-/// The target that the site's program is compiled for.
+/// The compilation target of the web app.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// A program from crates.io.
+/// An executable from crates.io, with a pinned version.
 pub struct Tool<'a> {
     program: &'a str,
     package: &'a str,
@@ -35,70 +35,75 @@ pub const MDBOOK: Tool = Tool { program: "mdbook", package: "mdbook", version: "
 pub const CARGO_DENY: Tool =
     Tool { program: "cargo-deny", package: "cargo-deny", version: "0.22.3" };
 
-/// wasm-bindgen in the version of a `Cargo.lock`. The program and the library exchange data in a
-/// format that changes with every version.
+/// Returns the wasm-bindgen CLI at the version pinned in `lock`, the contents of a `Cargo.lock`.
+/// The CLI must match the library because their data format changes with every version.
 pub fn wasm_bindgen(lock: &str) -> Result<Tool<'_>> {
-    let version =
-        version::from_lockfile(lock, "wasm-bindgen").context("Cargo.lock has no wasm-bindgen")?;
+    let version = version::from_lockfile(lock, "wasm-bindgen")
+        .context("wasm-bindgen is missing from Cargo.lock")?;
     Ok(Tool { program: "wasm-bindgen", package: "wasm-bindgen-cli", version })
 }
 
 impl Tool<'_> {
-    /// The path of the program: on the `PATH` if it has the right version there, else in the cache.
+    /// Returns the tool’s path. Uses the `PATH` if it has the pinned version, and otherwise
+    /// installs the tool into the cache.
     pub fn find_or_install(&self, sh: &Shell) -> Result<PathBuf> {
         let Self { program, package, version } = *self;
         if let Some(found) = which(program).ok().filter(|found| self.has_pinned_version(sh, found))
         {
             return Ok(found);
         }
-        // wasm-bindgen's lock file names versions that a registry may no longer offer. Cargo checks
-        // its downloads against the index all the same.
+        // wasm-bindgen’s lockfile pins versions that a registry may no longer offer. Cargo still
+        // verifies the downloads against the index without `--locked`.
         let locked = (program != "wasm-bindgen").then_some("--locked");
         let root = cache::get_or_install(&format!("{package}-{version}"), |root| {
-            step(&format!("Compiling {package} {version}, once (a few minutes)"), || {
-                // The tools have little to do, so optimizing them would cost more than it saves.
-                Ok(cmd!(sh, "cargo install --quiet {locked...} --root {root} {package}@{version} --bin {program}")
+            step(
+                &format!("Compiling {package} {version} (first use only, takes a few minutes)"),
+                || {
+                    // The tools do little work, so optimizing them would cost more time than it saves.
+                    Ok(cmd!(sh, "cargo install --quiet {locked...} --root {root} {package}@{version} --bin {program}")
                     .env("CARGO_PROFILE_RELEASE_LTO", "off")
                     .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
                     .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
                     .run()?)
-            })
+                },
+            )
         })?;
         let installed = root.join("bin").join(program).with_extension(env::consts::EXE_EXTENSION);
         ensure!(
             self.has_pinned_version(sh, &installed),
-            "{program} does not work; remove {} to install it anew",
+            "{program} does not work; remove {} to reinstall it",
             root.display()
         );
         Ok(installed)
     }
 
     fn has_pinned_version(&self, sh: &Shell, program: &Path) -> bool {
-        let answer = cmd!(sh, "{program} --version").quiet().ignore_stderr().read();
-        answer.is_ok_and(|answer| self.matches_version(&answer))
+        let output = cmd!(sh, "{program} --version").quiet().ignore_stderr().read();
+        output.is_ok_and(|output| self.matches_version(&output))
     }
 
-    /// Whether an answer to `--version` names the right version.
-    fn matches_version(&self, answer: &str) -> bool {
-        version::from_tool_output(answer) == Some(self.version)
+    /// Returns whether the output of `--version` reports the pinned version.
+    fn matches_version(&self, output: &str) -> bool {
+        version::from_tool_output(output) == Some(self.version)
     }
 }
 
-/// The `PATH`, with the folder of a program in front.
+/// Returns the `PATH` with the directory of `program` prepended.
 pub fn prepend_to_path(program: &Path) -> Result<OsString> {
     let path = env::var_os("PATH").unwrap_or_default();
     let folders = program.parent().map(PathBuf::from).into_iter().chain(env::split_paths(&path));
-    env::join_paths(folders).context("the folder of tools has a name that PATH cannot hold")
+    env::join_paths(folders)
+        .context("the tool directory contains a character that is invalid in PATH")
 }
 
-/// The path of a program from `xtask/package.json`.
+/// Returns the path of an executable from `xtask/package.json`, installing it if necessary.
 pub fn npm_program(sh: &Shell, name: &str) -> Result<PathBuf> {
     require_npm_packages(sh, "xtask")?;
     let folder = sh.current_dir().join("xtask").join("node_modules").join(".bin");
     which_in(name, Some(&folder), &folder).with_context(|| format!("npm did not install {name}"))
 }
 
-/// The path of npm, if Node.js is new enough.
+/// Returns the path of npm, or an error if Node.js is missing or too old.
 pub fn require_npm(sh: &Shell) -> Result<PathBuf> {
     let node = cmd!(sh, "node --version").quiet().ignore_stderr().read();
     let major = node.ok().and_then(|node| version::major(node.trim_start_matches('v')));
@@ -110,21 +115,23 @@ pub fn require_npm(sh: &Shell) -> Result<PathBuf> {
     Ok(npm)
 }
 
-/// Installs the npm packages of a folder, unless they match its lock file.
+/// Installs the npm packages in `folder`, unless they are newer than its lockfile.
 pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
     let npm = require_npm(sh)?;
     let _folder = sh.push_dir(folder);
-    let changed = |file| sh.current_dir().join(file).metadata().and_then(|it| it.modified()).ok();
-    // npm writes the first of these files at the end of an installation.
-    if changed("node_modules/.package-lock.json") < changed("package-lock.json") {
-        step(&format!("Installing the npm packages of {folder}"), || {
+    let modified_at =
+        |file| sh.current_dir().join(file).metadata().and_then(|it| it.modified()).ok();
+    // npm writes `node_modules/.package-lock.json` at the end of an installation.
+    if modified_at("node_modules/.package-lock.json") < modified_at("package-lock.json") {
+        step(&format!("Installing npm packages in {folder}"), || {
             Ok(cmd!(sh, "{npm} ci --no-audit --no-fund").run()?)
         })?;
     }
     Ok(())
 }
 
-/// Installs the Python packages of a requirements file into the cache. Returns their folder.
+/// Installs the Python packages from a requirements file into the cache, and returns their
+/// directory.
 pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
     let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
     cache::get_or_install(&name, |root| {
@@ -138,14 +145,14 @@ pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
     })
 }
 
-/// Makes sure that Rust can compile for the browser.
+/// Installs the WebAssembly target if it is missing.
 pub fn require_wasm_target(sh: &Shell) -> Result<()> {
     let libraries =
         cmd!(sh, "rustc --print target-libdir --target {WASM_TARGET}").quiet().read()?;
     if Path::new(&libraries).is_dir() { Ok(()) } else { rustup_add(sh, "target", WASM_TARGET) }
 }
 
-/// Makes sure that rustfmt and Clippy are installed.
+/// Installs rustfmt and Clippy if they are missing.
 pub fn require_linters(sh: &Shell) -> Result<()> {
     for (component, program) in [("rustfmt", "fmt"), ("clippy", "clippy")] {
         let probe = cmd!(sh, "cargo {program} --version").quiet().ignore_stdout().ignore_stderr();
@@ -160,20 +167,22 @@ fn rustup_add(sh: &Shell, kind: &str, name: &str) -> Result<()> {
     ensure!(
         which("rustup").is_ok(),
         MissingPrerequisite(format!(
-            "Rust's {kind} {name} is missing. Install https://rustup.rs to add it."
+            "the Rust {kind} {name} is missing. Install rustup (https://rustup.rs) to add it."
         ))
     );
-    step(
-        &format!("Adding Rust's {kind} {name}"),
-        || Ok(cmd!(sh, "rustup {kind} add {name}").run()?),
-    )
+    step(&format!("Adding the Rust {kind} {name}"), || {
+        Ok(cmd!(sh, "rustup {kind} add {name}").run()?)
+    })
 }
 
-/// Where Cargo builds. Users can move it.
+/// Returns Cargo’s target directory, which users can configure.
 pub fn target_dir(sh: &Shell) -> Result<PathBuf> {
     let metadata = cmd!(sh, "cargo metadata --no-deps --format-version 1").quiet().read()?;
     let metadata: serde_json::Value = serde_json::from_str(&metadata)?;
-    Ok(metadata["target_directory"].as_str().context("Cargo names no target folder")?.into())
+    Ok(metadata["target_directory"]
+        .as_str()
+        .context("cargo metadata reports no target directory")?
+        .into())
 }
 
 #[cfg(test)]
@@ -183,15 +192,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn wasm_bindgen_has_to_be_the_version_in_the_lock_file() {
-        let tool =
-            wasm_bindgen("name = \"wasm-bindgen\"\nversion = \"0.2.130\"\n").expect("it is locked");
-        assert!(tool.matches_version("wasm-bindgen 0.2.130"), "the same version");
-        assert!(!tool.matches_version("wasm-bindgen 0.2.131"), "another version");
+    fn wasm_bindgen_version_must_match_lockfile() {
+        let tool = wasm_bindgen("name = \"wasm-bindgen\"\nversion = \"0.2.130\"\n")
+            .expect("the version is pinned");
+        assert!(tool.matches_version("wasm-bindgen 0.2.130"), "the pinned version must match");
+        assert!(!tool.matches_version("wasm-bindgen 0.2.131"), "other versions must not match");
     }
 
     #[test]
-    fn wasm_opt_has_a_checksum_and_is_new_enough_for_the_compiler() {
+    fn binaryen_has_checksum_and_supports_compiler_output() {
         let lock: Value = serde_json::from_str(include_str!("../package-lock.json")).expect("JSON");
         let binaryen = &lock["packages"]["node_modules/binaryen"];
         assert!(binaryen["version"].as_str().and_then(version::major) >= Some(123));
@@ -199,7 +208,7 @@ mod tests {
     }
 
     #[test]
-    fn a_lock_file_without_wasm_bindgen_is_an_error() {
-        assert!(wasm_bindgen("").is_err(), "no version to install was found");
+    fn rejects_lockfile_without_wasm_bindgen() {
+        assert!(wasm_bindgen("").is_err(), "an empty lockfile pins no version");
     }
 }

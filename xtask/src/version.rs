@@ -1,17 +1,18 @@
-//! Versions, as tools report them and as `Cargo.lock` records them.
+//! Parses versions from tool output and from `Cargo.lock`.
 
-/// The version in a tool's answer to `--version`: its first word like `1.2` or `v1.2`.
-pub fn from_tool_output(answer: &str) -> Option<&str> {
-    let mut words = answer.split_whitespace().map(|word| word.trim_start_matches('v'));
-    words.find(|word| word.starts_with(|letter: char| letter.is_ascii_digit()))
+/// Extracts the version from the output of `--version`: the first word that looks like `1.2` or
+/// `v1.2`.
+pub fn from_tool_output(output: &str) -> Option<&str> {
+    let mut words = output.split_whitespace().map(|word| word.trim_start_matches('v'));
+    words.find(|word| word.starts_with(|character: char| character.is_ascii_digit()))
 }
 
-/// The major number of a version.
+/// Returns the major component of a version.
 pub fn major(version: &str) -> Option<u32> {
     version.split('.').next()?.parse().ok()
 }
 
-/// The version of a package in the text of a `Cargo.lock`.
+/// Returns the version of `package` from the contents of a `Cargo.lock`.
 pub fn from_lockfile<'a>(lock: &'a str, package: &str) -> Option<&'a str> {
     let name = format!("name = \"{package}\"");
     let mut lines = lock.lines();
@@ -24,7 +25,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_version_is_found_in_what_each_tool_answers() {
+    fn extracts_version_from_tool_output() {
         assert_eq!(from_tool_output("trunk 0.21.14\n"), Some("0.21.14"));
         assert_eq!(from_tool_output("wasm-bindgen 0.2.130"), Some("0.2.130"));
         assert_eq!(from_tool_output("wasm-opt version 132 (version_132)"), Some("132"));
@@ -33,14 +34,14 @@ mod tests {
     }
 
     #[test]
-    fn the_major_number_stands_before_the_first_dot() {
+    fn parses_major_version() {
         assert_eq!(major("132"), Some(132));
         assert_eq!(major("132.0.0"), Some(132));
         assert_eq!(major("unknown"), None);
     }
 
     #[test]
-    fn a_locked_version_is_that_of_the_package_with_exactly_this_name() {
+    fn lockfile_lookup_requires_exact_package_name() {
         let lock = "\
 [[package]]
 name = \"wasm-bindgen-macro\"

@@ -1,10 +1,10 @@
 name: Set up
-description: Installs Rust and Node.js, and restores the caches of a job.
+description: Installs Rust and Node.js, and restores the job's caches.
 
 runs:
   using: composite
   steps:
-    # Pinned, because the lints of a later release may find what this one does not.
+    # The toolchain is pinned because a later release may add lints that fail the build.
     - shell: bash
       run: |
         rustup toolchain install 1.95.0 --profile minimal --no-self-update

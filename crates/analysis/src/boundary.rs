@@ -1,23 +1,23 @@
-//! Finds the values of one duration at which the outcome of a run changes.
+//! Finds the values of a duration parameter at which the outcome class of a run changes.
 
 use locksim_model::{Duration, OutcomeClass};
 
-/// How precisely a boundary is found.
+/// The resolution of the bisection.
 const PRECISION: Duration = Duration::from_millis(1);
 
-/// The start of a range of values with one outcome.
+/// The start of a range of values that share an outcome class.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Boundary {
     /// The first value of the range, in whole milliseconds.
     pub from: Duration,
-    /// The outcome with this value, and with those up to the next boundary.
+    /// The outcome class from this value up to the next boundary.
     pub class: OutcomeClass,
 }
 
-/// Returns all boundaries from zero to `max`, the first of them at zero.
+/// Returns all boundaries between zero and `max`. The first boundary is always at zero.
 ///
-/// It samples the range in `parts` equal steps, and bisects wherever two samples differ. If the outcome
-/// changes and changes back between two samples, neither change is found.
+/// Samples the range in `parts` equal steps and bisects wherever adjacent samples differ. If the
+/// class changes and then changes back between two samples, both changes may be missed.
 pub fn find_boundaries(
     max: Duration,
     parts: u64,
@@ -56,20 +56,20 @@ mod tests {
         Duration::from_millis(millis)
     }
 
-    /// What is found between 0 and 1 s with so many parts, and how many values were tried.
-    fn find(parts: u64, ends: impl Fn(u64) -> OutcomeClass) -> (Vec<(u64, OutcomeClass)>, u32) {
-        let mut tried = 0;
+    /// Returns the boundaries between 0 and 1 s, in milliseconds, and the number of probes.
+    fn find(parts: u64, class_at: impl Fn(u64) -> OutcomeClass) -> (Vec<(u64, OutcomeClass)>, u32) {
+        let mut probes = 0;
         let found = find_boundaries(millis(1_000), parts, |value| {
-            tried += 1;
-            ends(value.as_millis())
+            probes += 1;
+            class_at(value.as_millis())
         });
-        (found.iter().map(|boundary| (boundary.from.as_millis(), boundary.class)).collect(), tried)
+        (found.iter().map(|boundary| (boundary.from.as_millis(), boundary.class)).collect(), probes)
     }
 
     #[test]
-    fn a_boundary_is_the_first_millisecond_of_what_follows_it() {
+    fn boundary_is_first_millisecond_of_new_class() {
         for first in 1..=1_000 {
-            let (found, tried) =
+            let (found, probes) =
                 find(
                     8,
                     |value| {
@@ -77,53 +77,53 @@ mod tests {
                     },
                 );
             assert_eq!(found, [(0, OutcomeClass::Safe), (first, OutcomeClass::Corrupted)]);
-            assert!(tried <= 9 + 7, "{tried} of 125 values between two samples");
+            assert!(probes <= 9 + 7, "{probes} probes exceed 9 samples plus 7 bisection steps");
         }
     }
 
     #[test]
-    fn several_boundaries_between_two_samples_are_all_found() {
+    fn finds_multiple_boundaries_between_samples() {
         let (found, _) = find(4, |value| match value {
             0..=600 => OutcomeClass::Safe,
             601..=602 => OutcomeClass::AtRisk,
             603..=640 => OutcomeClass::Corrupted,
             _ => OutcomeClass::Protected,
         });
-        let all = [
+        let expected = [
             (0, OutcomeClass::Safe),
             (601, OutcomeClass::AtRisk),
             (603, OutcomeClass::Corrupted),
             (641, OutcomeClass::Protected),
         ];
-        assert_eq!(found, all);
+        assert_eq!(found, expected);
     }
 
     #[test]
-    fn the_last_boundary_before_a_sample_says_how_the_run_ends_at_the_sample() {
+    fn last_boundary_before_sample_matches_sampled_class() {
         let (found, _) = find(4, |value| match value {
             100..200 | 240..260 => OutcomeClass::Corrupted,
             _ => OutcomeClass::Safe,
         });
         let at_sample = found.iter().rev().find(|(from, _)| *from <= 250);
         assert_eq!(at_sample.map(|(_, class)| *class), Some(OutcomeClass::Corrupted));
-        let all =
+        let expected =
             [(0, OutcomeClass::Safe), (100, OutcomeClass::Corrupted), (260, OutcomeClass::Safe)];
-        assert_eq!(found, all);
+        assert_eq!(found, expected);
     }
 
     #[test]
-    fn a_class_that_never_changes_takes_no_more_than_the_samples() {
+    fn constant_class_needs_no_bisection() {
         assert_eq!(find(10, |_| OutcomeClass::Safe), (vec![(0, OutcomeClass::Safe)], 11));
     }
 
     #[test]
-    fn a_class_may_come_back() {
+    fn finds_recurring_class() {
         let (found, _) = find(20, |value| match value {
             300..700 => OutcomeClass::Corrupted,
             _ => OutcomeClass::Safe,
         });
-        let back =
+        let expected =
             [(0, OutcomeClass::Safe), (300, OutcomeClass::Corrupted), (700, OutcomeClass::Safe)];
-        assert_eq!(found, back);
+        assert_eq!(found, expected);
     }
 }

@@ -1,4 +1,4 @@
-//! Finds where two runs part.
+//! Finds the point at which two runs diverge.
 
 use locksim_model::{
     Duration, EventKind, LockValue, Node, Ppm, RejectReason, ServerId, Time, Version, Write,
@@ -7,23 +7,28 @@ use locksim_model::{
 use super::annotation::annotate;
 use super::run::Run;
 
-/// The first moment at which two runs differ.
+/// The first difference between two runs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Difference {
-    /// When, since the beginning of the runs.
+    /// When the runs diverge, measured from their start.
     pub at: Time,
-    /// For each run, the number of its first step that the other run does not have in the same
-    /// place. `None`: the run has no more steps. The step can come later than `at`.
+    /// For each run, the number of the first step that differs, or `None` if the run has no more
+    /// steps. That step may occur later than `at`.
     pub steps: [Option<u32>; 2],
 }
 
-/// Finds the first moment at which two runs differ in who does what, and when. Details such as the
-/// token are ignored, so another service is no difference by itself.
-pub fn first_difference(this: &Run, that: &Run) -> Option<Difference> {
-    let several = [this, that].map(|run| run.multi_server_count().is_some());
-    let [these, those] = [this, that].map(|run| comparable_steps(run, several[0] == several[1]));
-    let alike = these.iter().zip(&those).take_while(|((_, this), (_, that))| this == that).count();
-    let next = [these.get(alike), those.get(alike)];
+/// Returns the first step at which two runs differ in actor, event kind or time. Details such as
+/// tokens are ignored, so using a different service does not by itself count as a difference.
+pub fn first_difference(left: &Run, right: &Run) -> Option<Difference> {
+    let is_multi_server = [left, right].map(|run| run.multi_server_count().is_some());
+    let [left_steps, right_steps] =
+        [left, right].map(|run| comparable_steps(run, is_multi_server[0] == is_multi_server[1]));
+    let common = left_steps
+        .iter()
+        .zip(&right_steps)
+        .take_while(|((_, left), (_, right))| left == right)
+        .count();
+    let next = [left_steps.get(common), right_steps.get(common)];
     let at = next.iter().flatten().map(|(_, step)| step.at).min()?;
     Some(Difference { at, steps: next.map(|step| step.map(|(number, _)| *number)) })
 }
@@ -36,26 +41,25 @@ struct ComparedStep {
     kind: EventKind,
 }
 
-/// The steps of a run, with their numbers. Without `each_server`, all servers count as one, and
-/// their single keys are left out. That makes a run with several servers comparable to one with a
-/// single server.
-fn comparable_steps(run: &Run, each_server: bool) -> Vec<(u32, ComparedStep)> {
-    let steps = (1..).zip(annotate(run).into_iter().filter(|moment| moment.is_step));
-    let steps = steps.filter_map(|(number, moment)| {
-        let event = run.trace.events.get(moment.event)?;
+/// Returns the numbered steps of a run. Unless `per_server` is set, all servers count as one and
+/// per-server key events are omitted, which makes a multi-server run comparable to a single-server
+/// run.
+fn comparable_steps(run: &Run, per_server: bool) -> Vec<(u32, ComparedStep)> {
+    let steps = (1..).zip(annotate(run).into_iter().filter(|annotated| annotated.is_step));
+    let steps = steps.filter_map(|(number, annotated)| {
+        let event = run.trace.events.get(annotated.event)?;
         let is_key = matches!(event.kind, EventKind::KeySet { .. } | EventKind::KeyRemoved { .. });
         let actor = match event.actor {
-            Node::Server(_) if !each_server => Node::Server(ServerId::FIRST),
+            Node::Server(_) if !per_server => Node::Server(ServerId::FIRST),
             actor => actor,
         };
         let step = ComparedStep { at: event.at, actor, kind: normalize_event(event.kind) };
-        (each_server || !is_key).then_some((number, step))
+        (per_server || !is_key).then_some((number, step))
     });
     steps.collect()
 }
 
-/// An event without the details that follow from the settings alone, or that later steps show
-/// anyway.
+/// Strips the event details that depend only on the settings or that later steps reveal anyway.
 fn normalize_event(kind: EventKind) -> EventKind {
     let (until, version) = (Time::ZERO, Version::default());
     match kind {

@@ -1,7 +1,8 @@
-//! What went wrong in a run, for whom, and why. Everything that is said about how a run ends only
-//! puts this into words.
+//! Determines which violations occurred in a run, whom they affected, and why. All text about the
+//! outcome of a run is derived from this diagnosis.
 //!
-//! Causes are not guessed from the events. They are found by running again without them.
+//! Causes are not inferred from the events. They are found by rerunning the simulation without
+//! them.
 
 use std::cell::RefCell;
 
@@ -14,44 +15,47 @@ use locksim_params::{Key, Resolved, ranges, schema};
 
 use super::run::work_overlaps;
 
-/// About how many events the search for one smallest set of causes may simulate.
+/// The approximate number of events that one search for a smallest cause set may simulate.
 const MAX_SEARCH_EVENTS: usize = 300_000;
 
 /// The diagnosis of a run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Diagnosis {
-    /// How the run ended.
+    /// The outcome class of the run.
     pub class: OutcomeClass,
-    /// Its harms, the worst first.
+    /// The violations, most severe first.
     pub findings: Vec<Finding>,
 }
 
-/// One harm of a run.
+/// One violation in a run, with its causes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
-    /// What happened. A late write is reported only if nothing was lost, done twice or done at
-    /// once, and a missed job only if the job runs again.
+    /// The violated property. A late write is reported only if there was no lost update, duplicate
+    /// or overlap, and a missed job only if the job eventually runs again.
     pub property: Property,
-    /// Whose data was lost, who wrote late or twice, or who went without the lock. In alphabetical
+    /// The clients that lost data, wrote late or twice, or never acquired the lock, in alphabetical
     /// order.
     pub affected_clients: Vec<ClientId>,
-    /// A smallest set without which the harm disappears. If each of two faults is enough, it has
-    /// both. In a very long run with many suspects it is only minimal: none of it can be left out.
+    /// A smallest set of causes whose removal eliminates the violation. If either of two faults is
+    /// sufficient, the set contains both. For a very long run with many candidates, the set is only
+    /// minimal: no element can be dropped, but a smaller set may exist.
     pub causes: Vec<Cause>,
-    /// What else the harm needs: without any one of these, it disappears too. If it needs one of
-    /// several faults, and no fault is named otherwise, all of those are here.
+    /// Other necessary conditions: removing any one of them also eliminates the violation. If the
+    /// violation needs any one of several faults and no fault is listed otherwise, all of those
+    /// faults are included.
     pub conditions: Vec<Cause>,
 }
 
-/// Whether a property does harm in a run. A late write does none where a check rules a loss out.
+/// Returns whether a property counts as violated. A late write does not count if the storage check
+/// rules out a lost update.
 pub fn is_violated(property: Property, outcome: &Outcome) -> bool {
     property.severity() < OutcomeClass::Incomplete
         && property.occurred_in(outcome)
         && !(property == Property::LateWrite && outcome.is_protected)
 }
 
-fn affected_clients(harm: Property, trace: &Trace) -> Vec<ClientId> {
-    let mut victims = match harm {
+fn affected_clients(property: Property, trace: &Trace) -> Vec<ClientId> {
+    let mut clients = match property {
         Property::LostUpdate => overwritten_clients(trace),
         Property::LeaseOverlap => first_lease_overlap(trace).into_iter().flatten().collect(),
         Property::WorkOverlap => {
@@ -60,28 +64,28 @@ fn affected_clients(harm: Property, trace: &Trace) -> Vec<ClientId> {
         Property::Stuck => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
         other => involved_clients(trace, other),
     };
-    victims.sort_unstable();
-    victims.dedup();
-    victims
+    clients.sort_unstable();
+    clients.dedup();
+    clients
 }
 
-/// Something that can be taken out of a run.
+/// A fault or setting that can be removed from a run.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum Cause {
-    /// A fault.
+    /// An injected fault.
     Fault(Fault),
-    /// A key of the link that does not have its default value.
+    /// A URL parameter with a non-default value.
     Setting(&'static Key),
 }
 
 impl Cause {
-    /// Returns whether the cause is a fault, and not a setting.
+    /// Returns whether the cause is a fault rather than a setting.
     pub fn is_fault(&self) -> bool {
         matches!(self, Cause::Fault(_))
     }
 
-    /// As a link writes it: an entry of `faults`, or `key=value`. A setting that only comes with
-    /// the scenario is written as that scenario.
+    /// Formats the cause in query syntax, as an entry of `faults` or as `key=value`. A setting that
+    /// is implied by the scenario is formatted as that scenario.
     pub fn to_query_text(&self, run: &Resolved) -> String {
         let key = match self {
             Cause::Fault(fault) => return print_fault(fault),
@@ -93,18 +97,18 @@ impl Cause {
     }
 }
 
-/// Diagnoses a run whose trace is given.
+/// Diagnoses a run from its trace.
 pub fn diagnose(run: &Resolved, trace: &Trace) -> Diagnosis {
     diagnose_within(run, trace, &StepBudget::unlimited())
 }
 
-/// The same. It means nothing if the budget is spent afterwards.
+/// Diagnoses a run within a step budget. The result is invalid if the budget is exhausted.
 pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &StepBudget) -> Diagnosis {
     let class = trace.outcome.class();
-    let is_reported = |harm: &Property| {
-        is_violated(*harm, &trace.outcome)
-            && (*harm != Property::LateWrite || class > OutcomeClass::Concurrent)
-            && (*harm != Property::MissedJob || !trace.outcome.is_stuck())
+    let is_reported = |property: &Property| {
+        is_violated(*property, &trace.outcome)
+            && (*property != Property::LateWrite || class > OutcomeClass::Concurrent)
+            && (*property != Property::MissedJob || !trace.outcome.is_stuck())
     };
     let reruns = Reruns { run, budget, cache: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
@@ -127,8 +131,8 @@ pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &StepBudget
     Diagnosis { class, findings }
 }
 
-/// Runs a link without some causes. Every harm asks about each single suspect, so those runs are
-/// made once.
+/// Reruns a simulation without selected causes. Single-cause reruns are cached because every
+/// violation tests each candidate on its own.
 struct Reruns<'a> {
     run: &'a Resolved,
     budget: &'a StepBudget,
@@ -137,20 +141,21 @@ struct Reruns<'a> {
 
 impl Reruns<'_> {
     fn outcome_without(&self, causes: &[Cause]) -> Outcome {
-        let mut known = self.cache.borrow_mut();
-        if let Some((_, outcome)) = known.iter().find(|(cause, _)| [*cause] == causes) {
+        let mut cache = self.cache.borrow_mut();
+        if let Some((_, outcome)) = cache.iter().find(|(cause, _)| [*cause] == causes) {
             return outcome.clone();
         }
         let outcome = Outcome::with_budget(*without_causes(self.run, causes).setup(), self.budget);
         if let [cause] = causes {
-            known.push((*cause, outcome.clone()));
+            cache.push((*cause, outcome.clone()));
         }
         outcome
     }
 }
 
 impl Diagnosis {
-    /// The causes of all harms, each once. Without all of them, all harms are gone.
+    /// Returns the distinct causes of all violations. Removing all of them eliminates every
+    /// violation.
     pub fn causes(&self) -> Vec<Cause> {
         all_causes(&self.findings)
     }
@@ -166,7 +171,7 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
     all
 }
 
-/// The same run without some faults, and with the defaults of some settings.
+/// Returns the run with the given faults removed and the given settings reset to their defaults.
 pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
     let repeats = run.setup().workload.kind().repeats();
     run.to_custom().edit(|params| {
@@ -183,8 +188,8 @@ pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
     })
 }
 
-/// A fault without any effect, at the end of another one. A job or a leader runs until its last
-/// fault, and a fault must not be blamed just because the run is shorter without it.
+/// Returns a no-op fault that starts when `fault` ends. A recurring workload runs until its last
+/// fault, and a fault must not be blamed merely because removing it shortens the run.
 fn noop_fault(fault: Fault) -> Fault {
     let start = match fault.start {
         Start::At(at) => Start::At((at + fault.duration()).min(ranges::MAX_FAULT_START)),
@@ -197,12 +202,12 @@ fn noop_fault(fault: Fault) -> Fault {
     Fault::outage(Duration::ZERO).with_start(start)
 }
 
-/// All that can be taken out of a run. Where several explanations are equally small, the earlier
-/// one wins: bugs of clients, then faults, then other settings. The longest fault comes first, and
-/// of equally long ones the last in the list.
+/// Returns every candidate cause in order of preference, which breaks ties between equally small
+/// cause sets: client bugs, then faults, then other settings. Faults are ordered longest first, and
+/// faults of equal duration in reverse list order.
 pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     use schema::*;
-    // These say which run it is. Another value makes another run, and not a mended one.
+    // These keys identify the run. Changing one produces a different run rather than a fixed one.
     let fixed = [
         &LIBRARY,
         &SERVICE,
@@ -217,7 +222,8 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     ];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
     let likely = [&CLIENT_A, &WORK, &RENEW, &LATENCY];
-    // Every lock has some lease. Ours is no more right than the reader’s, so it is blamed last.
+    // Every lock has some lease, and the default is no more correct than the user's, so blame it
+    // last.
     let last = [&LEASE];
     let custom = *run.to_custom().params();
     let others = KEYS
@@ -234,87 +240,95 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
         .collect()
 }
 
-fn find_causes(trace: &Trace, harm: Property, worse: &[Finding], reruns: &Reruns) -> Vec<Cause> {
-    let known = all_causes(worse);
-    let run = |causes: &[Cause]| reruns.outcome_without(causes);
-    // One fault can mask another. So the causes have to work together with the known ones too.
-    let cures = |causes: &[Cause]| {
-        !is_violated(harm, &run(causes))
+fn find_causes(
+    trace: &Trace,
+    property: Property,
+    more_severe: &[Finding],
+    reruns: &Reruns,
+) -> Vec<Cause> {
+    let known = all_causes(more_severe);
+    let rerun = |causes: &[Cause]| reruns.outcome_without(causes);
+    // One fault can mask another, so the causes must also work in combination with the known
+    // causes.
+    let fixes = |causes: &[Cause]| {
+        !is_violated(property, &rerun(causes))
             && (known.is_empty() || {
-                let outcome = run(&[&known, causes].concat());
-                !is_violated(harm, &outcome)
-                    && worse.iter().all(|finding| !is_violated(finding.property, &outcome))
+                let outcome = rerun(&[&known, causes].concat());
+                !is_violated(property, &outcome)
+                    && more_severe.iter().all(|finding| !is_violated(finding.property, &outcome))
             })
     };
-    let suspects = candidate_causes(reruns.run);
-    let mut runs_left = suspects.len() + MAX_SEARCH_EVENTS / trace.events.len().max(100);
-    let smallest = (1..suspects.len())
-        .find_map(|size| find_subset(&suspects, size, &[], &mut runs_left, &cures));
-    smallest.unwrap_or_else(|| minimize_causes(suspects, cures))
+    let candidates = candidate_causes(reruns.run);
+    let mut runs_left = candidates.len() + MAX_SEARCH_EVENTS / trace.events.len().max(100);
+    let smallest = (1..candidates.len())
+        .find_map(|size| find_subset(&candidates, size, &[], &mut runs_left, &fixes));
+    smallest.unwrap_or_else(|| minimize_causes(candidates, fixes))
 }
 
-/// The faults that all have to go for a harm to go. Empty if it needs no fault.
-fn redundant_faults(harm: Property, reruns: &Reruns) -> Vec<Cause> {
+/// Returns the faults that must all be removed to eliminate a violation because each is sufficient.
+/// Returns an empty list if there are fewer than two faults or the violation needs none.
+fn redundant_faults(property: Property, reruns: &Reruns) -> Vec<Cause> {
     let faults: Vec<Cause> =
         candidate_causes(reruns.run).into_iter().filter(Cause::is_fault).collect();
-    let cures = |causes: &[Cause]| !is_violated(harm, &reruns.outcome_without(causes));
-    if faults.len() > 1 && cures(&faults) { minimize_causes(faults, cures) } else { Vec::new() }
+    let fixes = |causes: &[Cause]| !is_violated(property, &reruns.outcome_without(causes));
+    if faults.len() > 1 && fixes(&faults) { minimize_causes(faults, fixes) } else { Vec::new() }
 }
 
-/// Leaves out one cause after another, for as long as the rest `cures`.
-fn minimize_causes(mut causes: Vec<Cause>, cures: impl Fn(&[Cause]) -> bool) -> Vec<Cause> {
+/// Drops causes one at a time as long as the remaining set still satisfies `fixes`.
+fn minimize_causes(mut causes: Vec<Cause>, fixes: impl Fn(&[Cause]) -> bool) -> Vec<Cause> {
     while let Some(fewer) = (0..causes.len())
         .rev()
         .map(|index| [&causes[..index], &causes[index + 1..]].concat())
-        .find(|fewer| !fewer.is_empty() && cures(fewer))
+        .find(|fewer| !fewer.is_empty() && fixes(fewer))
     {
         causes = fewer;
     }
     causes
 }
 
-/// The first set that `cures`, of `chosen` and `size` more suspects.
+/// Returns the first set that satisfies `fixes` and consists of `chosen` plus `size` more
+/// candidates.
 fn find_subset(
-    suspects: &[Cause],
+    candidates: &[Cause],
     size: usize,
     chosen: &[Cause],
     runs_left: &mut usize,
-    cures: &impl Fn(&[Cause]) -> bool,
+    fixes: &impl Fn(&[Cause]) -> bool,
 ) -> Option<Vec<Cause>> {
     if *runs_left == 0 {
         return None;
     }
     if size == 0 {
         *runs_left -= 1;
-        return cures(chosen).then(|| chosen.to_vec());
+        return fixes(chosen).then(|| chosen.to_vec());
     }
-    suspects.iter().enumerate().find_map(|(index, &suspect)| {
+    candidates.iter().enumerate().find_map(|(index, &candidate)| {
         find_subset(
-            &suspects[index + 1..],
+            &candidates[index + 1..],
             size - 1,
-            &[chosen, &[suspect]].concat(),
+            &[chosen, &[candidate]].concat(),
             runs_left,
-            cures,
+            fixes,
         )
     })
 }
 
-/// Who saved something between another write's read and its arrival.
+/// Returns the clients whose write was accepted between another write's read and its arrival.
 fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
-    let (mut saved, mut victims) = (Vec::new(), Vec::new());
+    let (mut accepted, mut overwritten) = (Vec::new(), Vec::new());
     for event in &trace.events {
         if let EventKind::WriteAccepted { write, version } = event.kind {
-            victims.extend(
-                saved
+            overwritten.extend(
+                accepted
                     .iter()
                     .rev()
                     .take_while(|(_, unread)| *unread > write.base_version)
                     .map(|(client, _)| *client),
             );
-            saved.push((write.client, version));
+            accepted.push((write.client, version));
         }
     }
-    victims
+    overwritten
 }
 
 fn first_lease_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
@@ -324,7 +338,7 @@ fn first_lease_overlap(trace: &Trace) -> Option<[ClientId; 2]> {
     Some([pair[0].client, pair[1].client])
 }
 
-/// The clients whose writes or other events prove a property.
+/// Returns the clients whose writes or other events prove that a property occurred.
 fn involved_clients(trace: &Trace, property: Property) -> Vec<ClientId> {
     let proofs = trace.proofs().into_iter().filter(|proof| proof.property == property);
     let writer = |event: usize| match trace.events[event].kind {

@@ -1,17 +1,17 @@
-//! What runs mean, as typed results. Nothing here makes a sentence.
+//! Analysis of simulated runs. All results are typed; this crate produces no user-facing text.
 //!
-//! | of one run | |
+//! | Single run | Result |
 //! | --- | --- |
-//! | [`Run`] | its events, sorted by client, turn and write |
-//! | [`moments`] | what each event means to a reader |
-//! | [`diagnose`] | its harms and their causes, found by running again without them |
-//! | [`explain`] | how it came to its end |
+//! | [`Run`] | events grouped by client, tenure and write |
+//! | [`annotate`] | an annotation for each relevant event |
+//! | [`diagnose`] | violations and their causes, found by counterfactual reruns |
+//! | [`explain`] | the diagnosis with its supporting evidence |
 //!
-//! | of many runs | |
+//! | Multiple runs | Result |
 //! | --- | --- |
-//! | [`losses()`] | the durations of a fault with which data is lost |
-//! | [`table`] | every service in every scenario |
-//! | [`comparison`] | where two runs part |
+//! | [`data_loss_ranges`] | the fault durations that cause a lost update |
+//! | [`table`] | the outcome of every service in every scenario |
+//! | [`comparison`] | the point at which two runs diverge |
 
 pub mod annotation;
 mod boundary;

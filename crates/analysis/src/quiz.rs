@@ -1,4 +1,4 @@
-//! A question about a run, its right answer, and why that is right.
+//! Quiz questions about a run, with their correct answers and solutions.
 
 use locksim_model::{ClientId, Period, Time, Write};
 use locksim_params::{Quiz, QuizSubject};
@@ -8,38 +8,38 @@ use super::run::{Run, Tenure, WriteArrival};
 /// A question about a run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct QuizQuestion {
-    /// The lane that has the answer.
+    /// The diagram lane that contains the answer.
     pub subject: QuizSubject,
-    /// What is asked.
+    /// The question to ask.
     pub prompt: Prompt,
-    /// When it is asked.
+    /// The time in the run at which the question is asked.
     pub now: Time,
-    /// From when on that lane would give the answer away.
+    /// The time from which the lane is hidden because it would reveal the answer.
     pub hidden_from: Time,
-    /// A write that is sent just then.
+    /// The write that is sent at `now`, if any.
     pub in_flight_write: Option<Write>,
-    /// What can be answered.
+    /// The answers to choose from.
     pub choices: Vec<Answer>,
-    /// The right answer.
+    /// The correct choice.
     pub correct_answer: Answer,
-    /// Why it is right.
+    /// The reason why the answer is correct.
     pub solution: Solution,
 }
 
-/// What is asked.
+/// The kind of question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Prompt {
-    /// Whose lines the storage has in the end.
+    /// Whose lines does storage contain when the run ends?
     StoredData,
-    /// Whose write is the last that the storage takes.
+    /// Whose write is the last that storage accepts?
     LastWriter,
-    /// How often the e-mail of this period arrives.
+    /// How many times is this period's email delivered?
     EmailCount(Period),
-    /// Who has the lock just then.
+    /// Who holds the lock at the time of the question?
     Holder,
 }
 
-/// What can be answered.
+/// A possible answer to a question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Answer {
     /// A client, or its data.
@@ -48,37 +48,37 @@ pub enum Answer {
     Both,
     /// Nobody, or no data at all.
     Nobody,
-    /// An e-mail arrives once.
+    /// The email is delivered exactly once.
     Once,
-    /// It arrives more than once.
+    /// The email is delivered more than once.
     Repeatedly,
-    /// It does not arrive.
+    /// The email is never delivered.
     Never,
 }
 
-/// Why an answer is right.
+/// The reason why an answer is correct.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Solution {
-    /// The storage took no write.
+    /// Storage accepted no write.
     NothingWritten,
-    /// The last writer had not read the data of these clients.
+    /// The last writer overwrote these clients' data without having read it.
     Overwrote(ClientId, Vec<ClientId>),
-    /// The storage refused this client.
+    /// Storage rejected this client's write.
     Rejected(ClientId),
-    /// The last writer had read the other lines.
+    /// The last writer had read the other lines and appended its own.
     Appended(ClientId),
-    /// Only this client saved.
+    /// Only this client wrote.
     OnlyWriter(ClientId),
-    /// This leader saved last, at this time.
+    /// This leader wrote last, at this time.
     WroteLast(ClientId, Time),
-    /// So many e-mails of this period arrived.
+    /// This period's email was delivered this many times.
     EmailCount(Period, usize),
-    /// This is the last turn that has begun, if any has.
+    /// The most recent tenure at the time of the question, if any.
     LastTenure(Option<Tenure>),
 }
 
 impl Answer {
-    /// The word for it in a message to the page around a figure.
+    /// Returns the keyword for this answer in messages to the page that embeds the figure.
     pub fn keyword(self, subject: QuizSubject) -> String {
         match (self, subject) {
             (Answer::Client(client), _) => client.to_string(),
@@ -93,7 +93,8 @@ impl Answer {
 }
 
 impl QuizQuestion {
-    /// Asks about a run, at the moment that the quiz names, or else at the most interesting one.
+    /// Creates a question about a run at the time that `quiz` specifies, or else at the most
+    /// instructive time.
     pub fn new(run: &Run, quiz: Quiz) -> QuizQuestion {
         let at = quiz.at.map(|at| (Time::ZERO + at).min(run.end));
         match quiz.subject {
@@ -105,7 +106,7 @@ impl QuizQuestion {
         }
     }
 
-    /// A question about the storage, whose answer is one of the clients or nobody.
+    /// Creates a question about storage whose choices are each client and `Nobody`.
     fn about_storage(
         run: &Run,
         prompt: Prompt,
@@ -128,8 +129,8 @@ impl QuizQuestion {
     }
 }
 
-/// Asks what the storage has in the end. If no moment is given, it asks while the last write that
-/// matters is on its way.
+/// Asks what storage contains when the run ends. By default, the question is asked while the last
+/// decisive write is in flight.
 fn stored_data_question(run: &Run, at: Option<Time>) -> QuizQuestion {
     let arrivals = run.arrivals();
     let last = arrivals.iter().rfind(|write| write.is_decisive).or(arrivals.last());
@@ -141,21 +142,21 @@ fn stored_data_question(run: &Run, at: Option<Time>) -> QuizQuestion {
         }
         (None, Some(WriteArrival { write, .. })) => (write.sent_at, Some(*write)),
     };
-    let are_two = run.first_attempts.len() == 2;
-    let right = match run.accepted_writes.last() {
+    let has_two_clients = run.first_attempts.len() == 2;
+    let answer = match run.accepted_writes.last() {
         None => Answer::Nobody,
-        Some(saved) if are_two && saved.authors.len() > 1 => Answer::Both,
-        Some(saved) => Answer::Client(saved.write.client),
+        Some(accepted) if has_two_clients && accepted.authors.len() > 1 => Answer::Both,
+        Some(accepted) => Answer::Client(accepted.write.client),
     };
-    let prompt = if are_two { Prompt::StoredData } else { Prompt::LastWriter };
-    let mut puzzle = QuizQuestion {
+    let prompt = if has_two_clients { Prompt::StoredData } else { Prompt::LastWriter };
+    let mut question = QuizQuestion {
         in_flight_write,
-        ..QuizQuestion::about_storage(run, prompt, now, right, stored_data_solution(run))
+        ..QuizQuestion::about_storage(run, prompt, now, answer, stored_data_solution(run))
     };
-    if are_two {
-        puzzle.choices.insert(2, Answer::Both);
+    if has_two_clients {
+        question.choices.insert(2, Answer::Both);
     }
-    puzzle
+    question
 }
 
 fn stored_data_solution(run: &Run) -> Solution {
@@ -163,72 +164,83 @@ fn stored_data_solution(run: &Run) -> Solution {
     let writer = last.write.client;
     let mut lost = run.overwritten_clients();
     lost.retain(|client| !last.authors.contains(client));
-    match run.rejected_writes.iter().rfind(|refused| !last.authors.contains(&refused.write.client))
+    match run
+        .rejected_writes
+        .iter()
+        .rfind(|rejected| !last.authors.contains(&rejected.write.client))
     {
         _ if !lost.is_empty() => Solution::Overwrote(writer, lost),
-        Some(refused) => Solution::Rejected(refused.write.client),
+        Some(rejected) => Solution::Rejected(rejected.write.client),
         None if last.authors.len() > 1 => Solution::Appended(writer),
         None => Solution::OnlyWriter(writer),
     }
 }
 
-/// Asks how often the e-mail of a job arrives: of the one that is due at the moment, or else of the
-/// first that goes wrong. `None` if the run has no jobs.
+/// Asks how many times a job's email is delivered. Uses the job that is due at `at`, or by default
+/// the first duplicated or missed job. Returns `None` if the run has no jobs.
 fn email_count_question(run: &Run, at: Option<Time>) -> Option<QuizQuestion> {
     let job = match at {
         Some(at) => run.jobs.iter().rfind(|job| job.due <= at),
         None => run.jobs.iter().find(|job| job.deliveries > 1 || job.is_missed),
     };
     let job = job.or(run.jobs.first())?;
-    let begun =
+    let acquisitions =
         run.attempts().filter(|it| it.period == Some(job.period)).filter_map(|it| it.acquired_at);
-    let now = at.or(begun.min()).unwrap_or(job.due);
+    let now = at.or(acquisitions.min()).unwrap_or(job.due);
     let choices = vec![Answer::Never, Answer::Once, Answer::Repeatedly];
-    let (right, why) =
+    let (answer, solution) =
         (choices[job.deliveries.min(2)], Solution::EmailCount(job.period, job.deliveries));
     Some(QuizQuestion {
         choices,
-        ..QuizQuestion::about_storage(run, Prompt::EmailCount(job.period), now, right, why)
+        ..QuizQuestion::about_storage(run, Prompt::EmailCount(job.period), now, answer, solution)
     })
 }
 
-/// Asks which leader writes last. If no moment is given, it asks when the trouble begins.
+/// Asks which leader writes last. By default, the question is asked at the first service fault or
+/// downtime.
 fn last_writer_question(run: &Run, at: Option<Time>) -> QuizQuestion {
     let spans = run.service_faults.iter().map(|fault| &fault.span).chain(&run.idle_intervals);
     let now = at.or(spans.map(|span| span.from).min()).unwrap_or_default();
-    let (right, why) = match run.accepted_writes.last() {
+    let (answer, solution) = match run.accepted_writes.last() {
         Some(last) => {
             (Answer::Client(last.write.client), Solution::WroteLast(last.write.client, last.at))
         }
         None => (Answer::Nobody, Solution::NothingWritten),
     };
-    QuizQuestion::about_storage(run, Prompt::LastWriter, now, right, why)
+    QuizQuestion::about_storage(run, Prompt::LastWriter, now, answer, solution)
 }
 
-/// Asks who has the lock. Some client may still believe in a lock that it has lost.
+/// Asks who holds the lock, by default while a client still believes in a lock that it has lost.
 fn holder_question(run: &Run, at: Option<Time>) -> QuizQuestion {
     let now = at.unwrap_or_else(|| {
-        let mistaken = run.attempts().find_map(|client| {
+        let stale_since = run.attempts().find_map(|client| {
             let lost = client.lock_lost_at?;
-            // A frozen client believes nothing until it wakes up.
-            let woke = client.pauses.iter().map(|freeze| freeze.to);
-            Some(woke.filter(|&woke| woke > lost && woke < run.end).max().unwrap_or(lost))
+            // A paused client acts on its stale belief only after it resumes.
+            let resumed = client.pauses.iter().map(|pause| pause.to);
+            Some(
+                resumed
+                    .filter(|&resumed| resumed > lost && resumed < run.end)
+                    .max()
+                    .unwrap_or(lost),
+            )
         });
-        mistaken.or(run.tenures.last().map(|turn| turn.span.from)).unwrap_or_default()
+        stale_since.or(run.tenures.last().map(|tenure| tenure.span.from)).unwrap_or_default()
     });
     let holder = run.tenure_at(now);
-    let right = holder.map_or(Answer::Nobody, |turn| Answer::Client(turn.client));
-    let mistaken = run
+    let answer = holder.map_or(Answer::Nobody, |tenure| Answer::Client(tenure.client));
+    let stale_holders = run
         .attempts()
         .filter(|it| it.lock_lost_at.is_some_and(|lost| lost <= now) && now <= it.hold_ended_at);
-    let over =
-        mistaken.filter_map(|it| it.tenure).map(|turn| run.tenures[turn].lease_expired_at).min();
-    let last = run.tenures.iter().rfind(|turn| turn.span.from <= now);
-    let hidden_from = over.or(last.map(|turn| turn.span.from)).unwrap_or_default().min(now);
-    let why = Solution::LastTenure(holder.or(last).copied());
+    let expiry = stale_holders
+        .filter_map(|it| it.tenure)
+        .map(|tenure| run.tenures[tenure].lease_expired_at)
+        .min();
+    let last = run.tenures.iter().rfind(|tenure| tenure.span.from <= now);
+    let hidden_from = expiry.or(last.map(|tenure| tenure.span.from)).unwrap_or_default().min(now);
+    let solution = Solution::LastTenure(holder.or(last).copied());
     QuizQuestion {
         subject: QuizSubject::Holder,
         hidden_from,
-        ..QuizQuestion::about_storage(run, Prompt::Holder, now, right, why)
+        ..QuizQuestion::about_storage(run, Prompt::Holder, now, answer, solution)
     }
 }

@@ -1,4 +1,4 @@
-//! Every lock service in every scenario.
+//! The comparison table: the outcome of every lock service in every scenario.
 
 use locksim_model::{
     OutcomeClass, OutcomeTracker, ServiceKind, Setup, StepBudget, StorageCheckKind, WorkloadKind,
@@ -7,19 +7,19 @@ use locksim_model::{
 use locksim_params::presets::with_service_defaults;
 use locksim_params::{Params, Resolved, Scenario};
 
-/// The services and scenarios of all cells for one update, row by row.
+/// Returns the service and scenario of each cell for the single-update workload, row by row.
 pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
     rows(WorkloadKind::Update)
         .flat_map(|scenario| ServiceKind::ALL.iter().map(move |&service| (service, scenario)))
 }
 
-/// The scenarios of the table for a workload.
+/// Returns the scenarios that form the table's rows for a workload.
 pub fn rows(workload: WorkloadKind) -> impl Iterator<Item = Scenario> {
     Scenario::for_workload(workload).iter().copied()
 }
 
-/// The check that suits a service: its transaction or token, or else a version. A scheduled job
-/// needs an idempotency key.
+/// Returns the best supported storage check. In order of preference: an idempotency key (for
+/// scheduled jobs), a transaction, a fencing token, or a conditional write.
 pub fn best_storage_check(params: &Params) -> StorageCheckKind {
     if params.supports_policy(StorageCheckKind::IdempotencyKey) {
         StorageCheckKind::IdempotencyKey
@@ -32,8 +32,8 @@ pub fn best_storage_check(params: &Params) -> StorageCheckKind {
     }
 }
 
-/// Returns the run of a cell: `params` with this service, this scenario and, if the service allows it,
-/// this storage check.
+/// Returns the run for one cell: `params` with the given service, scenario and, if the service
+/// supports it, storage check.
 pub fn cell_run(
     params: &Params,
     service: ServiceKind,
@@ -43,14 +43,15 @@ pub fn cell_run(
     Params { service, scenario, storage, ..*params }.resolve()
 }
 
-/// Whether each service gets its own usual lease and pause. The defaults would show nothing with a
-/// service that takes 45 s to hand a lock on. Lengths that the reader has set count for all.
+/// Returns whether the lease and pause are at their defaults, in which case each column uses its
+/// service's own values. The global defaults would show no failure for a service with a 45 s
+/// failover time. Durations set by the user apply to all services.
 pub fn has_default_durations(params: &Params) -> bool {
-    let usual = Params::default();
-    (params.lease, params.pause) == (usual.lease, usual.pause)
+    let defaults = Params::default();
+    (params.lease, params.pause) == (defaults.lease, defaults.pause)
 }
 
-/// The settings for the columns of a service.
+/// Returns the parameters for a service's columns.
 pub fn column_params(params: &Params, service: ServiceKind) -> Params {
     let Params { lease, pause, .. } = match has_default_durations(params) {
         true => with_service_defaults(&Params::default(), service),
@@ -59,39 +60,39 @@ pub fn column_params(params: &Params, service: ServiceKind) -> Params {
     Params { service, lease, pause, ..*params }
 }
 
-/// Finds how each of some runs ends, bit by bit. A table of long runs takes many seconds.
+/// Classifies a batch of runs incrementally, because a table of long runs takes many seconds.
 pub struct BatchClassifier {
-    /// The runs that have not begun, the next one last.
+    /// The runs that have not started, in reverse order.
     pending: Vec<Setup>,
     running: Option<(World, OutcomeTracker)>,
     results: Vec<OutcomeClass>,
 }
 
 impl BatchClassifier {
-    /// None of these runs has begun.
+    /// Creates a classifier for `runs` without starting any of them.
     pub fn new(mut runs: Vec<Setup>) -> BatchClassifier {
         runs.reverse();
         BatchClassifier { pending: runs, running: None, results: Vec::new() }
     }
 
-    /// Goes on for so many steps. Whether there is more to do.
+    /// Simulates up to `steps` steps and returns whether any work remains.
     pub fn advance(&mut self, steps: u64) -> bool {
         let budget = StepBudget::of(steps);
-        let begin = |setup| (World::new(setup), OutcomeTracker::default());
-        while let Some((mut world, mut judge)) =
-            self.running.take().or_else(|| self.pending.pop().map(begin))
+        let start = |setup| (World::new(setup), OutcomeTracker::default());
+        while let Some((mut world, mut tracker)) =
+            self.running.take().or_else(|| self.pending.pop().map(start))
         {
-            while budget.step(&mut world, &mut judge) {}
+            while budget.step(&mut world, &mut tracker) {}
             if budget.is_exhausted() {
-                self.running = Some((world, judge));
+                self.running = Some((world, tracker));
                 return true;
             }
-            self.results.push(judge.finish(world.run_end()).class());
+            self.results.push(tracker.finish(world.run_end()).class());
         }
         false
     }
 
-    /// The classes of the runs that are over, in their order.
+    /// Returns the outcome classes of the finished runs, in input order.
     pub fn results(&self) -> &[OutcomeClass] {
         &self.results
     }
@@ -104,14 +105,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn runs_in_slices_end_as_they_do_in_one_go() {
+    fn incremental_classification_matches_uninterrupted_runs() {
         let run = |(service, scenario)| {
             *cell_run(&Params::default(), service, scenario, StorageCheckKind::Unchecked).setup()
         };
         let runs: Vec<Setup> = cells().map(run).collect();
-        let mut classes = BatchClassifier::new(runs.clone());
-        while classes.advance(7) {}
-        let whole: Vec<_> = runs.into_iter().map(|it| Outcome::of(it).class()).collect();
-        assert_eq!(classes.results(), whole);
+        let mut classifier = BatchClassifier::new(runs.clone());
+        while classifier.advance(7) {}
+        let expected: Vec<_> = runs.into_iter().map(|it| Outcome::of(it).class()).collect();
+        assert_eq!(classifier.results(), expected);
     }
 }

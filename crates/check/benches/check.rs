@@ -1,4 +1,4 @@
-//! How long an answer of the check takes: `cargo bench --bench check`.
+//! Measures how long the checker takes to produce a report: `cargo bench --bench check`.
 
 use divan::Bencher;
 use locksim_check::adviser::advise;
@@ -22,7 +22,7 @@ fn main() {
     "library=patroni&outage=15&wait=60&protects=work",
     "service=postgres&work=1",
 ])]
-fn answer(bencher: Bencher, link: &str) {
-    let query = CheckQuery::parse(link).0;
+fn report(bencher: Bencher, query: &str) {
+    let query = CheckQuery::parse(query).0;
     bencher.bench(|| Report::of(&advise(divan::black_box(&query))));
 }

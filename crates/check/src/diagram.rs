@@ -1,4 +1,4 @@
-//! The pictures of the check: its runs on one time scale, and the plot of other leases.
+//! The report's diagrams: timelines with a shared axis, and lease trade-off plots.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration};
@@ -13,23 +13,23 @@ use crate::adviser::LeaseTradeoff;
 use crate::query::{CheckQuery, RequirementKey};
 use crate::text::form::plot_labels;
 
-/// A picture for each run, all with the same axis. `width` is in pixels.
-pub fn draw_timelines(runs: &[Run], guards: Resource, width: f64) -> Vec<Diagram> {
-    let form = Layout::for_embed(width);
-    let axis = axis(&runs.iter().collect::<Vec<&Run>>(), width, form);
-    let picture = |run: &Run| {
-        // The file of the simulator stands for data. A job has none.
-        let is_file = guards == Resource::Data && !run.workload().is_scheduled();
+/// Draws one timeline per run, all on the same time axis. `width` is in pixels.
+pub fn draw_timelines(runs: &[Run], resource: Resource, width: f64) -> Vec<Diagram> {
+    let layout = Layout::for_embed(width);
+    let axis = axis(&runs.iter().collect::<Vec<&Run>>(), width, layout);
+    let draw_run = |run: &Run| {
+        // The simulator's default file already represents data, but a job has no file.
+        let is_file = resource == Resource::Data && !run.workload().is_scheduled();
         draw(
             run,
             &DrawOptions {
                 axis: Some(&axis),
-                protects: (!is_file).then_some(guards),
-                ..DrawOptions::new(width, form)
+                protects: (!is_file).then_some(resource),
+                ..DrawOptions::new(width, layout)
             },
         )
     };
-    runs.iter().map(picture).collect()
+    runs.iter().map(draw_run).collect()
 }
 
 /// The height of a plot, in pixels.
@@ -37,32 +37,41 @@ pub const PLOT_HEIGHT: f64 = 190.0;
 
 const FONT_SIZE: i32 = 13;
 
-/// The longest freeze or the wait against the lease, with the need as a line and the lock's own lease as a dot.
+/// Plots the pause tolerance or failover time against the lease. The requirement appears as a
+/// dashed line and the current lease as a dot. `size` is the width in pixels.
 pub fn draw_plot(
     points: &[LeaseTradeoff],
-    of: RequirementKey,
+    key: RequirementKey,
     query: &CheckQuery,
     size: f64,
 ) -> Vec<Shape> {
     let value = |it: &LeaseTradeoff| {
-        if of == RequirementKey::FailoverTime { it.failover_time_ms } else { it.pause_tolerance_ms }
+        if key == RequirementKey::FailoverTime {
+            it.failover_time_ms
+        } else {
+            it.pause_tolerance_ms
+        }
     };
-    let need = query.required_value(of).map(Duration::as_millis);
+    let required = query.required_value(key).map(Duration::as_millis);
     let longest = points.iter().map(|it| it.lease_ms).max().unwrap_or_default().max(1);
-    let highest = points.iter().map(value).chain(need).max().unwrap_or_default().max(1);
-    let [most_lease, most_value] =
+    let highest = points.iter().map(value).chain(required).max().unwrap_or_default().max(1);
+    let [max_lease_label, max_value_label] =
         [longest, highest].map(|it| format_approx(Duration::from_millis(it)));
-    let (left, right, top, bottom) =
-        (text_width(&most_value, FONT_SIZE, false) + 8.0, size - 6.0, 36.0, PLOT_HEIGHT - 26.0);
-    let place = |lease: u64, value: u64| {
+    let (left, right, top, bottom) = (
+        text_width(&max_value_label, FONT_SIZE, false) + 8.0,
+        size - 6.0,
+        36.0,
+        PLOT_HEIGHT - 26.0,
+    );
+    let to_point = |lease: u64, value: u64| {
         (
             left + (right - left) * lease as f64 / longest as f64,
             bottom - (bottom - top) * value as f64 / highest as f64,
         )
     };
-    let text = |words: &str, at: Point, is_bold, color| {
+    let text = |content: &str, at: Point, is_bold, color| {
         Shape::Text(Text {
-            content: words.into(),
+            content: content.into(),
             at,
             is_centered: false,
             size: FONT_SIZE,
@@ -71,41 +80,47 @@ pub fn draw_plot(
             is_moving: false,
         })
     };
-    let ending = |words: &str, y: f64, ink| {
-        text(words, (right - text_width(words, FONT_SIZE, false), y), false, ink)
+    let right_aligned = |content: &str, y: f64, color| {
+        text(content, (right - text_width(content, FONT_SIZE, false), y), false, color)
     };
-    let (words, line) = (plot_labels(of), ColorRole::for_client(ClientId::A));
+    let (labels, line) = (plot_labels(key), ColorRole::for_client(ClientId::A));
     let mut shapes = vec![
-        text(words.title, (0.0, 10.0), true, ColorRole::Foreground),
-        text(&most_value, (0.0, top), false, ColorRole::Muted),
+        text(labels.title, (0.0, 10.0), true, ColorRole::Foreground),
+        text(&max_value_label, (0.0, top), false, ColorRole::Muted),
         text("0", (left - 12.0, bottom + 8.0), false, ColorRole::Muted),
-        ending(&format!("{} {most_lease}", words.axis), bottom + 14.0, ColorRole::Muted),
+        right_aligned(
+            &format!("{} {max_lease_label}", labels.axis),
+            bottom + 14.0,
+            ColorRole::Muted,
+        ),
         Shape::Line {
             points: vec![(left, top), (left, bottom), (right, bottom)],
             stroke: Stroke::new(ColorRole::Border, 1.0),
         },
         Shape::Line {
-            points: points.iter().map(|it| place(it.lease_ms, value(it))).collect(),
+            points: points.iter().map(|it| to_point(it.lease_ms, value(it))).collect(),
             stroke: Stroke::new(line, 2.0),
         },
     ];
-    if let Some(need) = need {
-        let (from, to) = (place(0, need), place(longest, need));
+    if let Some(required) = required {
+        let (from, to) = (to_point(0, required), to_point(longest, required));
         shapes.push(Shape::Line {
             points: vec![from, to],
             stroke: Stroke { color: ColorRole::Foreground, width: 1.0, dashes: Some((5.0, 4.0)) },
         });
-        let says = format!("{} {}", words.requirement, format_approx(Duration::from_millis(need)));
-        // The curve rises, so it is above a low line on the right, and below a high line on the left.
-        shapes.push(match need * 2 < highest {
-            true => ending(&says, to.1 - 9.0, ColorRole::Foreground),
-            false => text(&says, (left + 6.0, from.1 + 10.0), false, ColorRole::Foreground),
+        let label =
+            format!("{} {}", labels.requirement, format_approx(Duration::from_millis(required)));
+        // The curve rises, so the label fits at the right end of a low line or the left end of a
+        // high one.
+        shapes.push(match required * 2 < highest {
+            true => right_aligned(&label, to.1 - 9.0, ColorRole::Foreground),
+            false => text(&label, (left + 6.0, from.1 + 10.0), false, ColorRole::Foreground),
         });
     }
     let lease = query.run().setup().granted_lease();
-    let own = points.iter().find(|it| it.lease_ms == lease.as_millis());
-    shapes.extend(own.map(|it| Shape::Circle {
-        center: place(it.lease_ms, value(it)),
+    let current = points.iter().find(|it| it.lease_ms == lease.as_millis());
+    shapes.extend(current.map(|it| Shape::Circle {
+        center: to_point(it.lease_ms, value(it)),
         radius: 5.0,
         style: Style::fill(line),
     }));

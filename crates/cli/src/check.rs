@@ -1,4 +1,4 @@
-//! `locksim check`.
+//! The `locksim check` command.
 
 use std::process::ExitCode;
 
@@ -10,75 +10,86 @@ use serde_json::{Map, Value, json};
 
 use super::{Format, replace_nbsp, text_output, write_output};
 
-/// Reads the link of a check. The error names every mistake.
+/// Parses the query string of a check. The error lists every problem, one per line.
 pub fn parse_query(text: &str) -> Result<CheckQuery, String> {
     let (query, notices) = CheckQuery::parse(text);
     let work = RequirementKey::Work.keyword();
     let is_missing = query.is_work_missing() && notices.iter().all(|it| it.key() != Some(work));
     let missing = is_missing.then(|| {
         format!(
-            "{work} is missing: it is your longest work, and takes {}.",
+            "Missing key: {work}. Set it to your longest work duration: {}.",
             RequirementKey::KIND.describe_allowed()
         )
     });
-    let mistakes: Vec<String> = notices.iter().map(Notice::message).chain(missing).collect();
-    if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
+    let errors: Vec<String> = notices.iter().map(Notice::message).chain(missing).collect();
+    if errors.is_empty() { Ok(query) } else { Err(errors.join("\n")) }
 }
 
+/// Prints the report for `query`. The exit code is 0 only if the current settings can be kept.
 pub fn check(query: &CheckQuery, format: Format) -> ExitCode {
     let advice = advise(query);
-    let answer = Report::of(&advice);
+    let report = Report::of(&advice);
     let printed = write_output(text_output(&match format {
-        Format::Text => replace_nbsp(&format_text(&answer)),
-        Format::Json => format!("{:#}", format_json(&advice, answer)),
+        Format::Text => replace_nbsp(&format_text(&report)),
+        Format::Json => format!("{:#}", format_json(&advice, report)),
     }));
     if advice.verdict() == Verdict::Keep { printed } else { ExitCode::FAILURE }
 }
 
-fn format_text(answer: &Report) -> String {
-    let mut text = format!("{}\n{}\n", answer.headline, answer.explanation);
-    for way in &answer.relaxations {
+fn format_text(report: &Report) -> String {
+    let mut text = format!("{}\n{}\n", report.headline, report.explanation);
+    for relaxation in &report.relaxations {
         text += &format!(
             "\n{}\n  locksim check '{}'\n",
-            way.text,
-            way.query.as_deref().unwrap_or_default()
+            relaxation.text,
+            relaxation.query.as_deref().unwrap_or_default()
         );
     }
-    text.extend((1..).zip(&answer.recommendations).map(|(number, step)| format_step(number, step)));
+    text.extend(
+        (1..)
+            .zip(&report.recommendations)
+            .map(|(number, recommendation)| format_recommendation(number, recommendation)),
+    );
     let titles: String =
-        answer.figures.iter().map(|it| format!("{:<24}", it.text.to_lowercase())).collect();
-    text += &format!("\n{:<26}{:<22}{}\n", "", "you need", titles.trim_end());
-    for row in &answer.rows {
-        let mark = |is_met| if is_met { "ok: " } else { "NO: " };
+        report.figures.iter().map(|it| format!("{:<24}", it.text.to_lowercase())).collect();
+    text += &format!("\n{:<26}{:<22}{}\n", "", "required", titles.trim_end());
+    for row in &report.rows {
+        let status = |is_met| if is_met { "ok: " } else { "NO: " };
         let cells: String = row
             .cells
             .iter()
-            .map(|it| format!("{:<24}", [mark(it.is_met), &it.text, " "].concat()))
+            .map(|it| format!("{:<24}", [status(it.is_met), &it.text, " "].concat()))
             .collect();
         text += &format!("{:<26}{:<22}{}\n", row.name, row.required, cells.trim_end());
         text.extend((!row.note.is_empty()).then(|| format!("  {}\n", row.note)));
     }
-    let risks: Vec<String> = answer.risks.iter().map(|it| it.text.clone()).collect();
+    let risks: Vec<String> = report.risks.iter().map(|it| it.text.clone()).collect();
     for (title, lines) in [
-        ("The price", &answer.tradeoffs),
-        ("What can still happen", &risks),
-        ("What we assume", &answer.assumptions),
+        ("Trade-offs", &report.tradeoffs),
+        ("Remaining risks", &risks),
+        ("Assumptions", &report.assumptions),
     ] {
         text.extend((!lines.is_empty()).then(|| format!("\n{title}:\n  {}\n", lines.join("\n  "))));
     }
     text.extend(
-        answer.example_code.iter().map(|it| format!("\n{}\n\n{}\n", it.provenance, it.text)),
+        report.example_code.iter().map(|it| format!("\n{}\n\n{}\n", it.provenance, it.text)),
     );
     text.extend(
-        answer.proposed.iter().map(|it| format!("\nWith the changes:\n  locksim check '{it}'\n")),
+        report
+            .proposed
+            .iter()
+            .map(|it| format!("\nTo check the proposed settings:\n  locksim check '{it}'\n")),
     );
     text
 }
 
-fn format_step(number: u32, step: &Recommendation) -> String {
-    let mut text = format!("\n{number}. {}\n", step.title);
-    text.extend((!step.explanation.is_empty()).then(|| format!("   {}\n", step.explanation)));
-    for code in &step.code {
+fn format_recommendation(number: u32, recommendation: &Recommendation) -> String {
+    let mut text = format!("\n{number}. {}\n", recommendation.title);
+    text.extend(
+        (!recommendation.explanation.is_empty())
+            .then(|| format!("   {}\n", recommendation.explanation)),
+    );
+    for code in &recommendation.code {
         text += &format!("   {}:\n", code.label);
         let sign = if code.old.is_empty() { ' ' } else { '+' };
         text.extend(code.old.iter().map(|line| format!("   - {line}\n")));
@@ -87,21 +98,21 @@ fn format_step(number: u32, step: &Recommendation) -> String {
     text
 }
 
-fn format_json(advice: &Advice, answer: Report) -> Value {
+fn format_json(advice: &Advice, report: Report) -> Value {
     let finding = |finding: Finding| {
         let Finding { is_met, limit, .. } = finding;
         let mut json = json!({ "met": is_met, "us": limit.duration.ok(), "witness": finding.witness().as_ref().map(Resolved::print_minimal) });
-        if let Err(why) = limit.duration {
-            json["why"] = json!(why);
+        if let Err(reason) = limit.duration {
+            json["why"] = json!(reason);
         }
         json
     };
     let pair = |now, proposed: Option<Finding>| json!({ "now": finding(now), "proposed": proposed.map(finding) });
-    let needs = advice
+    let requirements = advice
         .assessments
         .iter()
         .map(|row| (row.requirement.keyword().into(), pair(row.current, row.proposed)));
-    let needs: Map<String, Value> = needs
+    let requirements: Map<String, Value> = requirements
         .chain(advice.protection.map(|it| ("guards".into(), pair(it.current, it.proposed))))
         .collect();
     let change = |setting: Setting| {
@@ -109,18 +120,18 @@ fn format_json(advice: &Advice, answer: Report) -> Value {
         json!({ "key": setting.key.name, "name": setting.name(), "from": value(advice.query), "to": advice.proposed.map(value) })
     };
     let conflict = advice.conflict.as_ref().map(|it| {
-        let needs: Vec<&str> = [it.requirement].into_iter().chain(it.conflicts_with).map(|it| it.keyword()).collect();
-        json!({ "needs": needs, "ways_out": it.relaxations.iter().map(|it| it.query.print()).collect::<Vec<_>>() })
+        let requirements: Vec<&str> = [it.requirement].into_iter().chain(it.conflicts_with).map(|it| it.keyword()).collect();
+        json!({ "needs": requirements, "ways_out": it.relaxations.iter().map(|it| it.query.print()).collect::<Vec<_>>() })
     });
     json!({
         "query": advice.query.print(),
         "verdict": advice.verdict().keyword(),
-        "headline": replace_nbsp(&answer.headline),
-        "needs": needs,
+        "headline": replace_nbsp(&report.headline),
+        "needs": requirements,
         "changes": advice.changes().into_iter().map(change).collect::<Vec<_>>(),
         "proposed": advice.proposed.map(|it| it.print()),
         "run": advice.proposed.map(|it| it.run().print()),
-        "code": answer.example_code.map(|it| it.text),
+        "code": report.example_code.map(|it| it.text),
         "conflict": conflict,
     })
 }

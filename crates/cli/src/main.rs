@@ -1,4 +1,4 @@
-//! The simulator on the command line.
+//! The command-line interface of the simulator.
 
 #![expect(clippy::disallowed_methods, reason = "a search reports how long it took")]
 
@@ -29,7 +29,7 @@ use locksim_view::text::search::{SearchSummary, answer_label, describe_bounds, f
 use locksim_view::text::{format_exact, log_text, property_clause, run_summary};
 use serde_json::json;
 
-/// A search shows its progress once it has taken this long.
+/// How long a search runs before it starts to show progress.
 const PROGRESS_DELAY: Duration = Duration::from_millis(300);
 
 const EXAMPLES: &str = "\
@@ -41,62 +41,68 @@ Examples:
   locksim search storage=fencing --faults 2
   locksim search service=redis --bad double --kinds failover,jump --format json";
 
-/// Simulates a distributed lock, and finds out how it can fail.
+/// Simulate a distributed lock and find out how it can fail.
 #[derive(Parser)]
 #[command(name = "locksim", version, after_help = EXAMPLES)]
 enum Command {
-    /// Print one run: how it ends, and its steps.
+    /// Simulate one run and print its outcome and steps.
     #[command(after_help = EXAMPLES)]
     Run {
         #[command(flatten)]
         settings: Settings,
-        /// What to print.
+        /// Output format.
         #[arg(long, value_enum, default_value_t)]
         format: RunFormat,
     },
-    /// Hold a lock against your needs, and propose settings. Fails unless yours can stay.
+    /// Check lock settings against your requirements.
+    ///
+    /// Proposes better settings where necessary. Exits with status 1 unless the current settings
+    /// can be kept.
     #[command(after_help = EXAMPLES)]
     Check {
         #[command(flatten)]
         settings: Settings,
-        /// What to print.
+        /// Output format.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
     },
-    /// Print what a lock survives at the worst moment.
+    /// Print a lock’s worst-case pause tolerance, outage tolerance and failover time.
     #[command(after_help = EXAMPLES)]
     Limits {
         #[command(flatten)]
         settings: Settings,
-        /// What to print.
+        /// Output format.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
     },
-    /// Grade a class's solutions to the exercises. Fails unless everybody has solved them all.
+    /// Grade students’ solutions to the exercises.
+    ///
+    /// Exits with status 1 unless every student has solved all assigned exercises.
     Grade {
-        /// A text or CSV file with links. A name stands before its links, or above them.
+        /// A text or CSV file of solution URLs. Put each student’s name before or above their URLs.
         file: PathBuf,
-        /// The numbers of the exercises that count, with commas between. The default is all.
+        /// Comma-separated numbers of the assigned exercises. Defaults to all exercises.
         #[arg(long, value_delimiter = ',', value_parser = grade::parse_exercise_number)]
         exercises: Vec<u8>,
     },
-    /// Add faults to a run, and find the smallest run that goes wrong.
+    /// Inject faults into a run and find the smallest counterexample.
     #[command(after_help = EXAMPLES)]
     Search {
         #[command(flatten)]
         settings: Settings,
-        /// What to look for. The default is lost-update, or duplicate for a scheduled job.
+        /// The violation to search for. Defaults to lost-update, or to duplicate for a scheduled
+        /// job.
         #[arg(long, value_parser = property_parser())]
         bad: Option<Property>,
-        /// How many faults to add at most, from 0 to 4.
+        /// Maximum number of faults to inject, from 0 to 4.
         #[arg(long, value_parser = parse_max_faults, default_value_t = Bounds::default().max_faults)]
         faults: u8,
         #[arg(long, help = kinds_help(), value_parser = |text: &str| parse_kinds(text, ','))]
         kinds: Option<FaultKinds>,
-        /// How many states to visit at most. After that, the answer is incomplete.
+        /// Maximum number of states to visit. If the search exceeds it, the result is incomplete.
         #[arg(long, default_value_t = Search::DEFAULT_BUDGET)]
         budget: u64,
-        /// What to print.
+        /// Output format.
         #[arg(long, value_enum, default_value_t)]
         format: Format,
     },
@@ -104,23 +110,18 @@ enum Command {
 
 #[derive(Args)]
 struct Settings {
-    /// Settings as `key=value`, or a URL of the page. Omitted keys have their defaults.
+    /// Settings as `key=value` pairs, or a simulator URL. Omitted keys use their defaults.
     #[arg(value_name = "KEY=VALUE|URL")]
     arguments: Vec<String>,
 }
 
 impl Settings {
-    /// Joins the arguments into one query string and parses it. Exits with a usage error if it is invalid.
+    /// Joins the arguments into one query string and parses it. Exits with a usage error if the
+    /// query is invalid.
     fn parse_with<T>(&self, parse: fn(&str) -> Result<T, String>) -> T {
         let queries: Vec<&str> = self.arguments.iter().map(|it| extract_query(it)).collect();
         parse(&queries.join("&")).unwrap_or_else(|message| {
-            clap::Error::raw(
-                clap::error::ErrorKind::ValueValidation,
-                message
-                    + "
-",
-            )
-            .exit()
+            clap::Error::raw(clap::error::ErrorKind::ValueValidation, message + "\n").exit()
         })
     }
 
@@ -146,18 +147,18 @@ enum Format {
     Json,
 }
 
-/// The help for `--kinds`, from the table of faults.
+/// Builds the help text for `--kinds` from the fault table.
 fn kinds_help() -> String {
-    let words = |frequency| {
-        let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().search_tier == frequency);
+    let keywords = |tier| {
+        let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().search_tier == tier);
         kinds.map(|kind| kind.keyword()).collect::<Vec<&str>>().join(",")
     };
     format!(
-        "Which faults to add, or none. The default is {}. For missed, stuck and stepdown it has {} \
-             too. There are also {}",
-        words(SearchTier::Common),
-        words(SearchTier::Liveness),
-        words(SearchTier::Rare)
+        "Comma-separated fault kinds to inject, or none. Defaults to {}. Searches for missed, \
+         stuck and stepdown also include {}. The other kinds are {}",
+        keywords(SearchTier::Common),
+        keywords(SearchTier::Liveness),
+        keywords(SearchTier::Rare)
     )
 }
 
@@ -171,9 +172,9 @@ fn main() -> ExitCode {
         Command::Limits { settings, format } => text_output(&limits(&settings.query(), format)),
         Command::Search { settings, bad, faults, kinds, budget, format } => {
             let query = settings.query();
-            let bad = bad.unwrap_or(Property::worst_for(query.run().setup().workload.kind()));
-            let kinds = kinds.unwrap_or(FaultKinds::default_for(bad));
-            let bounds = Bounds { property: bad, max_faults: faults, kinds };
+            let property = bad.unwrap_or(Property::worst_for(query.run().setup().workload.kind()));
+            let kinds = kinds.unwrap_or(FaultKinds::default_for(property));
+            let bounds = Bounds { property, max_faults: faults, kinds };
             text_output(&search(&query, bounds, budget, format))
         }
     };
@@ -182,7 +183,7 @@ fn main() -> ExitCode {
 
 fn write_output(output: Output) -> ExitCode {
     match output.map_err(io::Error::other).and_then(|bytes| io::stdout().write_all(&bytes)) {
-        // A reader such as `head` closes the pipe when it has seen enough.
+        // A broken pipe is not an error, because a consumer such as `head` may exit early.
         Err(error) if error.kind() != ErrorKind::BrokenPipe => {
             eprintln!("error: cannot write the output: {error}");
             ExitCode::FAILURE
@@ -191,59 +192,60 @@ fn write_output(output: Output) -> ExitCode {
     }
 }
 
-/// The query of a link, which can be a whole address.
-fn extract_query(link: &str) -> &str {
-    let link = link.trim().split('#').next().unwrap_or_default();
-    match link.split_once('?') {
-        Some((page, query)) if !page.contains('=') => query,
-        None if link.contains("://") && !link.contains('=') => "",
-        Some(_) | None => link,
+/// Returns the query string of an argument, which may be a bare query or a full URL.
+fn extract_query(argument: &str) -> &str {
+    let argument = argument.trim().split('#').next().unwrap_or_default();
+    match argument.split_once('?') {
+        Some((path, query)) if !path.contains('=') => query,
+        None if argument.contains("://") && !argument.contains('=') => "",
+        Some(_) | None => argument,
     }
 }
 
-/// Reads the link of a run. The error names every mistake.
+/// Parses the query string of a run and prints any non-fatal notices to stderr. The error lists
+/// every problem, one per line.
 fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
     let (query, notices) = Query::parse(text);
-    if let Some(rule) = validation_error(query.run()) {
-        eprintln!("notice: {rule}");
+    if let Some(message) = validation_error(query.run()) {
+        eprintln!("notice: {message}");
     }
-    let (mistakes, others): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_error());
-    others.iter().for_each(|notice| eprintln!("notice: {notice}"));
-    let mistakes: Vec<String> = mistakes.iter().map(|notice| notice.message()).collect();
-    if mistakes.is_empty() { Ok(query) } else { Err(mistakes.join("\n")) }
+    let (errors, warnings): (Vec<_>, Vec<_>) = notices.iter().partition(|it| it.is_error());
+    warnings.iter().for_each(|notice| eprintln!("notice: {notice}"));
+    let errors: Vec<String> = errors.iter().map(|notice| notice.message()).collect();
+    if errors.is_empty() { Ok(query) } else { Err(errors.join("\n")) }
 }
 
 fn property_parser() -> impl TypedValueParser<Value = Property> {
     let values = Property::SEARCHABLE
         .iter()
-        .map(|bad| PossibleValue::new(bad.keyword()).help(property_clause(*bad)));
-    PossibleValuesParser::new(values).try_map(|word| parse_property(&word))
+        .map(|property| PossibleValue::new(property.keyword()).help(property_clause(*property)));
+    PossibleValuesParser::new(values).try_map(|keyword| parse_property(&keyword))
 }
 
-/// The bytes to print, or why there are none.
+/// The bytes to write to stdout, or the error that prevented generating them.
 type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 
 fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     let scene = Scene::of(query, Placement::Page);
     let Scene { run, verdict, .. } = &scene;
-    let picture = || diagram::titled_diagram(&scene, query.view.quiz);
+    let titled_diagram = || diagram::titled_diagram(&scene, query.view.quiz);
     match format {
         RunFormat::Text => {
-            let (sentence, log) = (run_summary(run), log_text(run));
+            let (summary, log) = (run_summary(run), log_text(run));
             text_output(&replace_nbsp(&format!(
-                "{sentence}\n{} {}\n\n{log}",
+                "{summary}\n{} {}\n\n{log}",
                 verdict.title, verdict.reason
             )))
         }
         RunFormat::Json => text_output(&export::json(&Run::of(query.run()), &query.print())),
-        RunFormat::Svg => text_output(&svg_file(&picture(), Theme::Light)),
+        RunFormat::Svg => text_output(&svg_file(&titled_diagram(), Theme::Light)),
         RunFormat::Png | RunFormat::Gif if io::stdout().is_terminal() => {
-            Err("a terminal cannot show this format. Add `> FILE`.".into())
+            Err("this format is binary. Redirect it to a file with `> FILE`.".into())
         }
-        RunFormat::Png => Ok(rasterize(&picture(), 2).encode_png()?),
+        RunFormat::Png => Ok(rasterize(&titled_diagram(), 2).encode_png()?),
         RunFormat::Gif => {
             let frames = diagram::animation_frames(&scene);
-            let (first, _) = frames.first().ok_or("the story is empty")?;
+            let (first, _) = frames.first().ok_or("the animation has no frames")?;
             let mut gif = export::Gif::new(first.width as u16, first.height as u16)?;
             for (frame, milliseconds) in &frames {
                 gif.add_frame(rasterize(frame, 1).data(), *milliseconds)?;
@@ -253,17 +255,17 @@ fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     }
 }
 
-fn rasterize(picture: &Diagram, scale: u32) -> resvg::tiny_skia::Pixmap {
-    let size = (picture.width as u32 * scale, picture.height as u32 * scale);
-    export::rasterize(&svg_file(picture, Theme::Light), size)
+fn rasterize(diagram: &Diagram, scale: u32) -> resvg::tiny_skia::Pixmap {
+    let size = (diagram.width as u32 * scale, diagram.height as u32 * scale);
+    export::rasterize(&svg_file(diagram, Theme::Light), size)
 }
 
-/// A text with one line break at its end.
+/// Converts `text` to output that ends with exactly one newline.
 fn text_output(text: &str) -> Output {
     Ok([text.trim_end(), "\n"].concat().into())
 }
 
-/// The page's no-break spaces would defeat `grep`.
+/// Replaces the non-breaking spaces in UI text with regular spaces, so that `grep` can match them.
 fn replace_nbsp(text: &str) -> String {
     text.replace('\u{a0}', " ")
 }
@@ -271,14 +273,16 @@ fn replace_nbsp(text: &str) -> String {
 fn limits(query: &ResolvedQuery, format: Format) -> String {
     let lock = query.run().setup();
     let limits = Limits::of(lock);
-    let link = |witness| query.run().query_for(&witness);
+    let witness_query = |witness| query.run().query_for(&witness);
     match format {
         Format::Text => {
             let mut text = format!("Lease: {}\n", format_exact(limits.lease));
             for row in limit_rows(&limits, lock) {
                 text += &format!("  {:<42}{}\n", row.question, row.answer);
                 text.extend(
-                    row.witness.and_then(link).map(|link| format!("    locksim run '{link}'\n")),
+                    row.witness
+                        .and_then(witness_query)
+                        .map(|it| format!("    locksim run '{it}'\n")),
                 );
             }
             let notes: Vec<&str> = [ASSUMPTIONS].into_iter().chain(caveats(lock)).collect();
@@ -286,20 +290,22 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
         }
         Format::Json => {
             let limit = |Limit { duration, witness }| match duration {
-                Ok(length) => json!({ "us": length, "witness": link(witness) }),
-                Err(why) => json!({ "us": null, "why": why, "witness": link(witness) }),
+                Ok(duration) => json!({ "us": duration, "witness": witness_query(witness) }),
+                Err(reason) => {
+                    json!({ "us": null, "why": reason, "witness": witness_query(witness) })
+                }
             };
             let (loss, OutageLimit { mode, limit: worst }) = (limits.loss, limits.worst_outage());
-            let forms = limits.outages.iter().map(|it| (it.mode.keyword(), limit(it.limit)));
+            let modes = limits.outages.iter().map(|it| (it.mode.keyword(), limit(it.limit)));
             let mut outage = limit(worst);
             outage["form"] = mode.keyword().into();
-            outage["forms"] = json!(forms.collect::<BTreeMap<_, _>>());
+            outage["forms"] = json!(modes.collect::<BTreeMap<_, _>>());
             let json = json!({
                 "query": query.print(),
                 "pause": limit(limits.pause),
                 "outage": outage,
                 "takeover": limit(limits.failover),
-                "loss": { "ruled_out": loss == DataLoss::RuledOut, "witness": loss.witness().and_then(link) },
+                "loss": { "ruled_out": loss == DataLoss::RuledOut, "witness": loss.witness().and_then(witness_query) },
             });
             format!("{json:#}")
         }
@@ -309,16 +315,16 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
 fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) -> String {
     let run = query.run();
     let start = Instant::now();
-    let found =
+    let result =
         finish_with_progress(Search::from_space(run.search_space(bounds)).with_budget(budget));
-    let counterexample = found.counterexample.and_then(|setup| run.query_for(&setup));
+    let counterexample = result.counterexample.and_then(|setup| run.query_for(&setup));
     match format {
         Format::Text => {
-            let summary = SearchSummary::new(run, bounds, &found);
-            let last =
+            let summary = SearchSummary::new(run, bounds, &result);
+            let footer =
                 counterexample.map_or(summary.bounds, |query| format!("locksim run '{query}'"));
             replace_nbsp(&format!(
-                "{}.\nCan it happen that {}?\n{}: {}\n\n{last}",
+                "{}.\nIs it possible that {}?\n{}: {}\n\n{footer}",
                 summary.settings,
                 property_clause(bounds.property),
                 answer_label(summary.answer),
@@ -329,9 +335,9 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
             let json = json!({
                 "query": query.print(),
                 "bad": bounds.property.keyword(),
-                "answer": answer_label(found.answer()).to_lowercase(),
-                "runs": found.runs,
-                "states": found.states,
+                "answer": answer_label(result.answer()).to_lowercase(),
+                "runs": result.runs,
+                "states": result.states,
                 "seconds": start.elapsed().as_secs_f64(),
                 "bounds": describe_bounds(run, bounds),
                 "counterexample": counterexample,
@@ -341,17 +347,17 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
     }
 }
 
-/// The spinner draws on standard error, and only if that is a terminal.
+/// Runs `search` to completion. Shows a spinner on stderr if that is a terminal.
 fn finish_with_progress(mut search: Search) -> SearchResult {
     let spinner = ProgressBar::new_spinner();
     while search.advance(100_000) {
         if spinner.elapsed() > PROGRESS_DELAY {
-            let now = search.progress();
-            let percent = now.fraction * 100.0;
+            let progress = search.progress();
+            let percent = progress.fraction * 100.0;
             spinner.set_message(format!(
-                "Fault {}: {percent:.0} %, {}",
-                now.faults,
-                format_run_count(now.runs)
+                "Fault {}: {percent:.0}%, {}",
+                progress.faults,
+                format_run_count(progress.runs)
             ));
         }
     }

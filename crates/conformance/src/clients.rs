@@ -1,8 +1,7 @@
-//! The record of runs with real client programs, `clients.json`, and its comparison
-//! with the model.
+//! The recorded runs of real clients (`clients.json`) and their comparison with the model.
 //!
-//! These clients are seen only from outside. The record holds what they did and no verdict, so each
-//! change of the model is compared with all runs again.
+//! The clients are observed as black boxes. The record stores observations rather than verdicts, so
+//! every change to the model is checked against all recorded runs again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -15,80 +14,84 @@ use locksim_params::library::LogMessage;
 use locksim_params::{Query, Resolved};
 use serde::{Deserialize, Serialize};
 
-/// How many of the model's runs a real one is compared with, where chance plays a part.
+/// The number of model seeds that a real run is compared with if the setup involves randomness.
 pub const SEED_COUNT: u32 = 200;
 
-/// How often each case is run.
+/// The number of real runs required for each case.
 pub const RUNS_PER_CASE: usize = 3;
 
-/// How far a real time may lie outside the model's times. It was fixed before the first run.
+/// Returns how far a real time may fall outside the model’s range. The tolerance was fixed before
+/// the first run.
 pub fn tolerance(workload: WorkloadKind) -> Duration {
-    // A leader writes only twice a second, and its renewals drift.
+    // Leaders get more slack because they write only twice per second and their renewals drift.
     Duration::from_millis(if workload.is_leader() { 1_000 } else { 500 })
 }
 
-/// A link, and all its real runs.
+/// A conformance test case and all of its real runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Case {
-    /// What it has in common with its neighbours, such as a way to use the library.
+    /// The heading shared with related cases, such as the variant of the example client.
     pub group: String,
-    /// What happens, in a few words.
+    /// A short description of the case.
     pub title: String,
-    /// The link of the model's run.
+    /// The query string of the corresponding model run.
     pub query: String,
-    /// The name by which the library's program knows what to do.
+    /// The name of the variant that the example client should run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "usage")]
     pub variant_name: Option<String>,
-    /// What starts the fault in a real run. `None`: its time in the link.
+    /// The renewal phase that triggers the fault in a real run. If `None`, the fault starts at the
+    /// time given in the query.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "moment")]
     pub renewal_phase: Option<RenewalPhase>,
-    /// What the real runs have beyond the link.
+    /// An extra condition of the real runs that the query cannot express.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "variant")]
     pub condition: Option<SpecialCondition>,
-    /// For how many seconds the clients are watched.
+    /// How long the clients are observed, in seconds.
     pub seconds: u64,
-    /// Why runs differ from the model. A person writes this after looking into them.
+    /// Why some runs differ from the model. Written by hand after investigating them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub explanation: Option<String>,
-    /// Every run, the oldest first.
+    /// All real runs, oldest first.
     #[serde(default)]
     pub runs: Vec<Measurement>,
 }
 
 impl Case {
-    /// The settings of its link.
+    /// Parses and resolves the case’s query.
     pub fn resolved(&self) -> Resolved {
         *Query::parse(&self.query).0.run()
     }
 
-    /// Whether it has been carried out often enough with the program of this hash.
+    /// Returns whether at least [`RUNS_PER_CASE`] runs completed with the client sources that have
+    /// this hash.
     pub fn has_enough_runs(&self, hash: &str) -> bool {
-        let counts = |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
-        self.runs.iter().filter(counts).count() >= RUNS_PER_CASE
+        let is_current =
+            |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
+        self.runs.iter().filter(is_current).count() >= RUNS_PER_CASE
     }
 
-    /// The first line of its runs that has a message, from that message on.
+    /// Returns the first recorded log line that starts with `message`.
     pub fn find_log_line(&self, message: &LogMessage) -> Option<&str> {
         let mut lines = self.runs.iter().flat_map(|run| &run.messages);
         lines.find(|line| line.starts_with(message.text)).map(String::as_str)
     }
 
-    /// Whether the harness does the same in both.
+    /// Returns whether the harness would run both cases identically.
     pub fn has_same_inputs(&self, other: &Case) -> bool {
         (&self.query, &self.variant_name, self.renewal_phase, self.condition)
             == (&other.query, &other.variant_name, other.renewal_phase, other.condition)
     }
 }
 
-/// The record as JSON, with a line for each case and for each run.
+/// Serializes the record as JSON, with one line per case and one per run.
 ///
 /// # Errors
 ///
-/// Those of `serde_json`.
+/// Returns any serialization error from `serde_json`.
 pub fn to_json(record: &[Case]) -> serde_json::Result<String> {
     let mut cases = Vec::new();
     for case in record {
@@ -99,90 +102,95 @@ pub fn to_json(record: &[Case]) -> serde_json::Result<String> {
     Ok(format!("[\n{}\n]\n", cases.join(",\n")))
 }
 
-/// A moment of the holder's first renewal. The harness sees that renewal on the wire, so the fault
-/// comes at the worst moment even if the model is wrong about the library's timer.
+/// A phase of the holder’s first renewal. The harness observes the renewal on the wire, so the
+/// fault is injected at the worst time even if the model is wrong about the library’s timer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RenewalPhase {
-    /// The renewal is due, and does not get out.
+    /// The renewal is due, but the fault prevents it from being sent.
     Due,
-    /// It has got out, and is not answered yet.
+    /// The renewal has been sent, and its reply has not arrived yet.
     Sent,
-    /// It is complete, though it may have needed several requests.
+    /// The renewal has completed, possibly after several requests.
     Done,
 }
 
 impl RenewalPhase {
-    /// How long after the renewal's first request it is.
+    /// Returns the delay between the renewal’s first request and this phase.
     pub fn delay(self) -> Duration {
         Duration::from_millis(if self == RenewalPhase::Done { 400 } else { 0 })
     }
 }
 
-/// A circumstance that a link cannot express.
+/// A test condition that a query string cannot express.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SpecialCondition {
     /// The work is one long query on the connection that holds the lock.
     LongQuery,
-    /// Another transaction occupies the pooled connection on which the lock was taken.
+    /// Another transaction occupies the pooled connection on which the lock was acquired.
     BusyPool,
-    /// The cut is made in the kernel, as soon as A has the lock, so no keepalive probe is answered.
+    /// The kernel partitions client A as soon as it acquires the lock, so keepalive probes go
+    /// unanswered.
     DeadHost,
-    /// A fault hits only the process that holds the lock, and not its child that does the work.
+    /// The fault affects only the process that holds the lock, not the child process that does the
+    /// work.
     #[serde(rename = "orphan")]
     OrphanedWorker,
-    /// The client's configuration names the replica, which is 0.3 s behind.
+    /// The client is configured with the replica’s address, and the replica lags by 0.3 s.
     KnownReplica,
-    /// The same, but replication hangs.
+    /// The client is configured with the replica’s address, and replication hangs.
     HangingReplica,
-    /// The same, but the replica has lost its connection.
+    /// The client is configured with the replica’s address, and the replica has disconnected from
+    /// the primary.
     #[serde(rename = "lost-replica")]
     DisconnectedReplica,
 }
 
-/// One real run.
+/// The observations from one real run.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Measurement {
-    /// The day, as in 2026-11-30.
+    /// The date of the run, such as 2026-11-30.
     pub date: String,
-    /// Server and client, with their versions.
+    /// The names and versions of the server and the client.
     #[serde(rename = "programs")]
     pub versions: String,
-    /// The [hash](super::sources::ClientSources::hash) of the client's program. The oldest runs have none.
+    /// The [hash](super::sources::ClientSources::hash) of the client’s sources. The oldest runs
+    /// have no hash.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hash: Option<String>,
-    /// For each message of the library's entry that a client printed: the line, from that message on.
+    /// The client log lines that match a message in the library spec, each trimmed to start at that
+    /// message.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub messages: Vec<String>,
-    /// The longest time for which the machine stood still, in milliseconds.
+    /// The longest stall of the test machine during the run, in milliseconds.
     #[serde(rename = "stall")]
     pub max_stall_ms: u64,
-    /// What the clients did, or why the run could not be carried out.
+    /// The observed client actions, or the error that prevented the run from completing.
     pub timeline: Result<Timeline, String>,
 }
 
-/// What a client can be seen to do.
+/// An externally observable client action.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ClientAction {
-    /// It leaves out a scheduled job.
+    /// The client skips a scheduled job.
     Skips,
-    /// It gets the lock.
+    /// The client acquires the lock.
     Acquires,
-    /// It leads for a second time.
+    /// The client becomes the leader for a second time.
     LeadsAgain,
-    /// Its write is accepted.
+    /// The client’s write is accepted.
     Writes,
-    /// Its write is accepted, though another client has got the lock since it did.
+    /// The client’s write is accepted even though another client has since acquired the lock.
     WritesLate,
-    /// Its write fails.
+    /// The client’s write fails.
     #[serde(rename = "is-refused")]
     WriteRejected,
-    /// It stops leading, or stops its work.
+    /// The client steps down or aborts its work.
     #[serde(rename = "quits")]
     Stops,
-    /// It stops waiting for the lock.
+    /// The client stops waiting for the lock.
     #[serde(rename = "gives-up")]
     StopsWaiting,
 }
@@ -191,52 +199,55 @@ impl fmt::Display for ClientAction {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         out.write_str(match self {
             ClientAction::Skips => "skips the job",
-            ClientAction::Acquires => "gets the lock",
-            ClientAction::LeadsAgain => "leads again",
+            ClientAction::Acquires => "acquires the lock",
+            ClientAction::LeadsAgain => "becomes leader again",
             ClientAction::Writes => "writes",
-            ClientAction::WritesLate => "last writes as the old holder",
-            ClientAction::WriteRejected => "cannot write",
+            ClientAction::WritesLate => "makes its last late write",
+            ClientAction::WriteRejected => "fails to write",
             ClientAction::Stops => "stops",
             ClientAction::StopsWaiting => "stops waiting",
         })
     }
 }
 
-/// A client's letter, and what it does.
+/// A client’s letter and an action of that client.
 pub type Milestone = (char, ClientAction);
 
-/// So many writes of a leader can fall on either side of a takeover by chance.
+/// The number of a leader’s writes that can race with a failover and land on either side of it.
 const MAX_RACING_WRITES: u32 = 3;
 
-/// When each client first did each action, up to the end of its first turn, in milliseconds. Of late
-/// writes, the last one counts. A skip has the time of its timer.
+/// The time of each client’s first occurrence of each action, in milliseconds, before its second
+/// tenure. Late writes record the last occurrence instead, and a skipped job records the time at
+/// which it was due.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Timeline(BTreeMap<char, BTreeMap<ClientAction, u64>>);
 
 impl Timeline {
-    /// Sums up a log that is in order of time. This serves real runs and the model's alike.
+    /// Summarizes a chronological log, which may come from a real run or from the model.
     pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
-        let (mut timeline, mut holder, leads) = (Timeline::default(), None, workload.is_leader());
-        let (mut turns, mut late_writes) = (BTreeMap::new(), 0);
+        let (mut timeline, mut holder, is_leader) =
+            (Timeline::default(), None, workload.is_leader());
+        let (mut tenures, mut late_writes) = (BTreeMap::new(), 0);
         for (at, (client, action)) in log {
-            let (times, turn) =
-                (timeline.0.entry(client).or_default(), turns.entry(client).or_insert(0));
+            let (times, tenure) =
+                (timeline.0.entry(client).or_default(), tenures.entry(client).or_insert(0));
             if action == ClientAction::Acquires {
-                (holder, *turn) = (Some(client), *turn + 1);
+                (holder, *tenure) = (Some(client), *tenure + 1);
             }
-            let action = match (action, *turn) {
-                (ClientAction::Acquires, 2) if leads => ClientAction::LeadsAgain,
+            let action = match (action, *tenure) {
+                (ClientAction::Acquires, 2) if is_leader => ClientAction::LeadsAgain,
                 (_, 2..) | (ClientAction::Skips, 1) => continue,
                 (ClientAction::Writes, _) if holder != Some(client) => {
                     late_writes += 1;
                     times.extend(
-                        (!leads || late_writes > MAX_RACING_WRITES)
+                        (!is_leader || late_writes > MAX_RACING_WRITES)
                             .then_some((ClientAction::WritesLate, at)),
                     );
                     continue;
                 }
-                // A leader's first write would only tell how long its program takes to warm up.
-                (ClientAction::Writes, _) if leads => continue,
+                // Ignore a leader’s first write, which would only measure the client’s warm-up
+                // time.
+                (ClientAction::Writes, _) if is_leader => continue,
                 (action, _) => action,
             };
             times.entry(action).or_insert(at);
@@ -244,13 +255,14 @@ impl Timeline {
         timeline
     }
 
-    /// The model's run, begun `shift` later. That moves it against the ticks of the service.
+    /// Builds the timeline of a model run whose start is delayed by `shift`, which changes its
+    /// phase relative to the service’s ticks.
     fn from_model(setup: Setup, shift: Duration, seconds: u64) -> Timeline {
-        let later = |_, fault: Fault| match fault.start {
+        let shift_fault = |_, fault: Fault| match fault.start {
             Start::At(at) => Some(fault.with_start(Start::At(at + shift))),
             Start::After { .. } => Some(fault),
         };
-        let faults = setup.faults.filter_map(later);
+        let faults = setup.faults.filter_map(shift_fault);
         let events = Trace::of(setup.with_start_delay(shift).with_faults(faults)).events;
         let mut due = [Time::ZERO; ClientId::MAX];
         let log = events.into_iter().filter_map(|event| {
@@ -275,7 +287,7 @@ impl Timeline {
                 EventKind::Aborted { reason: AbortReason::AttemptsExhausted } => {
                     (event.client()?, ClientAction::StopsWaiting)
                 }
-                // Libraries report the lost session of a waiter much later, or never.
+                // Real libraries report a waiter’s lost session much later, or not at all.
                 EventKind::Aborted { reason: AbortReason::SessionEnded } => return None,
                 EventKind::Aborted { .. } | EventKind::ShutDown { .. } => {
                     (event.client()?, ClientAction::Stops)
@@ -287,48 +299,49 @@ impl Timeline {
         Timeline::of(setup.workload.kind(), log.take_while(|(at, _)| *at < seconds * 1_000))
     }
 
-    /// Whether A had the lock until its write, or until the end if it leads.
+    /// Returns whether client A held the lock until its write or, if it is a leader, until the end
+    /// of the run.
     pub fn holder_kept_lock(&self) -> bool {
-        let (next, done) = (
+        let (b_acquired, a_wrote) = (
             self.time_of(('B', ClientAction::Acquires)),
             self.time_of(('A', ClientAction::Writes)),
         );
         self.time_of(('A', ClientAction::Stops)).is_none()
-            && next.is_none_or(|next| done.is_some_and(|it| it <= next))
+            && b_acquired.is_none_or(|b_acquired| a_wrote.is_some_and(|it| it <= b_acquired))
     }
 
-    /// When the last thing happened, in milliseconds.
+    /// Returns the time of the last milestone, in milliseconds.
     pub fn end_time(&self) -> Option<u64> {
         self.0.values().flat_map(BTreeMap::values).copied().max()
     }
 
-    /// When this happened, in milliseconds.
+    /// Returns the time of a milestone in milliseconds, if it occurred.
     pub fn time_of(&self, (client, action): Milestone) -> Option<u64> {
         self.0.get(&client)?.get(&action).copied()
     }
 
-    /// All that happened.
+    /// Iterates over all milestones that occurred.
     pub fn milestones(&self) -> impl Iterator<Item = Milestone> {
         self.0.iter().flat_map(|(&client, times)| times.keys().map(move |&it| (client, it)))
     }
 }
 
-/// The model's runs of a case.
+/// The timelines that the model predicts for a case.
 #[derive(Clone, Debug)]
 pub struct Prediction {
-    /// One for each seed.
+    /// One timeline per seed.
     pub timelines: Vec<Timeline>,
     tolerance: Duration,
 }
 
 impl Prediction {
-    /// Runs the first `seconds` of a setup, with every seed.
+    /// Simulates the first `seconds` of `setup` with up to [`SEED_COUNT`] seeds.
     pub fn of(setup: &Setup, seconds: u64) -> Prediction {
         Prediction::sample(setup, seconds, SEED_COUNT)
     }
 
-    /// Nobody knows where a real server is in its round of ticks, so the runs begin all over it.
-    /// In half of them the library is as lucky as it can be.
+    /// Simulates `setup` with start times spread over the server’s tick period, because the phase
+    /// of a real server is unknown. Half of the runs use the library’s best-case timing.
     pub(super) fn sample(setup: &Setup, seconds: u64, seeds: u32) -> Prediction {
         const PHASES: u32 = 8;
         let cycle = setup.profile().scan_period;
@@ -341,7 +354,7 @@ impl Prediction {
             let shift = cycle * (seed % PHASES).into() / PHASES.into();
             Timeline::from_model(Setup { seed, client_rules, ..*setup }, shift, seconds)
         });
-        // The model takes the latest timer, and a real one can be on time.
+        // The model assumes the worst-case renewal delay, but a real timer may fire on time.
         let lateness =
             if setup.has_renewals() { setup.client_rules.renewal_delay() } else { Duration::ZERO };
         Prediction {
@@ -350,7 +363,7 @@ impl Prediction {
         }
     }
 
-    /// All that happens in some run, of the model or of these real ones.
+    /// Returns every milestone that occurs in a model run or in one of the `real` timelines.
     pub fn milestones<'a>(
         &'a self,
         real: impl IntoIterator<Item = &'a Timeline>,
@@ -358,7 +371,8 @@ impl Prediction {
         self.timelines.iter().chain(real).flat_map(Timeline::milestones).collect()
     }
 
-    /// When something happens in the model, in words. `range` writes the earliest and the latest time.
+    /// Describes when a milestone occurs in the model. `range` formats the earliest and latest
+    /// times.
     pub fn describe_times(
         &self,
         milestone: Milestone,
@@ -367,39 +381,40 @@ impl Prediction {
         let times = || self.timelines.iter().filter_map(|it| it.time_of(milestone));
         match times().min().zip(times().max()) {
             None => "no".into(),
-            Some((least, most)) if times().count() == self.timelines.len() => range(least, most),
-            Some((least, most)) => range(least, most) + ", or no",
+            Some((min, max)) if times().count() == self.timelines.len() => range(min, max),
+            Some((min, max)) => range(min, max) + ", or no",
         }
     }
 
-    /// A line for each thing that happens in a real run or in the model, with the times of both in
+    /// Returns one line for each milestone of the real run or the model, with both times in
     /// milliseconds.
     pub fn comparison_lines(&self, run: &Measurement) -> Vec<String> {
         let real = match &run.timeline {
             Ok(real) => real,
-            Err(why) => return vec![format!("failed: {why}")],
+            Err(error) => return vec![format!("failed: {error}")],
         };
         let line = |milestone @ (client, action)| {
             let real = real.time_of(milestone).map_or("no".into(), |it| it.to_string());
-            let model = self.describe_times(milestone, |least, most| format!("{least} to {most}"));
+            let model = self.describe_times(milestone, |min, max| format!("{min} to {max}"));
             format!("{client} {action}: real {real}, model {model}")
         };
         self.milestones([real]).into_iter().map(line).collect()
     }
 
-    /// Whether the same things happen in some of the model's runs, and each real time lies within
-    /// the times of those runs.
+    /// Returns whether some model runs have the same milestones as `run`, and every real time is
+    /// within the tolerance of those runs’ range.
     pub fn agrees_with(&self, run: &Measurement) -> bool {
         let Ok(real) = &run.timeline else { return false };
-        let alike: Vec<_> =
+        let matching: Vec<_> =
             self.timelines.iter().filter(|it| it.milestones().eq(real.milestones())).collect();
         let slack = self.tolerance.as_millis();
-        let is_in_time = |milestone| {
-            let times =
-                || alike.iter().filter_map(|it| it.time_of(milestone).zip(real.time_of(milestone)));
+        let is_within_tolerance = |milestone| {
+            let times = || {
+                matching.iter().filter_map(|it| it.time_of(milestone).zip(real.time_of(milestone)))
+            };
             times().any(|(model, real)| model <= real + slack)
                 && times().any(|(model, real)| real <= model + slack)
         };
-        !alike.is_empty() && real.milestones().all(is_in_time)
+        !matching.is_empty() && real.milestones().all(is_within_tolerance)
     }
 }

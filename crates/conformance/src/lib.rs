@@ -1,5 +1,5 @@
-//! The record of runs on real servers, `results.json`. The harness in `crates/harness`
-//! writes it, and the site publishes it.
+//! The recorded results of runs against real servers (`results.json`). The harness in
+//! `crates/harness` writes them, and the site publishes them.
 
 pub mod clients;
 pub mod plan;
@@ -12,54 +12,53 @@ use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::{Keyword, Scenario};
 use serde::{Deserialize, Serialize};
 
-/// All results of a comparison.
+/// The results of running the conformance matrix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct MatrixResults {
-    /// The day, as in 2026-11-30.
+    /// The date of the latest attempt, such as 2026-11-30.
     pub date: String,
-    /// Why runs differed. A person writes this after looking into them.
+    /// Why some runs differed from the model. Written by hand after investigating them.
     pub explanation: String,
-    /// All attempts before this one, the oldest first.
+    /// All earlier attempts, oldest first.
     #[serde(rename = "earlier")]
     pub earlier_attempts: Vec<MatrixAttempt>,
-    /// The release of each service, by the service's word in links.
+    /// The version of each service, keyed by the service’s URL keyword.
     pub versions: BTreeMap<String, String>,
-    /// The cells of the table.
+    /// The result of each matrix cell.
     pub cells: Vec<CellResult>,
-    /// The finer points.
+    /// The results of testing individual claims about the services.
     #[serde(rename = "points")]
     pub claims: Vec<ClaimResult>,
 }
 
-/// The result of the runs of a cell.
+/// The results of all runs of one matrix cell.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct CellResult {
-    /// The word of the service.
+    /// The URL keyword of the service.
     pub service: String,
-    /// The word of the scenario.
+    /// The URL keyword of the scenario.
     pub scenario: String,
-    /// The word of the storage's policy.
+    /// The URL keyword of the storage check.
     pub storage: String,
-    /// The lease that was asked for, in seconds.
+    /// The requested lease duration, in seconds.
     pub lease: String,
-    /// The length of the fault, in seconds.
+    /// The fault duration, in seconds.
     pub pause: String,
-    /// The link of the run.
+    /// The query string of the run.
     pub query: String,
-    /// What the model says: the stored value.
+    /// The stored value that the model predicts.
     pub stored: String,
-    /// What the model says: the headline.
+    /// The headline that the model predicts.
     pub headline: String,
-    /// Every run, in the order in which they ended.
+    /// All runs, in order of completion.
     pub runs: Vec<RunResult>,
-    /// Lengths, in milliseconds.
+    /// The measured durations.
     #[serde(rename = "lengths")]
     pub durations: Vec<DurationResult>,
 }
 
 impl CellResult {
-    /// The service, scenario and policy of the cell; none if this version does not know their
-    /// words.
+    /// Returns the cell’s service, scenario and storage check, or `None` if a keyword is unknown.
     pub fn coordinates(&self) -> Option<(ServiceKind, Scenario, StorageCheckKind)> {
         Some((
             ServiceKind::from_keyword(&self.service)?,
@@ -69,52 +68,52 @@ impl CellResult {
     }
 }
 
-/// A length in all runs of a cell, in milliseconds.
+/// One duration, measured across all runs of a cell. All values are in milliseconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DurationResult {
-    /// What takes this long, such as “A holds the lock”.
+    /// What was measured, such as “A holds the lock”.
     #[serde(rename = "what")]
     pub label: String,
-    /// The length in the model.
+    /// The duration that the model predicts.
     pub model: u64,
-    /// The shortest in the real runs.
+    /// The shortest duration in the real runs.
     #[serde(rename = "least")]
     pub min: u64,
-    /// The longest in the real runs.
+    /// The longest duration in the real runs.
     #[serde(rename = "most")]
     pub max: u64,
-    /// The shortest that agrees.
+    /// The shortest duration that is within the tolerance.
     #[serde(rename = "from")]
     pub min_allowed: u64,
-    /// The longest that agrees.
+    /// The longest duration that is within the tolerance.
     #[serde(rename = "to")]
     pub max_allowed: u64,
 }
 
-/// Something that differed from the model in a run.
+/// A difference between a real run and the model.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Difference {
-    /// What differed.
+    /// The name of the value that differed.
     #[serde(rename = "what")]
     pub label: String,
-    /// How it is in the model.
+    /// The value in the model.
     pub model: String,
-    /// How it was in the real runs.
+    /// The value in the real run.
     pub real: String,
 }
 
-/// The result of a finer point: a claim about a service that was tried.
+/// The result of testing one claim about a service.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ClaimResult {
-    /// The word of the service.
+    /// The URL keyword of the service.
     pub service: String,
-    /// What the model claims, in a sentence.
+    /// The model’s claim, as a sentence.
     pub claim: String,
-    /// What was measured, in a sentence.
+    /// The measurement, as a sentence.
     pub measured: String,
-    /// Whether that agrees.
+    /// Whether the measurement confirms the claim.
     pub agreed: bool,
-    /// The link of the run, or of the last of several.
+    /// The query string of the run, or of the last run if there were several.
     pub query: String,
 }
 
@@ -124,19 +123,20 @@ impl fmt::Display for Difference {
     }
 }
 
-/// How one real run differed from the model's.
+/// The differences between one real run and the model.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RunResult {
-    /// How often it was begun again because the machine stalled, whatever its result was.
+    /// The number of times that the run was retried because the machine stalled, regardless of its
+    /// result.
     pub stalls: u32,
-    /// Differences in what happened, or in its order.
+    /// Differences in the events or their order.
     pub outcome: Vec<Difference>,
-    /// Lengths outside their tolerance.
+    /// Durations that are outside their tolerance.
     pub timing: Vec<Difference>,
 }
 
 impl RunResult {
-    /// All differences in a line, if there are any.
+    /// Describes all differences on one line, or returns `None` if there are none.
     pub fn describe_differences(&self) -> Option<String> {
         let all: Vec<String> =
             self.outcome.iter().chain(&self.timing).map(Difference::to_string).collect();
@@ -144,19 +144,19 @@ impl RunResult {
     }
 }
 
-/// How many runs agree with the model.
+/// Counts of the runs that agree with the model.
 #[derive(Clone, Copy, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Tally {
-    /// All runs.
+    /// The total number of runs.
     pub runs: usize,
-    /// Those with the model's outcome.
+    /// The number of runs whose outcome matches the model.
     pub outcome: usize,
-    /// Those with the model's timing.
+    /// The number of runs whose timing matches the model.
     pub timing: usize,
 }
 
 impl Tally {
-    /// Counts the runs of some cells.
+    /// Tallies the runs of `cells`.
     pub fn of<'a>(cells: impl IntoIterator<Item = &'a CellResult>) -> Tally {
         cells.into_iter().flat_map(|cell| &cell.runs).fold(Tally::default(), |sum, run| Tally {
             runs: sum.runs + 1,
@@ -166,40 +166,41 @@ impl Tally {
     }
 }
 
-/// What stays on record of one attempt at the whole matrix.
+/// The summary that is kept for one attempt at the whole matrix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct MatrixAttempt {
-    /// The day.
+    /// The date of the attempt.
     pub date: String,
-    /// How many runs agreed.
+    /// Counts of the runs that agreed with the model.
     pub tally: Tally,
-    /// The link of each run or point that differed, and how it did.
+    /// The query string of each run or claim that differed from the model, and a description of the
+    /// difference.
     #[serde(rename = "complaints")]
     pub mismatches: Vec<(String, String)>,
-    /// Why they differed.
+    /// Why the mismatches occurred.
     pub explanation: String,
 }
 
 impl MatrixResults {
-    /// The summary of this attempt.
+    /// Summarizes the latest attempt.
     pub fn latest_attempt(&self) -> MatrixAttempt {
         let runs = self.cells.iter().flat_map(|cell| {
             cell.runs
                 .iter()
                 .filter_map(|run| Some((cell.query.clone(), run.describe_differences()?)))
         });
-        let points = self.claims.iter().filter(|point| !point.agreed);
-        let points =
-            points.map(|it| (it.query.clone(), format!("{} Measured: {}", it.claim, it.measured)));
+        let claims = self.claims.iter().filter(|claim| !claim.agreed);
+        let claims =
+            claims.map(|it| (it.query.clone(), format!("{} Measured: {}", it.claim, it.measured)));
         MatrixAttempt {
             date: self.date.clone(),
             tally: Tally::of(&self.cells),
-            mismatches: runs.chain(points).collect(),
+            mismatches: runs.chain(claims).collect(),
             explanation: self.explanation.clone(),
         }
     }
 
-    /// All attempts, with this one as the last.
+    /// Returns all attempts in chronological order, including the latest.
     pub fn attempts(&self) -> Vec<MatrixAttempt> {
         self.earlier_attempts.iter().cloned().chain([self.latest_attempt()]).collect()
     }

@@ -1,4 +1,4 @@
-//! Which runs there are: every service, scenario and storage policy, with two lengths of leases.
+//! The conformance matrix: every combination of service, scenario, storage policy and time scale.
 
 use locksim_analysis::table;
 use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
@@ -6,21 +6,22 @@ use locksim_params::{Params, Resolved, Scenario, ServiceOption};
 
 use crate::protocol::ClientKind;
 
-/// The latency of all runs. With the page's own 20 ms a busy machine would now and then make an
-/// answer come after the 50 ms that a client of Redlock waits; no outcome of a cell depends on it.
+/// The network latency of all runs. With the simulator's default of 20 ms, a reply would
+/// occasionally miss Redlock's 50 ms timeout on a busy machine. No cell's outcome depends on the
+/// latency.
 const LATENCY: Duration = Duration::from_millis(5);
 
-/// How long lease and fault are.
+/// The time scale of a run: the durations of the lease and the fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scale {
-    /// As on the page: a lease of 5 s, a fault of 8 s.
+    /// The simulator's defaults: a 5 s lease and an 8 s fault.
     Default,
-    /// As short as etcd allows: a lease of 2 s, a fault of 4 s, and ticks of 0.5 s.
+    /// The shortest lease that etcd allows: a 2 s lease, a 4 s fault and 0.5 s ticks.
     Short,
 }
 
 impl Scale {
-    /// Every scale that is tried.
+    /// All scales in the matrix.
     pub const ALL: [Scale; 2] = [Scale::Default, Scale::Short];
 
     fn apply(self, params: Params) -> Params {
@@ -35,21 +36,21 @@ impl Scale {
     }
 }
 
-/// A cell of the table: a service in a scenario, with one storage policy and one length of leases.
+/// A cell of the matrix: one service, scenario, storage policy and time scale.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Cell {
     /// The lock service.
     pub service: ServiceKind,
-    /// What goes wrong.
+    /// The failure scenario.
     pub scenario: Scenario,
-    /// What the storage checks.
+    /// The check that storage applies to writes.
     pub storage: StorageCheckKind,
-    /// How long lease and fault are.
+    /// The durations of the lease and the fault.
     pub scale: Scale,
 }
 
 impl Cell {
-    /// Returns the cell's run.
+    /// Returns the resolved parameters for this cell.
     pub fn resolve(self) -> Resolved {
         let Cell { service, scenario, storage, scale } = self;
         let params = Params { service, scenario, storage, latency: LATENCY, ..Params::default() };
@@ -57,12 +58,12 @@ impl Cell {
     }
 }
 
-/// The services for which the harness has a client of its own.
+/// Returns the services for which the harness has a built-in client.
 pub fn services() -> impl Iterator<Item = ServiceKind> {
     ServiceKind::ALL.iter().copied().filter(|&service| ClientKind::of(service).is_some())
 }
 
-/// Every cell.
+/// Returns all cells of the matrix.
 pub fn all() -> Vec<Cell> {
     let mut cells = Vec::new();
     for scale in Scale::ALL {
@@ -83,9 +84,10 @@ pub fn all() -> Vec<Cell> {
     cells
 }
 
-/// For each service every scenario once, with short leases and the policy that says most about it.
+/// Returns one cell per service and scenario, with short leases and with fencing where the service
+/// supports it.
 pub fn sample() -> Vec<Cell> {
-    let tells_most = |service| {
+    let sample_policy = |service| {
         let params = Params { service, ..Params::default() };
         if params.supports_policy(StorageCheckKind::Fencing) {
             StorageCheckKind::Fencing
@@ -95,7 +97,7 @@ pub fn sample() -> Vec<Cell> {
     };
     all()
         .into_iter()
-        .filter(|cell| cell.scale == Scale::Short && cell.storage == tells_most(cell.service))
+        .filter(|cell| cell.scale == Scale::Short && cell.storage == sample_policy(cell.service))
         .collect()
 }
 
@@ -106,21 +108,22 @@ mod tests {
     use super::*;
 
     #[test]
-    fn there_are_three_policies_for_each_service_and_nine_scenarios() {
+    fn matrix_has_three_policies_and_nine_scenarios_per_service() {
         assert_eq!(all().len(), 2 * 4 * 3 * 9);
         assert_eq!(sample().len(), 4 * 9);
     }
 
     #[test]
-    fn cells_come_out_as_they_do_on_the_page() {
+    fn cell_outcomes_match_outcomes_with_default_timing() {
         for cell in all() {
             let Cell { service, scenario, storage, .. } = cell;
-            let page = Params { service, scenario, storage, ..Params::default() };
-            let page = Outcome::of(*page.try_resolve().expect("a possible run").setup());
-            let here = Outcome::of(*cell.resolve().setup());
+            let default = Params { service, scenario, storage, ..Params::default() };
+            let default =
+                Outcome::of(*default.try_resolve().expect("parameters should be valid").setup());
+            let scaled = Outcome::of(*cell.resolve().setup());
             assert_eq!(
-                (here.stored, here.class()),
-                (page.stored, page.class()),
+                (scaled.stored, scaled.class()),
+                (default.stored, default.class()),
                 "{}",
                 cell.resolve().print()
             );

@@ -1,5 +1,5 @@
-//! Finer points of the model: claims about the services, each tried on real servers by runs of
-//! links.
+//! Claims that the model makes about specific behaviors of the services, each verified by running
+//! queries on real servers.
 
 mod progress;
 
@@ -18,22 +18,22 @@ use crate::run::{self, ObservedRun, ServersHandle};
 use crate::sandbox::Sandbox;
 use crate::servers::{ServerSpec, Servers};
 
-/// How much later than one run of a point the next one begins.
+/// The delay between the starts of consecutive runs of a claim.
 const START_STAGGER: Duration = Duration::from_millis(370);
 
-/// A claim of the model about a service, and how to try it.
+/// A claim about a service, and the runs that verify it.
 struct Claim {
     service: ServiceKind,
     statement: &'static str,
-    /// The runs that it takes. Each is to agree with the model as well.
+    /// The queries to run. Each run must also match the model.
     queries: &'static [&'static str],
-    /// Whether the claim is about this release of the service.
+    /// Returns whether the claim applies to the given version of the service.
     applies_to: fn(&str) -> bool,
-    /// What was measured, in a sentence, and whether that confirms the claim.
+    /// Returns a sentence that describes the measurements, and whether they confirm the claim.
     evaluate: fn(&[ClaimRun]) -> (String, bool),
 }
 
-/// A run of a point.
+/// One real run of a claim's query.
 struct ClaimRun {
     observed: ObservedRun,
 }
@@ -43,7 +43,7 @@ impl ClaimRun {
         &self.observed.trace
     }
 
-    /// When a client first learned that it had the lock, in seconds.
+    /// Returns the time, in seconds, at which the client first learned that it held the lock.
     fn acquired_at(&self, client: ClientId) -> Option<f64> {
         let acquired = self.trace().events.iter().find(|event| {
             event.client() == Some(client) && matches!(event.kind, EventKind::Acquired { .. })
@@ -51,7 +51,7 @@ impl ClaimRun {
         acquired.map(|event| seconds(event.at))
     }
 
-    /// From when to when a client held the lock according to the service, in seconds.
+    /// Returns the start and end, in seconds, of the client's first hold according to the service.
     fn hold_interval(&self, client: ClientId) -> Option<(f64, f64)> {
         let spans = self.trace().spans();
         let span =
@@ -59,8 +59,8 @@ impl ClaimRun {
         span.map(|span| (seconds(span.from), seconds(span.to)))
     }
 
-    /// How long after the end of A's last promise the service still held the lock for it, in
-    /// seconds.
+    /// Returns the time, in seconds, from A's last local lease deadline until the service expired
+    /// its lock.
     fn expiry_delay(&self) -> Option<f64> {
         let until = self.trace().events.iter().rev().find_map(|event| match event.kind {
             EventKind::Acquired { until, .. } | EventKind::Renewed { until }
@@ -78,114 +78,129 @@ fn seconds(at: Time) -> f64 {
     at.as_micros() as f64 / 1e6
 }
 
-/// The shortest and the longest of some lengths, for a sentence.
-fn format_range(lengths: &[f64]) -> String {
-    if lengths.is_empty() {
+/// Formats the range of some durations, given in seconds, for use in a sentence.
+fn format_range(durations: &[f64]) -> String {
+    if durations.is_empty() {
         return "never".into();
     }
-    let least = lengths.iter().copied().fold(f64::INFINITY, f64::min);
-    let most = lengths.iter().copied().fold(f64::NEG_INFINITY, f64::max);
-    if lengths.len() == 1 { format!("{least:.2} s") } else { format!("{least:.2} to {most:.2} s") }
+    let min = durations.iter().copied().fold(f64::INFINITY, f64::min);
+    let max = durations.iter().copied().fold(f64::NEG_INFINITY, f64::max);
+    if durations.len() == 1 { format!("{min:.2} s") } else { format!("{min:.2} to {max:.2} s") }
 }
 
-/// The leases that were granted, in a sentence, and whether they are these, in milliseconds.
-fn check_granted_leases(tried: &[ClaimRun], wanted: &[u64]) -> (String, bool) {
-    let granted: Vec<Duration> =
-        tried.iter().filter_map(|run| run.observed.granted_lease).collect();
+/// Describes the granted leases, and checks that they equal `expected_millis`.
+fn check_granted_leases(runs: &[ClaimRun], expected_millis: &[u64]) -> (String, bool) {
+    let granted: Vec<Duration> = runs.iter().filter_map(|run| run.observed.granted_lease).collect();
     let list: Vec<String> =
         granted.iter().map(|lease| format!("{} s", lease.as_secs_f64())).collect();
-    let wanted = wanted.iter().map(|&millis| Duration::from_millis(millis));
-    (format!("Granted: {}.", list.join(", ")), wanted.eq(granted.iter().copied()))
+    let expected = expected_millis.iter().map(|&millis| Duration::from_millis(millis));
+    (format!("Granted: {}.", list.join(", ")), expected.eq(granted.iter().copied()))
 }
 
-/// When B got the lock in each run, in a sentence. Also whether A could rely on it at the same time
-/// in exactly the wanted runs.
-fn check_lease_overlap(tried: &[ClaimRun], wanted: &[bool]) -> (String, bool) {
-    let twice = |run: &ClaimRun| !run.trace().outcome.lease_overlap.is_zero();
-    let told = tried.iter().map(|run| match run.acquired_at(ClientId::B) {
-        Some(at) if twice(run) => format!("at {at:.2} s beside A"),
-        Some(at) => format!("at {at:.2} s when A was done"),
+/// Describes when B acquired the lock in each run, and checks that its local lease overlapped with
+/// A's in exactly the `expected` runs.
+fn check_lease_overlap(runs: &[ClaimRun], expected: &[bool]) -> (String, bool) {
+    let overlaps = |run: &ClaimRun| !run.trace().outcome.lease_overlap.is_zero();
+    let times = runs.iter().map(|run| match run.acquired_at(ClientId::B) {
+        Some(at) if overlaps(run) => format!("at {at:.2} s (while A held it)"),
+        Some(at) => format!("at {at:.2} s (after A finished)"),
         None => "never".into(),
     });
-    let told: Vec<String> = told.collect();
-    let agreed = tried.iter().map(twice).eq(wanted.iter().copied());
-    (format!("B got the lock {}.", told.join(", ")), agreed)
+    let times: Vec<String> = times.collect();
+    let confirmed = runs.iter().map(overlaps).eq(expected.iter().copied());
+    (format!("Client B acquired the lock {}.", times.join(", ")), confirmed)
 }
 
 const CLAIMS: &[Claim] = &[
     Claim {
         service: ServiceKind::Etcd,
-        statement: "A lease that is asked for 1 s is granted for 2 s, and one of 2.4 s for 3 s.",
+        statement: "A requested lease of 1 s is granted as 2 s, and a requested lease of 2.4 s \
+                    as 3 s.",
         queries: &[
             "scenario=normal&lease=1&work=0.1&latency=5",
             "scenario=normal&lease=2.4&work=0.1&latency=5",
         ],
         applies_to: any_release,
-        evaluate: |tried| check_granted_leases(tried, &[2_000, 3_000]),
+        evaluate: |runs| check_granted_leases(runs, &[2_000, 3_000]),
     },
     Claim {
         service: ServiceKind::Etcd,
-        statement: "A lease ends with the first scan after its TTL, so up to half a second later.",
+        statement: "A lease expires at the first scan after its TTL has elapsed, which can be up \
+                    to half a second later.",
         queries: &["scenario=crash&lease=2&work=0.6&latency=5"; 6],
         applies_to: any_release,
-        evaluate: |tried| {
-            let late: Vec<f64> = tried.iter().filter_map(ClaimRun::expiry_delay).collect();
-            let agreed = late.len() == tried.len() && late.iter().all(|&s| (0.0..0.6).contains(&s));
-            (format!("The key was gone {} after the TTL was over.", format_range(&late)), agreed)
+        evaluate: |runs| {
+            let delays: Vec<f64> = runs.iter().filter_map(ClaimRun::expiry_delay).collect();
+            let confirmed =
+                delays.len() == runs.len() && delays.iter().all(|&s| (0.0..0.6).contains(&s));
+            (
+                format!("The key was deleted {} after its TTL elapsed.", format_range(&delays)),
+                confirmed,
+            )
         },
     },
     Claim {
         service: ServiceKind::Etcd,
-        statement: "Waiters get the lock in the order of their revisions, which are fixed when they \
-                queue: they are consecutive, although locks are given back in between.",
+        statement: "Waiters acquire the lock in revision order. Revisions are assigned when \
+                    clients join the queue, so they are consecutive even though the lock is \
+                    released in between.",
         queries: &["scenario=normal&clients=5&work=1.5&lease=20&latency=5"],
         applies_to: any_release,
         evaluate: check_consecutive_tokens,
     },
     Claim {
         service: ServiceKind::Etcd,
-        statement: "A new leader gives every lease its full time again, and an election timeout more.",
+        statement: "A new leader resets every lease to its full TTL plus one election timeout.",
         queries: &["scenario=custom&lease=3&latency=5&faults=crash:A:work~0.25,failover:service:2"],
         applies_to: any_release,
-        evaluate: |tried| {
-            let held: Vec<f64> =
-                tried.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
-            let agreed = held.len() == 1 && held.iter().all(|&end| end > 2.0 + 3.0 + 1.0);
-            let ends = format_range(&held);
-            (format!("The leader ended at 2 s, and A’s lease of 3 s at {ends}."), agreed)
-        },
-    },
-    Claim {
-        service: ServiceKind::Etcd,
-        statement: "Before 3.5 a waiter whose own lease has ended gets the lock all the same, with no \
-                key to its name, and may hold it beside the next one.",
-        queries: &["scenario=custom&lease=2&work=7&renew=on&recheck=off&latency=5\
-                    &faults=pause:B:1:5"],
-        applies_to: is_before_3_5,
-        evaluate: |tried| {
-            let got: Vec<f64> =
-                tried.iter().filter_map(|run| run.acquired_at(ClientId::B)).collect();
-            let keyless = tried.iter().all(|run| run.hold_interval(ClientId::B).is_none());
+        evaluate: |runs| {
+            let expiries: Vec<f64> =
+                runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
+            let confirmed =
+                expiries.len() == 1 && expiries.iter().all(|&end| end > 2.0 + 3.0 + 1.0);
+            let ends = format_range(&expiries);
             (
-                format!("B got the lock at {}, without a key.", format_range(&got)),
-                keyless && !got.is_empty(),
+                format!("The leader was killed at 2 s, and A’s 3 s lease expired at {ends}."),
+                confirmed,
             )
         },
     },
     Claim {
         service: ServiceKind::Etcd,
-        statement: "From 3.5 on a waiter whose own lease has ended is refused.",
+        statement: "Before version 3.5, a waiter whose own lease has expired still acquires the \
+                    lock, without a key, and may hold it at the same time as the next waiter.",
+        queries: &["scenario=custom&lease=2&work=7&renew=on&recheck=off&latency=5\
+                    &faults=pause:B:1:5"],
+        applies_to: is_before_3_5,
+        evaluate: |runs| {
+            let acquired_at: Vec<f64> =
+                runs.iter().filter_map(|run| run.acquired_at(ClientId::B)).collect();
+            let keyless = runs.iter().all(|run| run.hold_interval(ClientId::B).is_none());
+            (
+                format!(
+                    "Client B acquired the lock at {}, without a key.",
+                    format_range(&acquired_at)
+                ),
+                keyless && !acquired_at.is_empty(),
+            )
+        },
+    },
+    Claim {
+        service: ServiceKind::Etcd,
+        statement: "Since version 3.5, a waiter whose own lease has expired is denied the lock.",
         queries: &["scenario=custom&lease=2&work=7&renew=on&latency=5&faults=pause:B:1:5"],
-        applies_to: |release| !is_before_3_5(release),
-        evaluate: |tried| {
-            let got = tried.iter().any(|run| run.acquired_at(ClientId::B).is_some());
-            (if got { "B got the lock." } else { "B was refused." }.into(), !got)
+        applies_to: |version| !is_before_3_5(version),
+        evaluate: |runs| {
+            let acquired = runs.iter().any(|run| run.acquired_at(ClientId::B).is_some());
+            let result = if acquired { "acquired" } else { "was denied" };
+            (format!("Client B {result} the lock."), !acquired)
         },
     },
     Claim {
         service: ServiceKind::ZooKeeper,
-        statement: "Timeouts are clamped to 2 and 20 ticks: with ticks of 2 s, 1 s becomes 4 s and \
-                100 s becomes 40 s; with ticks of 0.5 s, 1 s and 10 s.",
+        statement: "Session timeouts are clamped to between 2 and 20 ticks. With 2 s ticks, 1 s \
+                    becomes 4 s and 100 s becomes 40 s. With 0.5 s ticks, the limits are 1 s and \
+                    10 s.",
         queries: &[
             "service=zookeeper&scenario=normal&lease=1&work=0.1&latency=5",
             "service=zookeeper&scenario=normal&lease=100&work=0.1&latency=5",
@@ -193,14 +208,14 @@ const CLAIMS: &[Claim] = &[
             "service=zookeeper&scenario=normal&lease=100&tick=0.5&work=0.1&latency=5",
         ],
         applies_to: any_release,
-        evaluate: |tried| check_granted_leases(tried, &[4_000, 40_000, 1_000, 10_000]),
+        evaluate: |runs| check_granted_leases(runs, &[4_000, 40_000, 1_000, 10_000]),
     },
     Claim {
         service: ServiceKind::ZooKeeper,
-        statement: "Sessions end with a tick: with ticks of 0.5 s, timeouts of 1.2 and 1.4 s at 1.5 s, \
-                those of 1.6 and 1.8 s at 2 s.",
-        // After work that keeps it from hearing anything for 2/5 of the timeout, the library
-        // connects again. That takes time, so the work is short.
+        statement: "Sessions expire on tick boundaries. With 0.5 s ticks, timeouts of 1.2 and \
+                    1.4 s expire at 1.5 s, and timeouts of 1.6 and 1.8 s expire at 2 s.",
+        // If the work blocks the library from receiving anything for 2/5 of the session timeout, it
+        // reconnects, which takes time. The work is short to avoid that.
         queries: &[
             "service=zookeeper&scenario=crash&lease=1.2&work=0.2&tick=0.5&latency=5",
             "service=zookeeper&scenario=crash&lease=1.4&work=0.2&tick=0.5&latency=5",
@@ -208,65 +223,71 @@ const CLAIMS: &[Claim] = &[
             "service=zookeeper&scenario=crash&lease=1.8&work=0.2&tick=0.5&latency=5",
         ],
         applies_to: any_release,
-        evaluate: |tried| {
+        evaluate: |runs| {
             let ends: Vec<f64> =
-                tried.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
-            let wanted = [1.5, 1.5, 2.0, 2.0];
-            let near = |(end, wanted): (&f64, f64)| (*end - wanted).abs() < 0.1;
-            let agreed = ends.len() == wanted.len() && ends.iter().zip(wanted).all(near);
+                runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
+            let expected = [1.5, 1.5, 2.0, 2.0];
+            let near = |(end, expected): (&f64, f64)| (*end - expected).abs() < 0.1;
+            let confirmed = ends.len() == expected.len() && ends.iter().zip(expected).all(near);
             let list: Vec<String> = ends.iter().map(|end| format!("{end:.2} s")).collect();
-            (format!("They ended at {}.", list.join(", ")), agreed)
+            (format!("The sessions expired at {}.", list.join(", ")), confirmed)
         },
     },
     Claim {
         service: ServiceKind::ZooKeeper,
-        statement: "Waiters get the lock in the order of their znodes, whose zxids are fixed when they \
-                queue: they are consecutive, although locks are given back in between.",
+        statement: "Waiters acquire the lock in znode order. The zxids are assigned when clients \
+                    join the queue, so they are consecutive even though the lock is released in \
+                    between.",
         queries: &["service=zookeeper&scenario=normal&clients=5&work=1.5&lease=20&latency=5"],
         applies_to: any_release,
         evaluate: check_consecutive_tokens,
     },
     Claim {
         service: ServiceKind::ZooKeeper,
-        statement: "A new leader gives every session its full timeout again.",
+        statement: "A new leader resets every session to its full timeout.",
         queries: &["service=zookeeper&scenario=custom&lease=3&tick=0.5&latency=5\
                     &faults=crash:A:work~0.25,failover:service:2"],
         applies_to: any_release,
-        evaluate: |tried| {
-            let held: Vec<f64> =
-                tried.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
-            let agreed = held.len() == 1 && held.iter().all(|&end| end > 2.0 + 3.0);
-            let ends = format_range(&held);
-            (format!("The leader ended at 2 s, and A’s session of 3 s at {ends}."), agreed)
+        evaluate: |runs| {
+            let expiries: Vec<f64> =
+                runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
+            let confirmed = expiries.len() == 1 && expiries.iter().all(|&end| end > 2.0 + 3.0);
+            let ends = format_range(&expiries);
+            (
+                format!("The leader was killed at 2 s, and A’s 3 s session expired at {ends}."),
+                confirmed,
+            )
         },
     },
     Claim {
         service: ServiceKind::ZooKeeper,
-        statement: "Servers that lose their leader close the connections of their clients, which hear of \
-                that at once. A holder that connects again still has its lock.",
+        statement: "Servers that lose their leader close their client connections, so clients \
+                    notice immediately. A holder that reconnects keeps its lock.",
         queries: &[
             "service=zookeeper&scenario=custom&work=4&latency=5&faults=failover:service:work~1",
         ],
         applies_to: any_release,
-        evaluate: |tried| {
-            let doubt = |run: &ClaimRun| {
+        evaluate: |runs| {
+            let suspended_at = |run: &ClaimRun| {
                 let of_a = |event: &&Event| event.client() == Some(ClientId::A);
-                let mut own = run.trace().events.iter().filter(of_a);
-                own.find(|event| event.kind == EventKind::SessionSuspended)
+                let mut events = run.trace().events.iter().filter(of_a);
+                events
+                    .find(|event| event.kind == EventKind::SessionSuspended)
                     .map(|event| seconds(event.at))
             };
-            let doubts: Vec<f64> = tried.iter().filter_map(doubt).collect();
-            let kept = tried.iter().all(|run| run.trace().outcome.lease_overlap.is_zero());
-            let agreed = kept && doubts.iter().any(|at| (1.0..1.5).contains(at));
-            let doubts = format_range(&doubts);
-            (format!("The leader ended at 1 s, and A heard of it at {doubts}."), agreed)
+            let suspensions: Vec<f64> = runs.iter().filter_map(suspended_at).collect();
+            let kept = runs.iter().all(|run| run.trace().outcome.lease_overlap.is_zero());
+            let confirmed = kept && suspensions.iter().any(|at| (1.0..1.5).contains(at));
+            let suspensions = format_range(&suspensions);
+            (format!("The leader was killed at 1 s, and A noticed at {suspensions}."), confirmed)
         },
     },
     Claim {
         service: ServiceKind::Redis,
-        statement: "A release that compares the lock’s value leaves another client’s lock alone; one \
-                that just deletes the key lets a third client in.",
-        // C sleeps for a while, since otherwise chance decides which of B and C is second.
+        statement: "A release that checks the lock’s value leaves another client’s lock intact, \
+                    while a release that just deletes the key lets a third client acquire the \
+                    lock.",
+        // Pause C at first, because otherwise B and C would race for second place.
         queries: &[
             "service=redis&scenario=custom&work=2&clients=3&latency=5\
              &faults=pause:A:work~0.25:4,pause:C:0:5.5",
@@ -274,34 +295,38 @@ const CLAIMS: &[Claim] = &[
              &faults=pause:A:work~0.25:4,pause:C:0:5.5",
         ],
         applies_to: any_release,
-        evaluate: |tried| {
-            let got: Vec<f64> =
-                tried.iter().filter_map(|run| run.acquired_at(third_client())).collect();
-            let freed: Vec<f64> =
-                tried.iter().filter_map(|run| Some(run.hold_interval(ClientId::B)?.1)).collect();
-            let &[safe, naive] = got.as_slice() else {
-                return ("C did not get the lock.".into(), false);
+        evaluate: |runs| {
+            let acquired_at: Vec<f64> =
+                runs.iter().filter_map(|run| run.acquired_at(third_client())).collect();
+            let hold_ends: Vec<f64> =
+                runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::B)?.1)).collect();
+            let &[safe, naive] = acquired_at.as_slice() else {
+                return ("Client C did not acquire the lock.".into(), false);
             };
-            let twice: Vec<bool> =
-                tried.iter().map(|run| !run.trace().outcome.lease_overlap.is_zero()).collect();
-            let agreed = twice == [false, true] && freed.len() == 2;
+            let overlaps: Vec<bool> =
+                runs.iter().map(|run| !run.trace().outcome.lease_overlap.is_zero()).collect();
+            let confirmed = overlaps == [false, true] && hold_ends.len() == 2;
             (
-                format!("C got the lock at {safe:.2} s after B, and at {naive:.2} s beside B."),
-                agreed,
+                format!(
+                    "Client C acquired the lock at {safe:.2} s (after B finished), and at \
+                     {naive:.2} s (while B held it)."
+                ),
+                confirmed,
             )
         },
     },
     Claim {
         service: ServiceKind::Redis,
-        statement: "A replica that has not heard of the key hands out the lock a second time.",
+        statement: "A promoted replica that has not received the key grants the lock a second \
+                    time.",
         queries: &["service=redis&scenario=failover&work=1&latency=5"; 3],
         applies_to: any_release,
-        evaluate: |tried| check_lease_overlap(tried, &[true; 3]),
+        evaluate: |runs| check_lease_overlap(runs, &[true; 3]),
     },
     Claim {
         service: ServiceKind::Redis,
-        statement: "A replica that is 0.1 s behind knows of a lock that is older, and of its renewals. One \
-                that is 0.5 s behind does not know of a lock that is 0.1 s old.",
+        statement: "A replica that lags by 0.1 s has any lock older than that, including its \
+                    renewals. A replica that lags by 0.5 s is missing a lock acquired 0.1 s ago.",
         queries: &[
             "service=redis&scenario=custom&work=2&latency=5&faults=failover:service:work~1",
             "service=redis&scenario=custom&lease=2&renew=on&work=4&latency=5\
@@ -309,30 +334,36 @@ const CLAIMS: &[Claim] = &[
             "service=redis&scenario=custom&work=2&latency=5&lag=500&faults=failover:service:work~0.1",
         ],
         applies_to: any_release,
-        evaluate: |tried| check_lease_overlap(tried, &[false, false, true]),
+        evaluate: |runs| check_lease_overlap(runs, &[false, false, true]),
     },
     Claim {
         service: ServiceKind::Redis,
-        statement: "A key goes as soon as its time to live is over, and not before.",
+        statement: "A key expires as soon as its TTL has elapsed, and no earlier.",
         queries: &["service=redis&scenario=crash&lease=1&latency=5"; 3],
         applies_to: any_release,
-        evaluate: |tried| {
-            let late: Vec<f64> = tried.iter().filter_map(ClaimRun::expiry_delay).collect();
-            let agreed = late.len() == tried.len() && late.iter().all(|&s| (0.0..0.1).contains(&s));
-            (format!("The key was gone {} after its time was over.", format_range(&late)), agreed)
+        evaluate: |runs| {
+            let delays: Vec<f64> = runs.iter().filter_map(ClaimRun::expiry_delay).collect();
+            let confirmed =
+                delays.len() == runs.len() && delays.iter().all(|&s| (0.0..0.1).contains(&s));
+            (
+                format!("The key was deleted {} after its TTL elapsed.", format_range(&delays)),
+                confirmed,
+            )
         },
     },
     Claim {
         service: ServiceKind::Redlock,
-        statement: "One jumped clock breaks a bare majority of three of five servers.",
+        statement: "If the lock is held on only three of five servers, a clock jump on one of \
+                    them breaks it.",
         queries: &["service=redlock&scenario=custom&work=2&latency=5\
                     &faults=partition:A-redis4:0,partition:A-redis5:0,jump:redis3:acquired:6"],
         applies_to: any_release,
-        evaluate: |tried| check_lease_overlap(tried, &[true]),
+        evaluate: |runs| check_lease_overlap(runs, &[true]),
     },
     Claim {
         service: ServiceKind::Redlock,
-        statement: "With four of five servers it takes two jumped clocks, and not one.",
+        statement: "If the lock is held on four of five servers, breaking it takes two clock \
+                    jumps; one is not enough.",
         queries: &[
             "service=redlock&scenario=custom&work=2&latency=5\
              &faults=partition:A-redis5:0,jump:redis4:acquired:6",
@@ -340,11 +371,12 @@ const CLAIMS: &[Claim] = &[
              &faults=partition:A-redis5:0,jump:redis3:acquired:6,jump:redis4:acquired:6",
         ],
         applies_to: any_release,
-        evaluate: |tried| check_lease_overlap(tried, &[false, true]),
+        evaluate: |runs| check_lease_overlap(runs, &[false, true]),
     },
     Claim {
         service: ServiceKind::Redlock,
-        statement: "With all five servers it takes three jumped clocks, and not two.",
+        statement: "If the lock is held on all five servers, breaking it takes three clock \
+                    jumps; two are not enough.",
         queries: &[
             "service=redlock&scenario=custom&work=2&latency=5\
              &faults=jump:redis4:acquired:6,jump:redis5:acquired:6",
@@ -352,18 +384,18 @@ const CLAIMS: &[Claim] = &[
              &faults=jump:redis3:acquired:6,jump:redis4:acquired:6,jump:redis5:acquired:6",
         ],
         applies_to: any_release,
-        evaluate: |tried| check_lease_overlap(tried, &[false, true]),
+        evaluate: |runs| check_lease_overlap(runs, &[false, true]),
     },
     Claim {
         service: ServiceKind::Redlock,
-        statement: "A server that comes back without its memory is as bad as a jumped clock, unless it \
-                stays away for longer than the lease.",
+        statement: "A server that restarts without its data has the same effect as a clock jump, \
+                    unless it stays down for longer than the lease.",
         queries: &[
             "service=redlock&scenario=failover&work=2&latency=5",
             "service=redlock&scenario=failover&work=2&restart=delayed&latency=5",
         ],
         applies_to: any_release,
-        evaluate: |tried| check_lease_overlap(tried, &[true, false]),
+        evaluate: |runs| check_lease_overlap(runs, &[true, false]),
     },
 ];
 
@@ -371,97 +403,103 @@ fn any_release(_: &str) -> bool {
     true
 }
 
-/// Whether a release of etcd is older than the check of a waiter's own key.
-fn is_before_3_5(release: &str) -> bool {
-    let mut numbers = release.split('.').map(|number| number.parse().unwrap_or(0));
+/// Returns whether an etcd version is older than 3.5, which added the check that a waiter's own key
+/// still exists.
+fn is_before_3_5(version: &str) -> bool {
+    let mut numbers = version.split('.').map(|number| number.parse().unwrap_or(0));
     (numbers.next(), numbers.next()) < (Some(3), Some(5))
 }
 
-/// The client that asks third.
+/// Returns client C.
 fn third_client() -> ClientId {
     ClientId::first(3).last().unwrap_or(ClientId::B)
 }
 
-/// Whether everybody got the lock in order, with tokens that follow each other.
-fn check_consecutive_tokens(tried: &[ClaimRun]) -> (String, bool) {
+/// Checks that the clients acquired the lock in order and received consecutive tokens.
+fn check_consecutive_tokens(runs: &[ClaimRun]) -> (String, bool) {
     let tokens: Vec<u64> =
-        tried.iter().flat_map(|run| run.observed.tokens.iter().map(|&(_, token)| token)).collect();
-    let config: Vec<String> = tried
+        runs.iter().flat_map(|run| run.observed.tokens.iter().map(|&(_, token)| token)).collect();
+    let order: Vec<String> = runs
         .iter()
-        .flat_map(|run| run.observed.tokens.iter().map(|(who, _)| who.to_string()))
+        .flat_map(|run| run.observed.tokens.iter().map(|(client, _)| client.to_string()))
         .collect();
-    let agreed = config.join("") == "ABCDE" && tokens.windows(2).all(|pair| pair[0] + 1 == pair[1]);
+    let confirmed =
+        order.join("") == "ABCDE" && tokens.windows(2).all(|pair| pair[0] + 1 == pair[1]);
     let list: Vec<String> = tokens.iter().map(ToString::to_string).collect();
-    (format!("In the order {}, with {}.", config.join(", "), list.join(", ")), agreed)
+    (
+        format!("Acquired in the order {}, with tokens {}.", order.join(", "), list.join(", ")),
+        confirmed,
+    )
 }
 
-/// Tries all points, the runs of each at the same time.
+/// Verifies the claims whose statement contains `text`, one claim at a time. The runs of each claim
+/// are concurrent.
 ///
 /// # Errors
 ///
-/// If a run could not be carried out.
+/// Fails if a run cannot be completed.
 pub async fn verify_all(
     sandbox: &Sandbox,
-    releases: &BTreeMap<String, String>,
+    versions: &BTreeMap<String, String>,
     text: &str,
 ) -> Result<Vec<ClaimResult>> {
     let mut results = Vec::new();
-    let concerns = |point: &&Claim| {
-        let release = releases.get(point.service.keyword());
-        release.is_none_or(|release| (point.applies_to)(release))
+    let applies = |claim: &&Claim| {
+        let version = versions.get(claim.service.keyword());
+        version.is_none_or(|version| (claim.applies_to)(version))
     };
-    let points: Vec<&Claim> = CLAIMS
+    let claims: Vec<&Claim> = CLAIMS
         .iter()
         .chain(progress::CLAIMS)
-        .filter(concerns)
+        .filter(applies)
         .filter(|it| it.statement.contains(text))
         .collect();
-    for (number, point) in points.iter().enumerate() {
+    for (position, claim) in claims.iter().enumerate() {
         let runs =
-            point.queries.iter().zip(0..).map(|(query, place)| run_query(sandbox, query, place));
-        let (tried, complaints): (Vec<ClaimRun>, Vec<Vec<String>>) =
+            claim.queries.iter().zip(0..).map(|(query, index)| run_query(sandbox, query, index));
+        let (completed, mismatches): (Vec<ClaimRun>, Vec<Vec<String>>) =
             try_join_all(runs).await?.into_iter().unzip();
-        let (mut measured, agreed) = (point.evaluate)(&tried);
-        let complaints = complaints.concat();
-        for complaint in &complaints {
+        let (mut measured, agreed) = (claim.evaluate)(&completed);
+        let mismatches = mismatches.concat();
+        for mismatch in &mismatches {
             measured += " ";
-            measured += complaint;
+            measured += mismatch;
         }
-        let agreed = agreed && complaints.is_empty();
-        let word = if agreed { "agrees " } else { "DIFFERS" };
-        println!("{:>4}/{} {word} {}", number + 1, points.len(), point.statement);
+        let agreed = agreed && mismatches.is_empty();
+        let status = if agreed { "matches" } else { "DIFFERS" };
+        println!("{:>4}/{} {status} {}", position + 1, claims.len(), claim.statement);
         println!("                  {measured}");
         results.push(ClaimResult {
-            service: point.service.keyword().into(),
-            claim: point.statement.into(),
+            service: claim.service.keyword().into(),
+            claim: claim.statement.into(),
             measured,
             agreed,
-            query: point.queries.last().copied().unwrap_or_default().to_owned(),
+            query: claim.queries.last().copied().unwrap_or_default().to_owned(),
         });
     }
     Ok(results)
 }
 
-/// Runs a link, and tells what differs from the model. Equal links begin at different times, so
-/// that they meet their servers in different states.
-async fn run_query(sandbox: &Sandbox, query: &str, place: u32) -> Result<(ClaimRun, Vec<String>)> {
-    sleep(START_STAGGER * place).await;
+/// Runs a query, and returns the run with its mismatches against the model. Starts are staggered by
+/// `index`, so that identical queries find their servers in different states.
+async fn run_query(sandbox: &Sandbox, query: &str, index: u32) -> Result<(ClaimRun, Vec<String>)> {
+    sleep(START_STAGGER * index).await;
     let resolved = parse_query(query)?;
     let servers = async || {
         let servers = Servers::start(sandbox, ServerSpec::of(&resolved)).await?;
         Ok(ServersHandle::new(servers.into()))
     };
     let observed = run::run(sandbox, resolved, "lock", servers).await;
-    let observed = observed.with_context(|| format!("the run of {query} failed"))?;
-    let compared = compare(&crate::prediction::predicted_trace(resolved.setup()), &observed);
-    Ok((ClaimRun { observed }, compared.describe_differences()))
+    let observed = observed.with_context(|| format!("failed to run {query}"))?;
+    let comparison = compare(&crate::prediction::predicted_trace(resolved.setup()), &observed);
+    Ok((ClaimRun { observed }, comparison.describe_differences()))
 }
 
-/// The run of a link that has no mistakes.
+/// Parses and resolves a query string.
 ///
 /// # Errors
 ///
-/// Names the mistakes, if there are any.
+/// Fails if parsing produces any notices, such as for an unknown key or an invalid value.
 pub fn parse_query(query: &str) -> Result<Resolved> {
     let (query, notices) = Query::parse(query);
     let notices: Vec<String> = notices.iter().map(ToString::to_string).collect();
@@ -474,24 +512,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn releases_are_told_apart_by_number() {
+    fn compares_versions_numerically() {
         assert!(is_before_3_5("3.4.23") && is_before_3_5("2.3"));
         assert!(!is_before_3_5("3.5.0") && !is_before_3_5("3.10.1") && !is_before_3_5("4.0"));
     }
 
     #[test]
-    fn every_point_is_made_of_runs_of_its_service() {
-        for point in CLAIMS.iter().chain(progress::CLAIMS) {
-            for query in point.queries {
-                let resolved = parse_query(query).expect("a link in order");
-                assert_eq!(resolved.setup().service.kind(), point.service, "{query}");
+    fn claim_queries_are_valid_and_use_claimed_service() {
+        for claim in CLAIMS.iter().chain(progress::CLAIMS) {
+            for query in claim.queries {
+                let resolved = parse_query(query).expect("query should be valid");
+                assert_eq!(resolved.setup().service.kind(), claim.service, "{query}");
             }
         }
     }
 
     #[test]
-    fn a_link_that_makes_no_sense_is_refused() {
-        let refused = parse_query("service=dynamo").expect_err("there is no such service");
-        assert!(refused.to_string().contains("dynamo"), "{refused}");
+    fn rejects_query_with_unknown_service() {
+        let error = parse_query("service=dynamo").expect_err("unknown service should be rejected");
+        assert!(error.to_string().contains("dynamo"), "{error}");
     }
 }

@@ -1,4 +1,4 @@
-//! How long things take in a real run and in the model, and how much that may differ.
+//! Compares the durations of a real run with the model's, within tolerances.
 
 use std::time::Duration;
 
@@ -9,27 +9,28 @@ use locksim_model::{
 
 use crate::time::to_std;
 
-/// The tolerance for any length. The machine has other things to do, a real client takes up to four
-/// round trips where the model has one, and witnesses look at the service only every 10 ms.
+/// The tolerance that applies to every duration. It covers other load on the machine, the up to
+/// four round trips that a real client needs where the model has one, and the probes' 10 ms poll
+/// interval.
 const BASE_TOLERANCE: Duration = Duration::from_millis(250);
 
-/// A length that should be about the same in both runs.
+/// A duration that should be about the same in the model and in the real run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DurationComparison {
-    /// What it is the length of.
+    /// A description of what was measured, such as “A holds the lock”.
     pub label: String,
-    /// As the model has it; none if there is no such thing in its run.
+    /// The duration in the model, or `None` if the interval does not occur there.
     pub model: Option<Duration>,
-    /// As it really was; none if there was no such thing.
+    /// The measured duration, or `None` if the interval did not occur in the real run.
     pub real: Option<Duration>,
-    /// How much shorter the real length may be.
+    /// The amount by which the real duration may be shorter than the model's.
     pub tolerance_below: Duration,
-    /// How much longer the real length may be.
+    /// The amount by which the real duration may be longer than the model's.
     pub tolerance_above: Duration,
 }
 
 impl DurationComparison {
-    /// Whether the real length is within the tolerance.
+    /// Returns whether the real duration is within tolerance of the model's.
     pub fn is_within_tolerance(&self) -> bool {
         match (self.model, self.real) {
             (Some(model), Some(real)) => {
@@ -41,7 +42,7 @@ impl DurationComparison {
     }
 }
 
-/// A stretch of time with a name that it has in both runs.
+/// A time interval, with a label that identifies it in both traces.
 struct Interval {
     label: String,
     client: ClientId,
@@ -57,50 +58,50 @@ enum IntervalKind {
     Writing,
 }
 
-/// How long each wait, each hold and each write takes in either run.
+/// Pairs up the durations of each wait, hold and write in the two traces.
 pub fn compare_durations(model: &Trace, observed: &Trace) -> Vec<DurationComparison> {
-    let (expected, seen) = (intervals(model), intervals(observed));
-    let length = |stretch: &Interval| to_std(stretch.to.since(stretch.from));
-    let mut lengths = Vec::new();
-    for stretch in &expected {
-        let same = seen.iter().find(|other| other.label == stretch.label);
-        let (tolerance_below, tolerance_above) = tolerance(model, stretch);
-        lengths.push(DurationComparison {
-            label: stretch.label.clone(),
-            model: Some(length(stretch)),
-            real: same.map(length),
+    let (expected, actual) = (intervals(model), intervals(observed));
+    let duration_of = |interval: &Interval| to_std(interval.to.since(interval.from));
+    let mut comparisons = Vec::new();
+    for interval in &expected {
+        let matching = actual.iter().find(|other| other.label == interval.label);
+        let (tolerance_below, tolerance_above) = tolerance(model, interval);
+        comparisons.push(DurationComparison {
+            label: interval.label.clone(),
+            model: Some(duration_of(interval)),
+            real: matching.map(duration_of),
             tolerance_below,
             tolerance_above,
         });
     }
-    for stretch in &seen {
-        if expected.iter().all(|other| other.label != stretch.label) {
-            let (label, none) = (stretch.label.clone(), Duration::ZERO);
-            let real = Some(length(stretch));
-            lengths.push(DurationComparison {
+    for interval in &actual {
+        if expected.iter().all(|other| other.label != interval.label) {
+            let (label, zero) = (interval.label.clone(), Duration::ZERO);
+            let real = Some(duration_of(interval));
+            comparisons.push(DurationComparison {
                 label,
                 model: None,
                 real,
-                tolerance_below: none,
-                tolerance_above: none,
+                tolerance_below: zero,
+                tolerance_above: zero,
             });
         }
     }
-    lengths
+    comparisons
 }
 
 fn intervals(trace: &Trace) -> Vec<Interval> {
-    let mut stretches: Vec<Interval> = Vec::new();
+    let mut intervals: Vec<Interval> = Vec::new();
     let mut add = |client: ClientId, kind, from, to| {
-        let does = match kind {
+        let activity = match kind {
             IntervalKind::Waiting => "waits for the lock",
             IntervalKind::Holding => "holds the lock",
             IntervalKind::Writing => "is writing",
         };
-        let before = stretches.iter().filter(|other| (other.client, other.kind) == (client, kind));
+        let before = intervals.iter().filter(|other| (other.client, other.kind) == (client, kind));
         let again = " again".repeat(before.count());
-        stretches.push(Interval {
-            label: format!("{client} {does}{again}"),
+        intervals.push(Interval {
+            label: format!("{client} {activity}{again}"),
             client,
             kind,
             from,
@@ -125,18 +126,18 @@ fn intervals(trace: &Trace) -> Vec<Interval> {
             add(write.client, IntervalKind::Writing, write.sent_at, *at);
         }
     }
-    stretches
+    intervals
 }
 
-/// How much less and how much more than in the model a length may really be.
-fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
-    if stretch.kind == IntervalKind::Writing {
+/// Returns how far the real duration of an interval may be below and above the model's.
+fn tolerance(model: &Trace, interval: &Interval) -> (Duration, Duration) {
+    if interval.kind == IntervalKind::Writing {
         return (BASE_TOLERANCE, BASE_TOLERANCE);
     }
-    let expires = match model.setup.profile().protocol {
-        // Nobody knows when the service looks for leases that are over. Where sessions end
-        // together, the run begins at such a time, but a request may just miss the next.
-        Protocol::Sessions(rules) if ends_by_lease_expiry(model, stretch) => {
+    let expiry_slack = match model.setup.profile().protocol {
+        // The phase of the service's expiry scan is unknown. Where sessions expire in buckets, the
+        // run starts on a bucket boundary, but a request may narrowly miss the next boundary.
+        Protocol::Sessions(rules) if ends_by_lease_expiry(model, interval) => {
             to_std(rules.expiry_scan_interval.max(rules.expiry_bucket))
         }
         Protocol::Sessions(_)
@@ -144,9 +145,9 @@ fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
         | Protocol::Record(_)
         | Protocol::Connection(_) => Duration::ZERO,
     };
-    // A client that asks again and again may be late by one such interval.
-    let polls = match model.setup.profile().protocol {
-        Protocol::Keys(rules) if was_denied(model, stretch) => {
+    // A polling client can be late by one retry delay, including jitter.
+    let polling_slack = match model.setup.profile().protocol {
+        Protocol::Keys(rules) if was_denied(model, interval) => {
             to_std(rules.polling.retry_delay) * 5 / 4
         }
         Protocol::Keys(_)
@@ -154,44 +155,48 @@ fn tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
         | Protocol::Record(_)
         | Protocol::Connection(_) => Duration::ZERO,
     };
-    let (sooner, later) = election_tolerance(model, stretch);
-    (expires + polls + sooner + BASE_TOLERANCE, expires + polls + later + BASE_TOLERANCE)
+    let (sooner, later) = election_tolerance(model, interval);
+    (
+        expiry_slack + polling_slack + sooner + BASE_TOLERANCE,
+        expiry_slack + polling_slack + later + BASE_TOLERANCE,
+    )
 }
 
-/// Whether a client loses the lock because its lease is over, or gets it because another's is.
-fn ends_by_lease_expiry(model: &Trace, stretch: &Interval) -> bool {
+/// Returns whether a lease expiry ends the interval: the client's own lease for a hold, or another
+/// client's for a wait.
+fn ends_by_lease_expiry(model: &Trace, interval: &Interval) -> bool {
     let ends = model.events.iter().filter_map(|event| match event.kind {
         EventKind::LockEnded { client, reason }
-            if (stretch.from..=stretch.to).contains(&event.at) =>
+            if (interval.from..=interval.to).contains(&event.at) =>
         {
             Some((client, reason))
         }
         _ => None,
     });
-    let mut of_its_kind = ends.filter(|(client, _)| {
-        (*client == stretch.client) == (stretch.kind == IntervalKind::Holding)
+    let mut relevant = ends.filter(|(client, _)| {
+        (*client == interval.client) == (interval.kind == IntervalKind::Holding)
     });
-    of_its_kind.any(|(_, why)| why == LockEndReason::Expired)
+    relevant.any(|(_, reason)| reason == LockEndReason::Expired)
 }
 
-fn was_denied(model: &Trace, stretch: &Interval) -> bool {
-    stretch.kind == IntervalKind::Waiting
+fn was_denied(model: &Trace, interval: &Interval) -> bool {
+    interval.kind == IntervalKind::Waiting
         && model.events.iter().any(|event| {
-            event.client() == Some(stretch.client)
+            event.client() == Some(interval.client)
                 && matches!(event.kind, EventKind::AcquireFailed { .. })
         })
 }
 
-/// How much sooner and later an election may be over than in the model, where it takes a second.
-/// That of ZooKeeper is often over sooner; that of etcd begins after one to two seconds without a
-/// word from the leader, and a client whose question was lost repeats it half a second later.
-fn election_tolerance(model: &Trace, stretch: &Interval) -> (Duration, Duration) {
+/// Returns how much sooner and later than the model's 1 s a real election may finish. ZooKeeper's
+/// election is often faster. etcd starts one after 1 to 2 s without a message from the leader, and
+/// a client whose request was lost retries half a second later.
+fn election_tolerance(model: &Trace, interval: &Interval) -> (Duration, Duration) {
     let lost = model.events.iter().find(|event| event.kind == EventKind::LeaderLost);
     let fails_over = |fault: &locksim_model::Fault| fault.kind == FaultKind::Failover;
-    let matters = model.setup.faults.iter().any(fails_over)
-        && lost.is_some_and(|event| event.at <= stretch.to);
+    let is_affected = model.setup.faults.iter().any(fails_over)
+        && lost.is_some_and(|event| event.at <= interval.to);
     let (sooner, later) = match model.setup.service.kind() {
-        _ if !matters => (0, 0),
+        _ if !is_affected => (0, 0),
         ServiceKind::ZooKeeper => (1, 0),
         ServiceKind::Etcd => (0, 2),
         ServiceKind::Redis
@@ -211,29 +216,30 @@ mod tests {
 
     use super::*;
 
-    /// The tolerances of the model's own lengths, in milliseconds.
+    /// Returns the label and the lower and upper tolerance, in milliseconds, of each duration in
+    /// the model's run of `query`.
     fn tolerances(query: &str) -> Vec<(String, u128, u128)> {
         let model = Trace::of(*Query::parse(query).0.run().setup());
-        let lengths = compare_durations(&model, &model);
+        let durations = compare_durations(&model, &model);
         assert!(
-            lengths.iter().all(DurationComparison::is_within_tolerance),
-            "a run does not agree with itself"
+            durations.iter().all(DurationComparison::is_within_tolerance),
+            "a run should match itself"
         );
-        let millis = |length: &DurationComparison| {
+        let millis = |duration: &DurationComparison| {
             (
-                length.label.clone(),
-                length.tolerance_below.as_millis(),
-                length.tolerance_above.as_millis(),
+                duration.label.clone(),
+                duration.tolerance_below.as_millis(),
+                duration.tolerance_above.as_millis(),
             )
         };
-        lengths.iter().map(millis).collect()
+        durations.iter().map(millis).collect()
     }
 
     #[test]
-    fn only_what_ends_with_a_lease_is_given_the_time_of_a_scan() {
+    fn scan_tolerance_applies_only_to_intervals_ended_by_expiry() {
         let tolerances = tolerances("");
-        let of = |what: &str| {
-            let found = tolerances.iter().find(|(name, ..)| name == what);
+        let of = |label: &str| {
+            let found = tolerances.iter().find(|(name, ..)| name == label);
             found.map(|&(_, below, above)| (below, above))
         };
         assert_eq!(of("A waits for the lock"), Some((250, 250)));
@@ -244,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn only_a_client_that_was_refused_is_given_the_time_of_a_retry() {
+    fn retry_tolerance_applies_only_to_denied_clients() {
         let tolerances = tolerances("service=redis");
         let waits: Vec<u128> =
             tolerances.iter().filter(|(name, ..)| name.contains("waits")).map(|it| it.2).collect();
@@ -252,11 +258,11 @@ mod tests {
     }
 
     #[test]
-    fn a_length_that_only_one_run_has_does_not_agree() {
+    fn duration_missing_from_one_run_is_mismatch() {
         let [model, real] = ["scenario=crash", "scenario=normal"]
             .map(|query| Trace::of(*Query::parse(query).0.run().setup()));
-        let lengths = compare_durations(&model, &real);
-        let writing = lengths.iter().find(|length| length.label == "A is writing");
-        assert!(writing.is_some_and(|length| !length.is_within_tolerance()));
+        let durations = compare_durations(&model, &real);
+        let writing = durations.iter().find(|duration| duration.label == "A is writing");
+        assert!(writing.is_some_and(|duration| !duration.is_within_tolerance()));
     }
 }

@@ -1,11 +1,11 @@
 //! Compares the simulator's model with real lock services.
 //!
-//! Run by `cargo xtask conformance`, which installs the services first.
+//! Run it with `cargo xtask conformance`, which installs the services first.
 
 #![allow(
     clippy::disallowed_methods,
     clippy::disallowed_types,
-    reason = "only the simulator must work without the clock and the network"
+    reason = "only the simulator has to avoid the system clock and the network"
 )]
 
 mod black_box;
@@ -39,7 +39,7 @@ use run::ServersHandle;
 use sandbox::Sandbox;
 use servers::{ServerSpec, Servers};
 
-/// Compares the model with real lock services.
+/// Compare the model with real lock services.
 #[derive(Parser)]
 #[command(bin_name = "cargo xtask conformance")]
 struct Arguments {
@@ -49,19 +49,22 @@ struct Arguments {
 
 #[derive(Subcommand)]
 enum Command {
-    /// Run every service and scenario once, with short leases, and the finer points (the default).
+    /// Run each service and scenario once with short leases, and verify all claims (the default).
     Sample,
-    /// Run the whole matrix three times, and add the results to the record.
+    /// Run the full matrix three times, verify all claims, and add the results to results.json.
     All,
-    /// Try only the finer points whose sentence has this text, and add the results to the record.
-    Points { text: String },
-    /// Run the programs of real libraries through their cases, and add the results to their record.
+    /// Verify only the matching claims, and add the results to results.json.
+    Claims {
+        /// Text that the claim must contain.
+        text: String,
+    },
+    /// Run the example clients of real libraries, and add the results to clients.json.
     Clients(black_box::CaseSelection),
-    /// Run one link of the page, and compare it with the model.
+    /// Run one simulator query on real servers, and compare the result with the model.
     Run {
-        /// The text after the question mark.
+        /// The query string of a simulator URL (the part after the question mark).
         query: String,
-        /// Run it this often, and count how often it agrees.
+        /// Repeat the run this many times, and count how many runs match the model.
         #[arg(long)]
         repeat: Option<u32>,
     },
@@ -71,13 +74,13 @@ enum Command {
     Client { number: String, config: String },
 }
 
-/// How often `all` runs each cell.
+/// The number of times `all` runs each cell.
 const RUNS_PER_CELL: u32 = 3;
 
 fn main() -> ExitCode {
     let result = match Arguments::parse().command.unwrap_or(Command::Sample) {
         Command::Sample => block_on(run_sample()),
-        Command::Points { text } => block_on(run_claims(&text)),
+        Command::Claims { text } => block_on(run_claims(&text)),
         Command::Clients(selection) => block_on(black_box::run(selection)),
         Command::All => block_on(run_full_matrix()),
         Command::Run { query, repeat: None } => block_on(run_query(&query)),
@@ -103,7 +106,8 @@ async fn run_sample() -> Result<()> {
     ensure_agreement(&results)
 }
 
-/// Earlier attempts stay on record, so a difference cannot be run away.
+/// Runs every cell and saves the results. Earlier attempts stay on record, so rerunning cannot hide
+/// a mismatch.
 async fn run_full_matrix() -> Result<()> {
     let earlier_attempts = load_results()?.attempts();
     let results =
@@ -112,22 +116,23 @@ async fn run_full_matrix() -> Result<()> {
     ensure_agreement(&results)
 }
 
-/// Earlier results of the same points stay on record too.
+/// Verifies the claims that contain `text` and saves the results. Earlier results for the same
+/// claims stay on record.
 async fn run_claims(text: &str) -> Result<()> {
     let mut results = load_results()?;
-    let tried = claims::verify_all(&Sandbox::new()?, &results.versions, text).await?;
-    ensure!(!tried.is_empty(), "no point has “{text}” in its sentence");
-    let agreed = tried.iter().all(|point| point.agreed);
-    results.claims.extend(tried);
+    let verified = claims::verify_all(&Sandbox::new()?, &results.versions, text).await?;
+    ensure!(!verified.is_empty(), "no claim contains “{text}”");
+    let agreed = verified.iter().all(|claim| claim.agreed);
+    results.claims.extend(verified);
     save_results(&results)?;
-    ensure!(agreed, "some points differ");
+    ensure!(agreed, "some claims do not match the real servers");
     Ok(())
 }
 
 fn save_results(results: &MatrixResults) -> Result<()> {
     let text = serde_json::to_string_pretty(results)? + "\n";
-    fs::write(results_path(), text).context("the results cannot be written")?;
-    println!("Explain any difference in results.json, then run `cargo xtask codegen`.");
+    fs::write(results_path(), text).context("failed to write results.json")?;
+    println!("Explain any mismatches in results.json, then run `cargo xtask codegen`.");
     Ok(())
 }
 
@@ -135,18 +140,17 @@ async fn run_repeatedly(query: &str, times: u32) -> Result<()> {
     let query = claims::parse_query(query)?;
     let Tally { runs, outcome, timing } =
         Tally::of(&matrix::run_all(&Sandbox::new()?, &[query], times).await);
-    println!("Of {runs} runs, {outcome} have the model's outcome, and {timing} its timing.");
-    ensure!(outcome == runs && timing == runs, "some runs differ");
+    println!("Of {runs} runs, {outcome} match the model's outcome and {timing} match its timing.");
+    ensure!(outcome == runs && timing == runs, "some runs do not match the model");
     Ok(())
 }
 
-/// Reads the saved results.
 fn load_results() -> Result<MatrixResults> {
-    let results = fs::read_to_string(results_path()).context("the results cannot be read")?;
-    serde_json::from_str(&results).context("the results are not in order")
+    let results = fs::read_to_string(results_path()).context("failed to read results.json")?;
+    serde_json::from_str(&results).context("failed to parse results.json")
 }
 
-/// Runs cells and points on real servers, and compares them with the model.
+/// Runs the cells and all claims on real servers, and compares the results with the model.
 async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<MatrixResults> {
     let sandbox = Sandbox::new()?;
     let mut versions = BTreeMap::new();
@@ -155,7 +159,7 @@ async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<MatrixResults
         println!("{} {version}", text::service_name(service));
         versions.insert(service.keyword().to_owned(), version);
     }
-    let points = claims::verify_all(&sandbox, &versions, "").await?;
+    let claims = claims::verify_all(&sandbox, &versions, "").await?;
     let queries: Vec<Resolved> = cells.iter().map(|cell| cell.resolve()).collect();
     let cells = matrix::run_all(&sandbox, &queries, repeat).await;
     let date = jiff::Zoned::now().date().to_string();
@@ -165,24 +169,24 @@ async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<MatrixResults
         earlier_attempts: Vec::new(),
         versions,
         cells,
-        claims: points,
+        claims,
     })
 }
 
-/// Fails if anything did not agree.
+/// Fails if the latest attempt has any mismatch.
 fn ensure_agreement(results: &MatrixResults) -> Result<()> {
-    let complaints = results.latest_attempt().mismatches;
-    let complaints: Vec<String> =
-        complaints.iter().map(|(query, how)| format!("{query}: {how}")).collect();
-    if !complaints.is_empty() {
-        bail!("the model and the real services do not agree:\n{}", complaints.join("\n"));
+    let mismatches = results.latest_attempt().mismatches;
+    let mismatches: Vec<String> =
+        mismatches.iter().map(|(query, details)| format!("{query}: {details}")).collect();
+    if !mismatches.is_empty() {
+        bail!("the model does not match the real services:\n{}", mismatches.join("\n"));
     }
-    let (cells, points) = (results.cells.len(), results.claims.len());
-    println!("The model agrees with the real services in {cells} cells and {points} points.");
+    let (cells, claims) = (results.cells.len(), results.claims.len());
+    println!("The model matches the real services in {cells} cells and {claims} claims.");
     Ok(())
 }
 
-/// Runs one link, and compares it with the model.
+/// Runs one query on real servers, and compares the result with the model.
 async fn run_query(query: &str) -> Result<()> {
     let resolved = claims::parse_query(query)?;
     let sandbox = Sandbox::new()?;
@@ -192,17 +196,16 @@ async fn run_query(query: &str) -> Result<()> {
     };
     let observed = run::run(&sandbox, resolved, "lock", servers).await?;
     println!("{}", text::log_text(&Run::from_trace(&resolved, observed.trace.clone())).trim_end());
-    let complaints =
+    let mismatches =
         compare::compare(&crate::prediction::predicted_trace(resolved.setup()), &observed)
             .describe_differences();
-    if !complaints.is_empty() {
-        bail!("the model has it otherwise:\n{}", complaints.join("\n"));
+    if !mismatches.is_empty() {
+        bail!("the run does not match the model:\n{}", mismatches.join("\n"));
     }
-    println!("The model agrees.");
+    println!("The run matches the model.");
     Ok(())
 }
 
-/// Where the results are kept.
 fn results_path() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("../conformance/results.json")
 }
@@ -212,24 +215,30 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_saved_results_are_about_the_present_model() {
-        let results = load_results().expect("there are results");
+    fn saved_results_match_current_model() {
+        let results = load_results().expect("results.json should load");
         let cells = cells::all();
         assert_eq!(results.cells.len(), cells.len());
-        for (kept, cell) in results.cells.iter().zip(cells) {
+        for (saved, cell) in results.cells.iter().zip(cells) {
             let model = crate::prediction::predicted_trace(cell.resolve().setup());
             let outcome = &model.outcome;
-            assert_eq!(kept.query, cell.resolve().print());
+            assert_eq!(saved.query, cell.resolve().print());
             assert_eq!(
-                (kept.stored.as_str(), kept.headline.as_str()),
+                (saved.stored.as_str(), saved.headline.as_str()),
                 (text::stored_value_name(outcome.stored).as_str(), outcome.class().keyword()),
                 "{}",
-                kept.query
+                saved.query
             );
-            for length in durations::compare_durations(&model, &model) {
-                let known = kept.durations.iter().find(|known| known.label == length.label);
-                let model = known.map(|known| u128::from(known.model));
-                assert_eq!(model, length.model.map(|length| length.as_millis()), "{}", kept.query);
+            for duration in durations::compare_durations(&model, &model) {
+                let recorded =
+                    saved.durations.iter().find(|recorded| recorded.label == duration.label);
+                let model = recorded.map(|recorded| u128::from(recorded.model));
+                assert_eq!(
+                    model,
+                    duration.model.map(|duration| duration.as_millis()),
+                    "{}",
+                    saved.query
+                );
             }
         }
     }

@@ -1,4 +1,4 @@
-//! Running many cells, several at a time.
+//! Runs the cells of the conformance matrix concurrently.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -16,49 +16,50 @@ use crate::run::{self, ServersHandle};
 use crate::sandbox::Sandbox;
 use crate::servers::{ServerSpec, Servers};
 
-/// How many runs go on at once. Most of the time they wait.
+/// The concurrency limit. Runs spend most of their time waiting.
 const MAX_CONCURRENT_RUNS: usize = 6;
 
-/// Runs each of the cells `repeat` times, and prints the result of each run as it ends.
+/// Runs each cell `repeat` times, and prints the result of each run as it finishes.
 pub async fn run_all(sandbox: &Sandbox, cells: &[Resolved], repeat: u32) -> Vec<CellResult> {
     let mut results: Vec<CellResult> = cells.iter().map(|cell| empty_result(*cell)).collect();
     let mut waiting: VecDeque<(usize, u32)> =
-        (0..repeat).flat_map(|round| (0..cells.len()).map(move |place| (place, round))).collect();
+        (0..repeat).flat_map(|round| (0..cells.len()).map(move |index| (index, round))).collect();
     let mut shared: Vec<(ServerSpec, Rc<OnceCell<ServersHandle>>)> = Vec::new();
     let mut running = FuturesUnordered::new();
     let (mut done, total) = (0, waiting.len());
     loop {
         while running.len() < MAX_CONCURRENT_RUNS
-            && let Some((place, round)) = waiting.pop_front()
+            && let Some((index, round)) = waiting.pop_front()
         {
-            let cell = cells[place];
-            let needs = ServerSpec::of(&cell);
-            let known = shared.iter().find(|(known, _)| *known == needs && needs.can_be_shared());
-            let servers = known.map(|(_, servers)| servers.clone()).unwrap_or_default();
-            if known.is_none() && needs.can_be_shared() {
-                shared.push((needs, servers.clone()));
+            let cell = cells[index];
+            let spec = ServerSpec::of(&cell);
+            let existing =
+                shared.iter().find(|(existing, _)| *existing == spec && spec.can_be_shared());
+            let servers = existing.map(|(_, servers)| servers.clone()).unwrap_or_default();
+            if existing.is_none() && spec.can_be_shared() {
+                shared.push((spec, servers.clone()));
             }
-            let name = format!("lock-{place}-{round}");
-            running.push(async move { (place, run_cell(sandbox, cell, &servers, &name).await) });
+            let name = format!("lock-{index}-{round}");
+            running.push(async move { (index, run_cell(sandbox, cell, &servers, &name).await) });
         }
-        let Some((place, compared)) = running.next().await else {
+        let Some((index, comparison)) = running.next().await else {
             return results;
         };
-        let run = compared.as_ref().map_or_else(failed_result, Comparison::result);
+        let run = comparison.as_ref().map_or_else(failed_result, Comparison::result);
         done += 1;
-        let result = &mut results[place];
+        let result = &mut results[index];
         match run.describe_differences() {
-            None => println!("{done:>4}/{total} agrees  {}", result.query),
-            Some(how) => println!("{done:>4}/{total} DIFFERS {}\n    {how}", result.query),
+            None => println!("{done:>4}/{total} matches {}", result.query),
+            Some(details) => println!("{done:>4}/{total} DIFFERS {}\n    {details}", result.query),
         }
         result.runs.push(run);
-        if let Ok(compared) = compared {
-            add_durations(result, compared);
+        if let Ok(comparison) = comparison {
+            add_durations(result, comparison);
         }
     }
 }
 
-/// Runs a cell once. The first run that needs the servers starts them.
+/// Runs a cell once. Shared servers are started by the first run that needs them.
 async fn run_cell(
     sandbox: &Sandbox,
     cell: Resolved,
@@ -78,7 +79,7 @@ async fn run_cell(
     Ok(compare(&crate::prediction::predicted_trace(cell.setup()), &observed))
 }
 
-/// The result of a cell without any run.
+/// Returns a cell's result with the model's prediction and no runs yet.
 fn empty_result(run: Resolved) -> CellResult {
     let model = Trace::of(*run.setup()).outcome;
     CellResult {
@@ -95,36 +96,38 @@ fn empty_result(run: Resolved) -> CellResult {
     }
 }
 
-/// A run that could not be carried out agrees in nothing.
+/// Returns the result of a run that failed to complete, which counts as a mismatch in both outcome
+/// and timing.
 fn failed_result(error: &anyhow::Error) -> RunResult {
-    let differs =
-        |what: &str, real| vec![Difference { label: what.into(), model: "complete".into(), real }];
+    let mismatch = |label: &str, real| {
+        vec![Difference { label: label.into(), model: "complete".into(), real }]
+    };
     RunResult {
         stalls: 0,
-        outcome: differs("the run", format!("{error:#}")),
-        timing: differs("its timing", "not measured".into()),
+        outcome: mismatch("run", format!("{error:#}")),
+        timing: mismatch("timing", "not measured".into()),
     }
 }
 
-/// Adds the lengths of a run to the result of its cell.
-fn add_durations(result: &mut CellResult, compared: Comparison) {
-    for length in compared.durations {
-        let (Some(model), Some(real)) = (length.model, length.real) else {
+/// Merges the measured durations of a run into its cell's result.
+fn add_durations(result: &mut CellResult, comparison: Comparison) {
+    for duration in comparison.durations {
+        let (Some(model), Some(real)) = (duration.model, duration.real) else {
             continue;
         };
         let millis = real.as_millis() as u64;
-        match result.durations.iter_mut().find(|known| known.label == length.label) {
-            Some(known) => {
-                known.min = known.min.min(millis);
-                known.max = known.max.max(millis);
+        match result.durations.iter_mut().find(|existing| existing.label == duration.label) {
+            Some(existing) => {
+                existing.min = existing.min.min(millis);
+                existing.max = existing.max.max(millis);
             }
             None => result.durations.push(DurationResult {
                 model: model.as_millis() as u64,
                 min: millis,
                 max: millis,
-                min_allowed: model.saturating_sub(length.tolerance_below).as_millis() as u64,
-                max_allowed: (model + length.tolerance_above).as_millis() as u64,
-                label: length.label,
+                min_allowed: model.saturating_sub(duration.tolerance_below).as_millis() as u64,
+                max_allowed: (model + duration.tolerance_above).as_millis() as u64,
+                label: duration.label,
             }),
         }
     }

@@ -1,12 +1,13 @@
-//! The run that the model predicts for a real one.
+//! The model's prediction for a real run.
 
 use locksim_model::{EventKind, Outcome, Period, RunEnd, Setup, Trace};
 
-/// Returns the model's run as far as a real run follows it, which for a scheduled job is the first period.
+/// Returns the model's trace. For a scheduled job, the trace is truncated to the first period,
+/// which is all that a real run covers.
 pub fn predicted_trace(setup: &Setup) -> Trace {
     let mut trace = Trace::of(*setup);
-    let second = EventKind::PeriodBegan { period: Period::FIRST.next() };
-    if let Some(index) = trace.events.iter().position(|event| event.kind == second) {
+    let second_period = EventKind::PeriodBegan { period: Period::FIRST.next() };
+    if let Some(index) = trace.events.iter().position(|event| event.kind == second_period) {
         trace.events.truncate(index);
         trace.end = trace.events.last().map_or(trace.end, |event| event.at);
         let end = RunEnd { at: trace.end, guarantee: setup.guarantee(), ..RunEnd::default() };

@@ -1,4 +1,4 @@
-//! What the harness and a client's process say to each other: one JSON value on a line.
+//! The protocol between the harness and a built-in client's process: one JSON value per line.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -8,56 +8,57 @@ use serde::{Deserialize, Serialize};
 
 use crate::time::Timestamp;
 
-/// What a client has to do, given to its process on the command line.
+/// A client's configuration, passed to its process on the command line.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClientConfig {
-    /// Which lock service it uses.
+    /// The client implementation to use.
     pub service: ClientKind,
-    /// The address by which it reaches each of the lock servers.
+    /// The address of each lock server.
     pub servers: Vec<SocketAddr>,
-    /// The address by which it reaches the storage.
+    /// The address of the storage server.
     pub storage: SocketAddr,
     /// The name of the lock.
     pub lock: String,
-    /// The random value under which it holds the lock, where the service has such values.
+    /// The random value that identifies the client as the holder, for services that use lock
+    /// values.
     pub value: String,
-    /// The lease that it asks for.
+    /// The requested lease duration.
     pub lease: Duration,
-    /// How long it works between reading and writing.
+    /// The duration of the work between the read and the write.
     pub work: Duration,
-    /// Whether its heartbeats go on while it works.
+    /// Whether the client keeps renewing its lease while it works.
     pub renew: bool,
-    /// Whether it looks at its lease right before it writes.
+    /// Whether the client checks its lease immediately before it writes.
     pub check_lease: bool,
-    /// Whether it stops working as soon as it knows that its lease is over.
+    /// Whether the client aborts its work as soon as it knows that its lease has expired.
     pub abort_on_expiry: bool,
-    /// Whether its token goes along when it reads.
+    /// Whether the client sends its fencing token with reads.
     pub fence_reads: bool,
-    /// How long it waits for an answer before it asks again.
+    /// The time to wait for a reply before retrying.
     pub request_timeout: Duration,
-    /// How long it waits for each server of several.
+    /// The time to wait for each server's reply when there are several (Redlock).
     pub server_timeout: Duration,
-    /// What it takes off its lease for clocks that run at different rates.
+    /// The amount subtracted from the lease to allow for clock drift.
     pub drift_allowance: Duration,
-    /// How long it waits at the least before it asks again for a lock that is taken.
+    /// The minimum delay before retrying a denied lock request.
     pub retry_delay: Duration,
-    /// Whether it deletes the lock's key without looking whose it is.
+    /// Whether the client deletes the lock's key without checking who owns it.
     pub naive_release: bool,
 }
 
-/// The kinds of clients.
+/// The built-in client implementations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum ClientKind {
-    /// Leases and the lock of etcd.
+    /// A lease and etcd's lock API.
     Etcd,
-    /// A session and the lock recipe of ZooKeeper.
+    /// A session and the ZooKeeper lock recipe.
     ZooKeeper,
-    /// A key on one server of Redis, or on a majority of several.
+    /// A key on one Redis server, or on a majority of several.
     Redis,
 }
 
 impl ClientKind {
-    /// The kind of client for a service; none if the harness has no client of its own for it.
+    /// Returns the built-in client for a service, or `None` if there is none.
     pub fn of(service: ServiceKind) -> Option<ClientKind> {
         match service {
             ServiceKind::Etcd => Some(ClientKind::Etcd),
@@ -72,103 +73,105 @@ impl ClientKind {
     }
 }
 
-/// What a client says, and when it happened.
+/// A timestamped event that a client reports to the harness.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClientEvent {
-    /// When it happened.
+    /// The time of the event.
     pub at: Timestamp,
-    /// What happened.
+    /// The event type and its data.
     pub kind: ClientEventKind,
 }
 
-/// What happened to a client.
+/// The events that a client can report. At a [sync point](Self::is_sync_point), the client waits
+/// for the harness's go-ahead before it continues.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum ClientEventKind {
-    /// It is connected, and asks when it is told to.
+    /// The client is connected and ready to request the lock.
     Ready,
-    /// It asks for the lock, for the first time or after a refusal.
+    /// The client requested the lock, for the first time or after a denial.
     Requested,
-    /// A try has failed.
+    /// An attempt to acquire the lock failed.
     Denied {
-        /// How many servers said yes.
+        /// The number of servers that granted the lock.
         granted: u8,
-        /// How many servers answered at all.
+        /// The number of servers that replied.
         replied: u8,
-        /// The delay before the next try.
+        /// The delay before the next attempt.
         retry_in: Duration,
     },
-    /// It has the lock. It goes on when it is told to.
+    /// The client acquired the lock.
     Acquired {
         /// The lease and the token that come with the lock.
         grant: Grant,
-        /// Until when it may rely on the lock.
+        /// The local lease deadline.
         until: Timestamp,
     },
-    /// Its lease was renewed.
+    /// The lease was renewed.
     Extended {
-        /// Until when it may rely on the lock now.
+        /// The new local lease deadline.
         until: Timestamp,
     },
-    /// It was told, or its library found out, that the lock is lost.
+    /// The client learned from the service or its library that the lock is lost.
     LockLost,
-    /// Its library has lost touch with the service.
+    /// The client's library lost its connection to the service.
     Disconnected,
-    /// It is in touch again.
+    /// The client's library reconnected.
     Reconnected,
-    /// It has read the stored value. It begins its work when it is told to.
+    /// The client read the stored value and is about to start its work.
     Read {
-        /// The version of what it read.
+        /// The version of the value.
         version: u64,
     },
-    /// It has looked at its lease. It goes on when it is told to.
+    /// The client checked its lease.
     Checked {
-        /// Whether it is still valid.
+        /// Whether the lease is still valid.
         valid: bool,
     },
-    /// It is about to send its write, which it does when it is told to.
+    /// The client is about to send its write.
     AboutToWrite,
-    /// It sends its write.
+    /// The client is sending its write.
     WriteSent,
-    /// It knows what became of its write.
+    /// The client received the reply to its write.
     WriteReplied {
-        /// Whether the storage took it.
+        /// Whether storage accepted the write.
         accepted: bool,
     },
-    /// It stops without having written.
+    /// The client aborted without writing.
     Aborted {
-        /// What made it stop.
+        /// The reason for the abort.
         reason: ClientAbortReason,
     },
-    /// It gives the lock back.
+    /// The client is releasing the lock.
     Releasing,
-    /// It is done.
+    /// The client is done.
     Finished,
 }
 
-/// Why a client stops without having written.
+/// The reason why a client aborted without writing.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub enum ClientAbortReason {
-    /// It looked at its lease before the write and found it over.
+    /// The lease check before the write failed.
     LeaseCheckFailed,
-    /// It noticed during its work that its lease is over, or was told.
+    /// The lease expired or was reported lost during the work.
     LeaseLost,
-    /// It was told that it has lost touch with the service.
+    /// The library reported that it lost its connection to the service.
     Disconnected,
-    /// Its session ended while it waited for the lock.
+    /// The session expired while the client was waiting for the lock.
     SessionExpired,
 }
 
 /// The lease and the token with which a client holds a lock.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Grant {
-    /// The lease, which may be another than was asked for.
+    /// The granted lease duration, which may differ from the requested one.
     pub lease: Duration,
     /// The fencing token, if the service has one.
     pub token: Option<u64>,
 }
 
 impl ClientEventKind {
-    /// Whether the client waits until the harness lets it go on. Faults may begin at these points.
+    /// Returns whether the client waits for the harness's go-ahead after this event. Faults can be
+    /// injected at these points.
     pub fn is_sync_point(&self) -> bool {
         match self {
             ClientEventKind::Ready

@@ -1,8 +1,8 @@
-//! The way from a client to a server, which the harness can slow down or cut.
+//! A TCP proxy between a client and a server, which injects latency and network faults.
 //!
-//! A link takes connections and passes on what comes, in both directions and after the latency of
-//! the run. While it is cut nothing gets through: as on a real network that loses packets, TCP
-//! delivers after the cut what was sent during it, unless one of the ends has given up by then.
+//! The proxy forwards data in both directions after the run's latency. During a partition, nothing
+//! gets through. As with TCP on a real network that drops packets, data sent during the partition
+//! is delivered after it heals, unless the sender has closed the connection by then.
 
 use std::net::SocketAddr;
 use std::sync::atomic::AtomicBool;
@@ -18,10 +18,10 @@ use tokio::sync::{Notify, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
-/// How much can be on its way at once, in pieces as they were sent.
+/// The maximum number of chunks in flight, per connection and direction.
 const MAX_CHUNKS_IN_FLIGHT: usize = 1_024;
 
-/// A way to a server. It ends when this is dropped.
+/// A proxy to one server. Dropping this value closes its listener and connections.
 pub struct Proxy {
     address: SocketAddr,
     state: Arc<ProxyState>,
@@ -31,17 +31,17 @@ pub struct Proxy {
 struct ProxyState {
     latency: Duration,
     upstream: Mutex<SocketAddr>,
-    /// How much longer than usual the next piece from the client takes.
+    /// Additional latency for the next chunk from the client.
     extra_delay: Mutex<Duration>,
-    /// How many cuts there are at present.
+    /// The number of active partitions.
     partitions: watch::Sender<u32>,
-    /// Rises whenever all connections are dropped.
+    /// A counter that is incremented to drop all connections.
     generation: watch::Sender<u64>,
-    /// Whether nobody listens at the address.
+    /// Whether the listener is closed, so that connections are refused.
     refusing: watch::Sender<bool>,
-    /// Whether a connection on which the client sends something goes silent for good.
+    /// Whether requests are dropped. A connection that loses one request drops all later ones too.
     blackholing: AtomicBool,
-    /// Tells of each piece from the client, before that is passed on.
+    /// Notified for each chunk from the client, before the chunk is forwarded.
     requests: Notify,
 }
 
@@ -50,14 +50,15 @@ fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
 }
 
 impl Proxy {
-    /// Opens a way to `upstream` at an address on this machine.
+    /// Starts a proxy that listens on the local `address` and forwards to `upstream`.
     pub async fn open(
         address: SocketAddr,
         upstream: SocketAddr,
         latency: Duration,
     ) -> Result<Proxy> {
-        let listener =
-            TcpListener::bind(address).await.with_context(|| format!("{address} is not free"))?;
+        let listener = TcpListener::bind(address)
+            .await
+            .with_context(|| format!("failed to bind {address}"))?;
         let address = listener.local_addr()?;
         let state = Arc::new(ProxyState {
             latency,
@@ -73,45 +74,48 @@ impl Proxy {
         Ok(Proxy { address, state, accept_task })
     }
 
-    /// Where clients connect to.
+    /// Returns the address that clients connect to.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// Lets nothing through from now on, until there are as many calls of [`Proxy::heal`].
+    /// Blocks all traffic until a matching call to [`Proxy::heal`]. Partitions can overlap.
     pub fn partition(&self) {
-        self.state.partitions.send_modify(|cuts| *cuts += 1);
+        self.state.partitions.send_modify(|count| *count += 1);
     }
 
-    /// Ends a cut.
+    /// Heals one partition.
     pub fn heal(&self) {
-        self.state.partitions.send_modify(|cuts| *cuts = cuts.saturating_sub(1));
+        self.state.partitions.send_modify(|count| *count = count.saturating_sub(1));
     }
 
-    /// Drops all connections and refuses new ones, as a server that is down does, or ends that.
-    pub fn set_refusing(&self, refuses: bool) {
-        self.state.refusing.send_replace(refuses);
-        if refuses {
+    /// Starts or stops refusing connections, as if the server were down. Starting also drops all
+    /// open connections.
+    pub fn set_refusing(&self, refusing: bool) {
+        self.state.refusing.send_replace(refusing);
+        if refusing {
             self.state.generation.send_modify(|generation| *generation += 1);
         }
     }
 
-    /// Begins or ends a time whose requests are never answered. Later connections work again.
-    pub fn set_blackholing(&self, swallows: bool) {
-        self.state.blackholing.store(swallows, Relaxed);
+    /// Starts or stops dropping requests. Affected connections never recover, but new connections
+    /// work once blackholing stops.
+    pub fn set_blackholing(&self, blackholing: bool) {
+        self.state.blackholing.store(blackholing, Relaxed);
     }
 
-    /// Waits until the client sends something. A fault within the latency still catches that.
+    /// Waits until the client sends data. A fault injected within the latency still affects that
+    /// data.
     pub async fn next_request(&self) {
         self.state.requests.notified().await;
     }
 
-    /// Lets the next piece that the client sends take longer.
+    /// Adds latency to the next chunk that the client sends.
     pub fn delay_next(&self, by: Duration) {
         *lock(&self.state.extra_delay) += by;
     }
 
-    /// Leads to another server from now on, and drops the connections to the old one.
+    /// Switches to another upstream server, and drops all open connections.
     pub fn redirect(&self, upstream: SocketAddr) {
         *lock(&self.state.upstream) = upstream;
         self.state.generation.send_modify(|generation| *generation += 1);
@@ -125,51 +129,51 @@ impl Drop for Proxy {
     }
 }
 
-async fn listen(mut listener: TcpListener, address: SocketAddr, control: Arc<ProxyState>) {
-    let mut refuses = control.refusing.subscribe();
+async fn listen(mut listener: TcpListener, address: SocketAddr, state: Arc<ProxyState>) {
+    let mut refusing = state.refusing.subscribe();
     loop {
         tokio::select! {
-            () = accept(listener, &control) => {}
-            _ = refuses.wait_for(|&refuses| refuses) => {}
+            () = accept(listener, &state) => {}
+            _ = refusing.wait_for(|&refusing| refusing) => {}
         }
-        // The sender lives as long as the control, so that this cannot fail.
-        let _ = refuses.wait_for(|&refuses| !refuses).await;
-        let Ok(again) = TcpListener::bind(address).await else { return };
-        listener = again;
+        // This cannot fail, because `state` owns the sender.
+        let _ = refusing.wait_for(|&refusing| !refusing).await;
+        let Ok(reopened) = TcpListener::bind(address).await else { return };
+        listener = reopened;
     }
 }
 
-async fn accept(listener: TcpListener, control: &Arc<ProxyState>) {
-    // An error means that this one connection came to nothing; the client tries again.
+async fn accept(listener: TcpListener, state: &Arc<ProxyState>) {
+    // An accept error affects only one connection, and the client retries.
     loop {
         if let Ok((client, _)) = listener.accept().await {
-            tokio::spawn(proxy_connection(client, control.clone()));
+            tokio::spawn(proxy_connection(client, state.clone()));
         }
     }
 }
 
-/// Carries one connection until either end closes it or the link drops it.
-async fn proxy_connection(mut client: TcpStream, control: Arc<ProxyState>) {
-    let mut dropped = control.generation.subscribe();
+/// Forwards one connection until its endpoints close it or the proxy drops it.
+async fn proxy_connection(mut client: TcpStream, state: Arc<ProxyState>) {
+    let mut dropped = state.generation.subscribe();
     let work = async {
-        let was_cut = *control.partitions.borrow() > 0;
-        wait_until_healed(&control).await;
-        if was_cut && has_peer_closed(&client) {
+        let was_partitioned = *state.partitions.borrow() > 0;
+        wait_until_healed(&state).await;
+        if was_partitioned && has_peer_closed(&client) {
             return;
         }
-        let upstream = *lock(&control.upstream);
+        let upstream = *lock(&state.upstream);
         let Ok(mut server) = TcpStream::connect(upstream).await else {
             return;
         };
-        // Small messages must not wait for more data, which would add to the latency.
+        // Disable Nagle's algorithm, which would add latency to small messages.
         if client.set_nodelay(true).and(server.set_nodelay(true)).is_err() {
             return;
         }
         let (from_client, to_client) = client.split();
         let (from_server, to_server) = server.split();
-        let forth = forward(from_client, to_server, &control, true);
-        let back = forward(from_server, to_client, &control, false);
-        tokio::join!(forth, back);
+        let requests = forward(from_client, to_server, &state, true);
+        let replies = forward(from_server, to_client, &state, false);
+        tokio::join!(requests, replies);
     };
     tokio::select! {
         () = work => {}
@@ -177,59 +181,59 @@ async fn proxy_connection(mut client: TcpStream, control: Arc<ProxyState>) {
     }
 }
 
-/// Whether the client has closed its end, though not all that it has sent is read.
+/// Returns whether the client has closed its end, even if there is still unread data.
 fn has_peer_closed(client: &TcpStream) -> bool {
     let mut socket = [PollFd::new(client, PollFlags::RDHUP)];
     poll(&mut socket, Some(&Timespec::default())).is_ok_and(|ready| ready > 0)
 }
 
-async fn wait_until_healed(control: &ProxyState) {
-    // The sender lives as long as the control, so that this cannot fail.
-    let _ = control.partitions.subscribe().wait_for(|&cuts| cuts == 0).await;
+async fn wait_until_healed(state: &ProxyState) {
+    // This cannot fail, because `state` owns the sender.
+    let _ = state.partitions.subscribe().wait_for(|&count| count == 0).await;
 }
 
-/// Passes on what comes from one end to the other, and then that nothing more comes.
+/// Forwards one direction of a connection, and then propagates the end of the stream.
 async fn forward(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
-    control: &ProxyState,
-    forth: bool,
+    state: &ProxyState,
+    from_client: bool,
 ) {
     let (queue, mut arriving) = mpsc::channel::<(Instant, Vec<u8>)>(MAX_CHUNKS_IN_FLIGHT);
-    let has_given_up = &AtomicBool::new(false);
+    let closed_during_partition = &AtomicBool::new(false);
     let read = async move {
         let mut buffer = vec![0; 64 * 1_024];
         while let Ok(length @ 1..) = from.read(&mut buffer).await {
-            if forth {
-                control.requests.notify_waiters();
+            if from_client {
+                state.requests.notify_waiters();
             }
-            let extra = if forth {
-                std::mem::take(&mut *lock(&control.extra_delay))
+            let extra = if from_client {
+                std::mem::take(&mut *lock(&state.extra_delay))
             } else {
                 Duration::ZERO
             };
-            let due = Instant::now() + control.latency + extra;
+            let due = Instant::now() + state.latency + extra;
             if queue.send((due, buffer[..length].to_vec())).await.is_err() {
                 break;
             }
         }
-        has_given_up.store(*control.partitions.borrow() > 0, Relaxed);
+        closed_during_partition.store(*state.partitions.borrow() > 0, Relaxed);
     };
     let write = async {
-        let mut is_silent = false;
-        while let Some((due, piece)) = arriving.recv().await {
+        let mut is_blackholed = false;
+        while let Some((due, chunk)) = arriving.recv().await {
             sleep_until(due).await;
-            wait_until_healed(control).await;
-            if has_given_up.load(Relaxed) {
+            wait_until_healed(state).await;
+            if closed_during_partition.load(Relaxed) {
                 break;
             }
-            is_silent |= forth && control.blackholing.load(Relaxed);
-            if !is_silent && to.write_all(&piece).await.is_err() {
+            is_blackholed |= from_client && state.blackholing.load(Relaxed);
+            if !is_blackholed && to.write_all(&chunk).await.is_err() {
                 return;
             }
         }
-        wait_until_healed(control).await;
-        // The other end may be gone already.
+        wait_until_healed(state).await;
+        // The peer may have closed the connection already.
         let _ = to.shutdown().await;
     };
     tokio::join!(read, write);
@@ -244,10 +248,10 @@ mod tests {
     const LOCALHOST: IpAddr = IpAddr::V4(Ipv4Addr::LOCALHOST);
     const LATENCY: Duration = Duration::from_millis(2);
 
-    /// A link to a server that sends back what it gets, and a connection over it.
+    /// Starts an echo server, and returns a proxy to it and a connection through the proxy.
     async fn echo() -> (Proxy, TcpStream) {
-        let listener = TcpListener::bind((LOCALHOST, 0)).await.expect("a free port");
-        let upstream = listener.local_addr().expect("an address");
+        let listener = TcpListener::bind((LOCALHOST, 0)).await.expect("bind should succeed");
+        let upstream = listener.local_addr().expect("listener should have an address");
         tokio::spawn(async move {
             while let Ok((mut stream, _)) = listener.accept().await {
                 tokio::spawn(async move {
@@ -256,78 +260,82 @@ mod tests {
                 });
             }
         });
-        let link = Proxy::open((LOCALHOST, 0).into(), upstream, LATENCY).await.expect("a link");
-        let stream = TcpStream::connect(link.address()).await.expect("a connection");
-        (link, stream)
+        let proxy = Proxy::open((LOCALHOST, 0).into(), upstream, LATENCY)
+            .await
+            .expect("proxy should start");
+        let stream = TcpStream::connect(proxy.address()).await.expect("connect should succeed");
+        (proxy, stream)
     }
 
-    /// How long it takes a byte to come back.
+    /// Measures the round-trip time of one byte.
     async fn round_trip(stream: &mut TcpStream) -> Duration {
-        let begin = Instant::now();
-        stream.write_all(b"x").await.expect("the link takes it");
+        let start = Instant::now();
+        stream.write_all(b"x").await.expect("write should succeed");
         let mut byte = [0];
-        stream.read_exact(&mut byte).await.expect("the link gives it back");
-        begin.elapsed()
+        stream.read_exact(&mut byte).await.expect("byte should be echoed");
+        start.elapsed()
     }
 
     #[tokio::test]
-    async fn each_way_takes_the_latency() {
-        let (_link, mut stream) = echo().await;
+    async fn adds_latency_in_both_directions() {
+        let (_proxy, mut stream) = echo().await;
         assert!(round_trip(&mut stream).await >= LATENCY * 2);
     }
 
     #[tokio::test]
-    async fn only_the_next_piece_takes_longer() {
-        let (link, mut stream) = echo().await;
+    async fn extra_delay_affects_only_next_chunk() {
+        let (proxy, mut stream) = echo().await;
         let extra = Duration::from_secs(1);
-        link.delay_next(extra);
+        proxy.delay_next(extra);
         assert!(round_trip(&mut stream).await >= extra);
         assert!(round_trip(&mut stream).await < extra);
     }
 
     #[tokio::test]
-    async fn what_is_sent_during_a_cut_arrives_after_it() {
-        let (link, mut stream) = echo().await;
+    async fn data_sent_during_partition_arrives_after_heal() {
+        let (proxy, mut stream) = echo().await;
         round_trip(&mut stream).await;
-        link.partition();
-        let cut = Duration::from_millis(200);
-        let restore = async {
-            tokio::time::sleep(cut).await;
-            link.heal();
+        proxy.partition();
+        let partition_duration = Duration::from_millis(200);
+        let heal = async {
+            tokio::time::sleep(partition_duration).await;
+            proxy.heal();
         };
-        let (took, ()) = tokio::join!(round_trip(&mut stream), restore);
-        assert!(took >= cut, "it came through after {took:?}");
+        let (elapsed, ()) = tokio::join!(round_trip(&mut stream), heal);
+        assert!(elapsed >= partition_duration, "data arrived early, after {elapsed:?}");
     }
 
     #[tokio::test]
-    async fn a_link_that_refuses_drops_its_connections_and_takes_new_ones_only_afterwards() {
-        let (link, mut stream) = echo().await;
+    async fn refusing_drops_connections_and_blocks_new_ones_until_disabled() {
+        let (proxy, mut stream) = echo().await;
         round_trip(&mut stream).await;
-        link.set_refusing(true);
-        assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "the connection is still there");
-        assert!(TcpStream::connect(link.address()).await.is_err());
-        link.set_refusing(false);
+        proxy.set_refusing(true);
+        assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "connection should be closed");
+        assert!(TcpStream::connect(proxy.address()).await.is_err());
+        proxy.set_refusing(false);
         tokio::time::sleep(LATENCY).await;
-        round_trip(&mut TcpStream::connect(link.address()).await.expect("a connection")).await;
+        round_trip(&mut TcpStream::connect(proxy.address()).await.expect("connect should succeed"))
+            .await;
     }
 
     #[tokio::test]
-    async fn a_swallowed_request_is_never_answered_but_a_new_connection_works() {
-        let (link, mut stream) = echo().await;
-        link.set_blackholing(true);
-        let (_, sent) = tokio::join!(link.next_request(), stream.write_all(b"x"));
-        sent.expect("the link takes it");
+    async fn blackholed_connection_stays_silent_but_new_connection_works() {
+        let (proxy, mut stream) = echo().await;
+        proxy.set_blackholing(true);
+        let (_, sent) = tokio::join!(proxy.next_request(), stream.write_all(b"x"));
+        sent.expect("write should succeed");
         tokio::time::sleep(LATENCY * 20).await;
-        link.set_blackholing(false);
-        round_trip(&mut TcpStream::connect(link.address()).await.expect("a connection")).await;
+        proxy.set_blackholing(false);
+        round_trip(&mut TcpStream::connect(proxy.address()).await.expect("connect should succeed"))
+            .await;
         assert!(tokio::time::timeout(LATENCY * 20, round_trip(&mut stream)).await.is_err());
     }
 
     #[tokio::test]
-    async fn a_link_that_leads_elsewhere_drops_its_connections() {
-        let (link, mut stream) = echo().await;
+    async fn redirect_drops_connections() {
+        let (proxy, mut stream) = echo().await;
         round_trip(&mut stream).await;
-        link.redirect(SocketAddr::new(LOCALHOST, 1));
-        assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "the connection is still there");
+        proxy.redirect(SocketAddr::new(LOCALHOST, 1));
+        assert_eq!(stream.read(&mut [0]).await.ok(), Some(0), "connection should be closed");
     }
 }

@@ -1,9 +1,9 @@
-//! What one run of the harness has for itself: an address on this machine, a folder, and a process
-//! that cleans up.
+//! The private resources of one harness invocation: a loopback address, a temporary directory and a
+//! cleanup process.
 //!
-//! That process is the janitor. It waits for the harness to end, in whatever way that happens, and
-//! then ends everything that the harness has started. So it cleans up in the same way after a good
-//! run, after a failure, after Ctrl-C, and after `kill -9`.
+//! The cleanup process, called the janitor, waits for the harness to exit and then kills everything
+//! that the harness started. Cleanup therefore works the same way after success, failure, Ctrl-C
+//! and `kill -9`.
 
 use std::ffi::OsStr;
 use std::fs;
@@ -21,51 +21,51 @@ use anyhow::{Context as _, Result, bail};
 use rustix::process::{Pid, Signal, geteuid, getpid, kill_process};
 use tokio::sync::{Mutex, MutexGuard};
 
-/// The first word of the janitor's command line.
+/// The hidden subcommand that runs the janitor.
 pub const JANITOR_SUBCOMMAND: &str = "janitor";
 
-/// Runs a program that ignores the usual signals to end. So a command that ends all processes with
-/// the name of the harness does not end the janitor first.
+/// A shell script that runs a command with the common termination signals ignored, so that killing
+/// all harness processes by name does not kill the janitor.
 const IGNORE_SIGNALS_SCRIPT: &str = "trap '' HUP INT TERM; exec \"$@\"";
 
-/// What a run of the harness has to itself.
+/// The loopback address and temporary directory of a harness invocation.
 #[derive(Debug)]
 pub struct Sandbox {
     ip: IpAddr,
     folder: PathBuf,
-    /// Counts addresses and folders. All parts of a sandbox share it.
+    /// The counter for allocating ports and directory names, shared with child sandboxes.
     counter: Arc<AtomicU32>,
-    /// Locked by the run that is starting its servers.
+    /// Held by the run that is starting its servers.
     startup_lock: Mutex<()>,
     janitor: Option<(Child, ChildStdin)>,
 }
 
 impl Sandbox {
-    /// Makes the folder and starts the janitor.
+    /// Creates the temporary directory and starts the janitor.
     ///
     /// # Errors
     ///
-    /// If there is no place for temporary files, or no janitor can be started.
+    /// Fails if the directory cannot be created or the janitor cannot be started.
     pub fn new() -> Result<Sandbox> {
         let folder = tempfile::Builder::new()
             .prefix("lock-simulator-")
             .tempdir_in(temp_root().canonicalize()?)
-            .context("no temporary folder can be made; set TMPDIR to a place that is writable")?;
-        let program = std::env::current_exe().context("the harness does not find itself")?;
+            .context("failed to create a temporary directory; set TMPDIR to a writable path")?;
+        let program = std::env::current_exe().context("failed to locate the harness executable")?;
         let mut janitor = Command::new("/bin/sh")
             .args(["-c", IGNORE_SIGNALS_SCRIPT, "sh"])
             .arg(program)
             .arg(JANITOR_SUBCOMMAND)
             .arg(folder.path())
             .stdin(Stdio::piped())
-            // Ctrl-C in a terminal goes to a whole group, and is not meant for the janitor.
+            // Ctrl-C signals the whole foreground process group, and must not reach the janitor.
             .process_group(0)
             .spawn()
-            .context("the janitor cannot be started")?;
+            .context("failed to start the janitor")?;
         let Some(stdin) = janitor.stdin.take() else {
-            bail!("the janitor does not listen");
+            bail!("the janitor has no stdin pipe");
         };
-        // From here on the folder is the janitor's to remove.
+        // From here on, the janitor is responsible for removing the directory.
         let folder = folder.keep().canonicalize()?;
         let ip = loopback_ip_for(getpid());
         let counter = Arc::default();
@@ -73,70 +73,72 @@ impl Sandbox {
         Ok(Sandbox { ip, folder, counter, startup_lock, janitor: Some((janitor, stdin)) })
     }
 
-    /// A sandbox within this one, which can be [cleared](Sandbox::clean_up) by itself.
+    /// Creates a nested sandbox that can be [cleaned up](Sandbox::clean_up) independently.
     ///
     /// # Errors
     ///
-    /// If its folder cannot be made.
+    /// Fails if its directory cannot be created.
     pub fn create_child(&self) -> Result<Sandbox> {
         let (folder, counter) = (self.create_dir("part")?, self.counter.clone());
         Ok(Sandbox { ip: self.ip, folder, counter, startup_lock: Mutex::new(()), janitor: None })
     }
 
-    /// Ends all that runs in it, and removes its files.
+    /// Kills all processes in the sandbox, and removes its files.
     ///
     /// # Errors
     ///
-    /// If they cannot be removed.
+    /// Fails if the files cannot be removed.
     pub async fn clean_up(&self) -> Result<()> {
         let folder = self.folder.clone();
         tokio::task::spawn_blocking(move || kill_and_remove(&folder)).await?
     }
 
-    /// The run's own address: all of 127.0.0.0/8 is this machine, and each run takes another part
-    /// of it, so that ports need not be shared.
+    /// Returns the sandbox's loopback address. Each harness process uses a different address in
+    /// 127.0.0.0/8, so their ports cannot conflict.
     pub fn ip(&self) -> IpAddr {
         self.ip
     }
 
-    /// Waits until this run may start its servers. Runs do that one after the other, since several
-    /// starts at once would disturb the runs that go on.
+    /// Waits until this run may start its servers. Startups are serialized, because concurrent ones
+    /// would disturb the timing of the runs in progress.
     pub async fn lock_startup(&self) -> MutexGuard<'_, ()> {
         self.startup_lock.lock().await
     }
 
-    /// An address that nobody else uses.
+    /// Allocates an unused socket address.
     pub fn allocate_address(&self) -> SocketAddr {
-        // Linux hands out the ports from 32,768 on by itself.
+        // Stay below Linux's ephemeral port range, which starts at 32768.
         let number = self.counter.fetch_add(1, Ordering::Relaxed) % 22_000;
         SocketAddr::new(self.ip, 10_000 + number as u16)
     }
 
-    /// Makes a new folder, whose name begins with `name`.
+    /// Creates a new directory whose name starts with `name`.
     ///
     /// # Errors
     ///
-    /// If it cannot be made.
+    /// Fails if the directory cannot be created.
     pub fn create_dir(&self, name: &str) -> Result<PathBuf> {
         let number = self.counter.fetch_add(1, Ordering::Relaxed);
         let folder = self.folder.join(format!("{name}-{number}"));
-        fs::create_dir(&folder).with_context(|| format!("cannot make {}", folder.display()))?;
+        fs::create_dir(&folder)
+            .with_context(|| format!("failed to create {}", folder.display()))?;
         Ok(folder)
     }
 
-    /// A program that ends with the run at the latest. The janitor knows it by the folder that it
-    /// works in.
+    /// Returns a command whose process does not outlive the sandbox. The janitor finds the process
+    /// by its working directory.
     pub fn command(&self, program: impl AsRef<OsStr>) -> tokio::process::Command {
         let mut command = tokio::process::Command::new(program);
         command.current_dir(&self.folder).kill_on_drop(true);
         command
     }
 
-    /// The same, but it works in `folder`, and not as root. PostgreSQL and PgBouncer insist on that.
+    /// Returns a sandboxed command that runs in `folder` as a non-root user, which PostgreSQL and
+    /// PgBouncer require.
     ///
     /// # Errors
     ///
-    /// If the folder cannot be given away.
+    /// Fails if the owner of `folder` cannot be changed.
     pub fn unprivileged_command(
         &self,
         program: impl AsRef<OsStr>,
@@ -157,14 +159,14 @@ impl Drop for Sandbox {
     fn drop(&mut self) {
         if let Some((mut janitor, stdin)) = self.janitor.take() {
             drop(stdin);
-            // If it is gone already, there is nobody to wait for.
+            // The janitor may have exited already.
             let _ = janitor.wait();
         }
     }
 }
 
-/// Where temporary files go: into memory, unless TMPDIR is set. etcd waits for the disk with every
-/// write, which takes a second now and then when others use the disk too.
+/// Returns the root for temporary files: TMPDIR if set, otherwise tmpfs if available. etcd syncs
+/// every write to disk, which occasionally takes a second on a busy disk.
 fn temp_root() -> PathBuf {
     let memory = Path::new("/dev/shm");
     if std::env::var_os("TMPDIR").is_none() && memory.is_dir() {
@@ -173,53 +175,54 @@ fn temp_root() -> PathBuf {
     std::env::temp_dir()
 }
 
-/// An address that belongs to one process: its number is written into the last three bytes.
+/// Returns a loopback address that is unique to a process, by encoding its PID in the last three
+/// bytes.
 fn loopback_ip_for(process: Pid) -> IpAddr {
     let [_, high, middle, low] = process.as_raw_nonzero().get().to_be_bytes();
-    // Other programs use 127.0.x.x. Process numbers go up to four million, which leaves this bit
-    // free.
+    // Set bit 6 to avoid 127.0.x.x, which other programs use. PIDs only go up to about four
+    // million, so that bit is free.
     Ipv4Addr::new(127, 64 | high, middle, low).into()
 }
 
-/// Waits until the harness is gone, and clears up after it. This is all that the janitor does.
+/// Runs the janitor: waits for the harness to exit, and then cleans up after it.
 ///
 /// # Errors
 ///
-/// If the folder cannot be removed.
+/// Fails if the directory cannot be removed.
 pub fn run_janitor(folder: &Path) -> Result<()> {
-    // Nothing is ever written. The read ends when the harness closes its end.
+    // The harness never writes to this pipe, so the read returns only when the pipe is closed.
     let _ = std::io::stdin().read_to_end(&mut Vec::new());
     kill_and_remove(folder)
 }
 
 fn kill_and_remove(folder: &Path) -> Result<()> {
-    // A process may be just starting another one, so it takes two looks in a row that find none.
-    let mut quiet = 0;
-    while quiet < 2 {
-        let left = processes_in(folder);
-        quiet = if left.is_empty() { quiet + 1 } else { 0 };
-        for process in left {
-            // The process may have ended by itself meanwhile.
+    // A process may be in the middle of forking, so require two consecutive empty scans.
+    let mut empty_scans = 0;
+    while empty_scans < 2 {
+        let remaining = processes_in(folder);
+        empty_scans = if remaining.is_empty() { empty_scans + 1 } else { 0 };
+        for process in remaining {
+            // The process may have exited in the meantime.
             let _ = kill_process(process, Signal::KILL);
         }
         sleep(Duration::from_millis(20));
     }
-    fs::remove_dir_all(folder).with_context(|| format!("cannot remove {}", folder.display()))
+    fs::remove_dir_all(folder).with_context(|| format!("failed to remove {}", folder.display()))
 }
 
-/// The processes that work in a folder.
+/// Returns the processes whose working directory is under `folder`.
 pub fn processes_in(folder: &Path) -> Vec<Pid> {
     let Ok(processes) = fs::read_dir("/proc") else {
         return Vec::new();
     };
-    let works_here = |process: &Pid| {
-        let place = fs::read_link(format!("/proc/{process}/cwd"));
-        place.is_ok_and(|place| place.starts_with(folder))
+    let is_in_folder = |process: &Pid| {
+        let cwd = fs::read_link(format!("/proc/{process}/cwd"));
+        cwd.is_ok_and(|cwd| cwd.starts_with(folder))
     };
     processes
         .flatten()
         .filter_map(|entry| Pid::from_raw(entry.file_name().to_str()?.parse().ok()?))
-        .filter(works_here)
+        .filter(is_in_folder)
         .collect()
 }
 
@@ -228,8 +231,9 @@ mod tests {
     use super::*;
 
     #[test]
-    fn two_processes_have_two_addresses() {
-        let address = |process| loopback_ip_for(Pid::from_raw(process).expect("a process"));
+    fn loopback_address_encodes_pid() {
+        let address =
+            |process| loopback_ip_for(Pid::from_raw(process).expect("PID should be positive"));
         assert_eq!(address(300), Ipv4Addr::new(127, 64, 1, 44));
         assert_eq!(address(4_194_303), Ipv4Addr::new(127, 127, 255, 255));
     }

@@ -1,6 +1,7 @@
-//! The storage that the clients write to: a server with one value, a version, and a policy.
+//! The storage server that clients write to. It holds one versioned value and checks writes against
+//! a policy.
 //!
-//! It shares no code with the storage of the model, so a mistake in one of them shows.
+//! It shares no code with the model's storage, so a bug in either one shows up as a mismatch.
 
 use std::net::{IpAddr, SocketAddr};
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,69 +15,69 @@ use tokio::task::JoinHandle;
 
 use crate::time::Timestamp;
 
-/// A request to the storage.
+/// A request to the storage server.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
-    /// To read the value, and to leave a mark.
+    /// Reads the current version, and registers the reader's token and lock value.
     Read {
-        /// The client's token. From then on, the storage counts it as seen.
+        /// The client's fencing token, which storage counts as seen from then on.
         token: Option<u64>,
-        /// The random value under which the client holds the lock.
+        /// The random value that identifies the client as the lock holder.
         value: String,
     },
-    /// To write.
+    /// Writes a new value.
     Write(WriteRequest),
 }
 
-/// A write.
+/// A write, with the data that the storage policies check.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct WriteRequest {
-    /// The number of the client, from 0 for A.
+    /// The client's index (0 for A).
     pub client: usize,
-    /// The token that comes with it.
+    /// The client's fencing token, if any.
     pub token: Option<u64>,
-    /// The random value under which the client holds the lock.
+    /// The random value that identifies the client as the lock holder.
     pub value: String,
-    /// The version that the client has read.
+    /// The version that the client read.
     pub base_version: u64,
-    /// When it was sent.
+    /// The time at which the write was sent.
     pub sent_at: Timestamp,
 }
 
-/// What the storage answers.
+/// A response from the storage server.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Response {
     /// The version of the stored value.
     Version(u64),
-    /// Whether the write was taken.
+    /// Whether the write was accepted.
     Accepted(bool),
 }
 
-/// A write that has arrived, and what became of it.
+/// A write that storage received, and its result.
 #[derive(Clone, Debug)]
 pub struct ReceivedWrite {
-    /// When it arrived.
+    /// The arrival time.
     pub at: Timestamp,
-    /// The write.
+    /// The request as received.
     pub write: WriteRequest,
-    /// The client that sent it.
+    /// The client that sent the write.
     pub client: ClientId,
-    /// The version that it made, or why it was refused.
+    /// The new version, or the reason why the write was rejected.
     pub result: Result<u64, StorageRejection>,
 }
 
-/// Why a write was refused.
+/// The reason why storage rejected a write.
 #[derive(Clone, PartialEq, Debug)]
 pub enum StorageRejection {
-    /// A higher token was seen.
+    /// Storage has already seen this higher token.
     StaleToken(u64),
-    /// Another version is stored.
+    /// The stored version, given here, is not the one that the client read.
     VersionConflict(u64),
-    /// Another client has left its lock value last.
+    /// Another client's lock value was registered more recently.
     LockValueMismatch,
 }
 
-/// One value, and what the next write is judged by.
+/// The stored version, and the state that the next write is checked against.
 #[derive(Debug)]
 struct State {
     policy: StorageCheckKind,
@@ -87,8 +88,8 @@ struct State {
 }
 
 impl State {
-    fn handle(&mut self, ask: Request) -> Result<Response> {
-        match ask {
+    fn handle(&mut self, request: Request) -> Result<Response> {
+        match request {
             Request::Read { token, value } => {
                 self.highest_token = self.highest_token.max(token.unwrap_or_default());
                 if !value.is_empty() {
@@ -98,7 +99,7 @@ impl State {
             }
             Request::Write(write) => {
                 let Some(client) = ClientId::first(ClientId::MAX).nth(write.client) else {
-                    bail!("a write of client number {}, whom nobody knows", write.client);
+                    bail!("write from unknown client index {}", write.client);
                 };
                 let result = self.apply_write(&write);
                 let accepted = result.is_ok();
@@ -115,7 +116,7 @@ impl State {
 
     fn apply_write(&mut self, write: &WriteRequest) -> Result<u64, StorageRejection> {
         match self.policy {
-            // Only the clients of `black_box` have idempotency keys and transactions.
+            // Only the `black_box` clients use idempotency keys and transactions.
             StorageCheckKind::Unchecked
             | StorageCheckKind::IdempotencyKey
             | StorageCheckKind::Transaction => {}
@@ -141,7 +142,7 @@ impl State {
     }
 }
 
-/// A running storage. It ends when this is dropped.
+/// A running storage server. Dropping this value stops it.
 pub struct Storage {
     address: SocketAddr,
     state: Arc<Mutex<State>>,
@@ -149,7 +150,7 @@ pub struct Storage {
 }
 
 impl Storage {
-    /// Starts an empty storage.
+    /// Starts an empty storage server.
     pub async fn start(ip: IpAddr, policy: StorageCheckKind) -> Result<Storage> {
         let listener =
             TcpListener::bind((ip, 0)).await.with_context(|| format!("no port is free on {ip}"))?;
@@ -166,12 +167,12 @@ impl Storage {
         Ok(Storage { address, state, server_task })
     }
 
-    /// Where it listens.
+    /// Returns the listening address.
     pub fn address(&self) -> SocketAddr {
         self.address
     }
 
-    /// The writes that have arrived, in that order.
+    /// Returns the writes received so far, in order of arrival.
     pub fn received_writes(&self) -> Vec<ReceivedWrite> {
         self.state.lock().unwrap_or_else(PoisonError::into_inner).received_writes.clone()
     }
@@ -187,7 +188,7 @@ async fn serve(listener: TcpListener, state: Arc<Mutex<State>>) {
     while let Ok((client, _)) = listener.accept().await {
         let state = state.clone();
         tokio::spawn(async move {
-            // A connection that ends in the middle of a line is one of a client that was killed.
+            // Ignore errors: a connection that closes mid-line belongs to a client that was killed.
             let _ = handle_connection(client, &state).await;
         });
     }
@@ -198,11 +199,11 @@ async fn handle_connection(mut client: TcpStream, state: &Mutex<State>) -> Resul
     let (read, mut write) = client.split();
     let mut lines = BufReader::new(read).lines();
     while let Some(line) = lines.next_line().await? {
-        let ask = serde_json::from_str(&line)?;
-        let answer = state.lock().unwrap_or_else(PoisonError::into_inner).handle(ask)?;
-        let mut answer = serde_json::to_vec(&answer)?;
-        answer.push(b'\n');
-        write.write_all(&answer).await?;
+        let request = serde_json::from_str(&line)?;
+        let response = state.lock().unwrap_or_else(PoisonError::into_inner).handle(request)?;
+        let mut response = serde_json::to_vec(&response)?;
+        response.push(b'\n');
+        write.write_all(&response).await?;
     }
     Ok(())
 }
@@ -227,7 +228,7 @@ mod tests {
     }
 
     #[test]
-    fn with_fencing_a_lower_token_is_refused_and_an_equal_one_is_not() {
+    fn fencing_rejects_lower_token_and_accepts_equal_token() {
         let mut state = state(StorageCheckKind::Fencing);
         assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(1));
         assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(2));
@@ -235,18 +236,18 @@ mod tests {
     }
 
     #[test]
-    fn with_conditional_writes_the_first_of_two_writers_wins() {
+    fn conditional_write_rejects_second_writer() {
         let mut state = state(StorageCheckKind::Conditional);
         assert_eq!(state.apply_write(&write(0, 33, 0)), Ok(1));
         assert_eq!(state.apply_write(&write(1, 34, 0)), Err(StorageRejection::VersionConflict(1)));
     }
 
     #[test]
-    fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
+    fn lock_value_check_accepts_only_latest_registered_value() {
         let mut state = state(StorageCheckKind::LockValue);
         for client in [0, 1] {
             let value = format!("value {client}");
-            state.handle(Request::Read { token: None, value }).expect("a read is always answered");
+            state.handle(Request::Read { token: None, value }).expect("read should succeed");
         }
         assert_eq!(state.apply_write(&write(0, 33, 0)), Err(StorageRejection::LockValueMismatch));
         assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(1));

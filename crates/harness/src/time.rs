@@ -1,5 +1,5 @@
-//! The clock that everything is timed by: it is the same for all processes of the machine, and
-//! nobody can set it.
+//! The time source for all measurements: the monotonic clock, which is shared by all processes on
+//! the machine and cannot be set.
 
 use std::time::Duration;
 
@@ -11,50 +11,50 @@ use serde::{Deserialize, Serialize};
 pub struct Timestamp(u64);
 
 impl Timestamp {
-    /// So long before.
+    /// Returns the timestamp `duration` before this one.
     pub fn before(self, duration: Duration) -> Timestamp {
         Timestamp(self.0.saturating_sub(duration.as_micros() as u64))
     }
 
-    /// What the clock shows now.
+    /// Returns the current time.
     pub fn now() -> Timestamp {
         let now = clock_gettime(ClockId::Monotonic);
         Timestamp(now.tv_sec as u64 * 1_000_000 + now.tv_nsec as u64 / 1_000)
     }
 
-    /// The reading after some time has passed.
+    /// Returns the timestamp `duration` after this one.
     pub fn after(self, duration: Duration) -> Timestamp {
         Timestamp(self.0.saturating_add(duration.as_micros() as u64))
     }
 
-    /// How long it is from an earlier reading; zero if that is not earlier.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is later than this timestamp.
     pub fn since(self, earlier: Timestamp) -> Duration {
         Duration::from_micros(self.0.saturating_sub(earlier.0))
     }
 
-    /// The first reading from this one on that is a multiple of a step.
+    /// Rounds up to a multiple of `step`.
     pub fn round_up(self, step: Duration) -> Timestamp {
         Timestamp(self.0.next_multiple_of(step.as_micros().max(1) as u64))
     }
 
-    /// The same moment in the time of a run that began at `start`. What came before counts as its
-    /// beginning.
+    /// Converts to the model time of a run that began at `start`. Timestamps before `start` map to
+    /// zero.
     pub fn to_run_time(self, start: Timestamp) -> locksim_model::Time {
         locksim_model::Time::from_micros(self.0.saturating_sub(start.0))
     }
 }
 
-/// Sleeps until the clock shows this.
-pub async fn sleep_until(stamp: Timestamp) {
-    tokio::time::sleep(stamp.since(Timestamp::now())).await;
+/// Sleeps until `deadline`.
+pub async fn sleep_until(deadline: Timestamp) {
+    tokio::time::sleep(deadline.since(Timestamp::now())).await;
 }
 
-/// A duration of the model as one of the real world.
+/// Converts a model duration to a [`std::time::Duration`].
 pub fn to_std(duration: locksim_model::Duration) -> Duration {
     Duration::from_micros(duration.as_micros())
 }
 
-/// A duration of the real world as one of the model.
+/// Converts a [`std::time::Duration`] to a model duration.
 pub fn to_model(duration: Duration) -> locksim_model::Duration {
     locksim_model::Duration::from_micros(duration.as_micros() as u64)
 }
@@ -64,14 +64,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_reading_on_a_step_is_its_own_next_step() {
+    fn round_up_leaves_exact_multiples_unchanged() {
         let step = Duration::from_millis(500);
         assert_eq!(Timestamp(1_000_000).round_up(step), Timestamp(1_000_000));
         assert_eq!(Timestamp(1_000_001).round_up(step), Timestamp(1_500_000));
     }
 
     #[test]
-    fn what_came_before_a_run_counts_as_its_beginning() {
+    fn timestamps_before_run_start_map_to_zero() {
         assert_eq!(Timestamp(5).to_run_time(Timestamp(7)), locksim_model::Time::ZERO);
         assert_eq!(Timestamp(9).to_run_time(Timestamp(7)), locksim_model::Time::from_micros(2));
     }

@@ -1,4 +1,4 @@
-//! How long the limits of a lock take: `cargo bench --bench limits`.
+//! Time to compute the limits of a lock: `cargo bench --bench limits`.
 
 use divan::Bencher;
 use locksim_model::limits::Limits;
@@ -16,7 +16,7 @@ fn main() {
     "service=redis&work=300&renew=on",
     "service=redlock&work=300&renew=on",
 ])]
-fn limits(bencher: Bencher, link: &str) {
-    let setup = *Query::parse(link).0.run().setup();
+fn limits(bencher: Bencher, query: &str) {
+    let setup = *Query::parse(query).0.run().setup();
     bencher.bench(|| Limits::of(divan::black_box(&setup)));
 }

@@ -11,12 +11,12 @@ fn main() {
     divan::main();
 }
 
-/// What a search over many runs does: nothing of a run is kept but what came of it.
-fn judge(setup: Setup) -> Outcome {
+/// Runs a setup and keeps only its outcome, as a search does.
+fn outcome_of(setup: Setup) -> Outcome {
     let mut world = World::new(setup);
-    let mut judge = OutcomeTracker::default();
-    while world.step(&mut judge) {}
-    judge.finish(world.run_end())
+    let mut tracker = OutcomeTracker::default();
+    while world.step(&mut tracker) {}
+    tracker.finish(world.run_end())
 }
 
 fn each_run<T>(bencher: Bencher, run: impl Fn(Setup) -> T + Sync) {
@@ -25,8 +25,8 @@ fn each_run<T>(bencher: Bencher, run: impl Fn(Setup) -> T + Sync) {
 }
 
 #[divan::bench]
-fn judged_without_events(bencher: Bencher) {
-    each_run(bencher, judge);
+fn outcome_only(bencher: Bencher) {
+    each_run(bencher, outcome_of);
 }
 
 #[divan::bench]
@@ -34,10 +34,10 @@ fn traced(bencher: Bencher) {
     each_run(bencher, Trace::of);
 }
 
-/// About the longest run that can be set up: five clients of Redlock poll seven servers as often
-/// as they may, until the run is cut short.
+/// Roughly the longest run that the parameters allow: five Redlock clients poll seven servers at
+/// the maximum rate until the run is truncated.
 #[divan::bench(sample_count = 10)]
-fn longest_judged_without_events(bencher: Bencher) {
+fn longest_run_outcome_only(bencher: Bencher) {
     let params = Params {
         service: ServiceKind::Redlock,
         lease: *ranges::LEASE.end(),
@@ -49,6 +49,6 @@ fn longest_judged_without_events(bencher: Bencher) {
         retry: *ranges::RETRY.start(),
         ..Params::default()
     };
-    let given = params.try_resolve().expect("the setup is possible");
-    bencher.bench(|| judge(black_box(*given.setup())));
+    let resolved = params.try_resolve().expect("the parameters should be valid");
+    bencher.bench(|| outcome_of(black_box(*resolved.setup())));
 }

@@ -1,6 +1,6 @@
-//! How fast searches are: `cargo bench --bench search`. The number of schedules decided in a second
-//! and that of steps taken in a second stand beside the times; below them is the same for the model
-//! checker stateright.
+//! Search throughput: `cargo bench --bench search`. The counters report schedules decided per
+//! second and states visited per second. The `stateright` benchmarks measure that model checker on
+//! the same inputs.
 
 #[path = "../tests/it/support/model_checker.rs"]
 mod model_checker;
@@ -11,13 +11,13 @@ use divan::Bencher;
 use divan::counter::ItemsCount;
 use locksim_model::search::{Bounds, Search, SearchResult};
 use locksim_params::{AnalysisOptions, Query, Resolved};
-use model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
+use model_checker::{CheckResult, SAFE_CASES, ScheduleModel, VIOLATING_CASES};
 
 fn main() {
     divan::main();
 }
 
-/// What is searched: a link, with the bounds. In some nothing goes wrong, so all is tried.
+/// The query and bounds of each search. Some have no violation, so they explore the whole space.
 const SEARCHES: [(&str, &str); 8] = [
     ("", "overwritten:1"),
     ("storage=fencing", "overwritten:1"),
@@ -29,51 +29,51 @@ const SEARCHES: [(&str, &str); 8] = [
     ("storage=fencing", "overwritten:2:pause.delay"),
 ];
 
-fn parts((link, bounds): (&str, &str)) -> (Resolved, Bounds) {
-    let query = Query::parse(&["scenario=custom&", link].concat()).0;
-    (*query.run(), Bounds::parse(bounds).expect("these are bounds"))
+fn parse_case((query, bounds): (&str, &str)) -> (Resolved, Bounds) {
+    let query = Query::parse(&["scenario=custom&", query].concat()).0;
+    (*query.run(), Bounds::parse(bounds).expect("the bounds should be valid"))
 }
 
-fn search(of: (&str, &str)) -> SearchResult {
-    let (run, bounds) = parts(of);
+fn search(case: (&str, &str)) -> SearchResult {
+    let (run, bounds) = parse_case(case);
     Search::from_space(run.search_space(bounds)).finish()
 }
 
 #[divan::bench(args = SEARCHES)]
-fn schedules(bencher: Bencher, of: (&str, &str)) {
-    let runs = search(of).runs;
-    bencher.counter(ItemsCount::new(runs)).bench(|| search(black_box(of)));
+fn schedules(bencher: Bencher, case: (&str, &str)) {
+    let runs = search(case).runs;
+    bencher.counter(ItemsCount::new(runs)).bench(|| search(black_box(case)));
 }
 
-#[divan::bench(args = COMPARED)]
-fn states(bencher: Bencher, of: (&str, &str)) {
-    let states = search(of).states;
-    bencher.counter(ItemsCount::new(states)).bench(|| search(black_box(of)));
+#[divan::bench(args = SAFE_CASES)]
+fn states(bencher: Bencher, case: (&str, &str)) {
+    let states = search(case).states;
+    bencher.counter(ItemsCount::new(states)).bench(|| search(black_box(case)));
 }
 
-#[divan::bench(args = COMPARED)]
-fn states_of_stateright(bencher: Bencher, of: (&str, &str)) {
-    let states = check(of).states;
-    bencher.counter(ItemsCount::new(states)).bench(|| check(black_box(of)).goes_wrong);
+#[divan::bench(args = SAFE_CASES)]
+fn states_of_stateright(bencher: Bencher, case: (&str, &str)) {
+    let states = check(case).states;
+    bencher.counter(ItemsCount::new(states)).bench(|| check(black_box(case)).has_violation);
 }
 
-/// Until one run is known that goes wrong, be it the smallest or not.
-#[divan::bench(args = GOES_WRONG)]
-fn first_counterexample(bencher: Bencher, of: (&str, &str)) {
+/// Measures the time to the first counterexample, which is not necessarily the smallest.
+#[divan::bench(args = VIOLATING_CASES)]
+fn first_counterexample(bencher: Bencher, case: (&str, &str)) {
     bencher.bench(|| {
-        let (run, bounds) = parts(black_box(of));
+        let (run, bounds) = parse_case(black_box(case));
         let mut search = Search::from_space(run.search_space(bounds));
         while search.result().counterexample.is_none() && search.advance(10) {}
         search.result().runs
     });
 }
 
-#[divan::bench(args = GOES_WRONG)]
-fn first_counterexample_of_stateright(bencher: Bencher, of: (&str, &str)) {
-    bencher.bench(|| check(black_box(of)).goes_wrong);
+#[divan::bench(args = VIOLATING_CASES)]
+fn first_counterexample_of_stateright(bencher: Bencher, case: (&str, &str)) {
+    bencher.bench(|| check(black_box(case)).has_violation);
 }
 
-fn check(of: (&str, &str)) -> Checked {
-    let (run, bounds) = parts(of);
-    Schedules::new(&run, bounds).check()
+fn check(case: (&str, &str)) -> CheckResult {
+    let (run, bounds) = parse_case(case);
+    ScheduleModel::new(&run, bounds).check()
 }

@@ -1,4 +1,4 @@
-//! Prints the pause tolerance and the failover time of every lock service, with a lease of 15 s.
+//! Prints the pause tolerance and failover time of every lock service with a 15 s lease.
 
 use locksim_model::limits::{Limit, Limits};
 use locksim_model::{Duration, Service, ServiceKind, Setup};

@@ -1,5 +1,5 @@
-//! Searches for the smallest fault that loses an update under a Redis lock, with and without a
-//! compare-and-set at the storage.
+//! Searches for the smallest fault that causes a lost update under a Redis lock, with and without
+//! conditional writes.
 
 use locksim_model::search::{Bounds, Search};
 use locksim_model::{Duration, Property, Service, ServiceKind, Setup, StorageCheck};

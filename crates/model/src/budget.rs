@@ -1,34 +1,35 @@
-//! A limit on the steps of one run, or of many together.
+//! A step limit for one run, or shared by several runs.
 
 use std::cell::Cell;
 
 use super::event::Observer;
 use super::world::World;
 
-/// How many steps may still be simulated. Unlike a time limit, it ends at the same step on every
-/// machine.
+/// The number of simulation steps remaining. Unlike a timeout, a step budget runs out at the same
+/// point on every machine.
 #[derive(Debug)]
 pub struct StepBudget {
     steps: Cell<u64>,
 }
 
 impl StepBudget {
-    /// So many steps.
+    /// Creates a budget of `steps` steps.
     pub fn of(steps: u64) -> StepBudget {
         StepBudget { steps: Cell::new(steps) }
     }
 
-    /// More than anybody can wait for.
+    /// Creates a budget that is never exhausted in practice.
     pub fn unlimited() -> StepBudget {
         StepBudget::of(u64::MAX)
     }
 
-    /// Whether no step is left. Then a run may have stopped early, and its outcome means nothing.
+    /// Returns whether the budget is used up. If so, a run may have stopped early, and its outcome
+    /// is meaningless.
     pub fn is_exhausted(&self) -> bool {
         self.steps.get() == 0
     }
 
-    /// Lets the next thing happen in a world. False if its run is over, or if no step is left.
+    /// Advances `world` by one step. Returns false if the run has ended or the budget is exhausted.
     pub fn step(&self, world: &mut World, observer: &mut dyn Observer) -> bool {
         self.steps.update(|steps| steps.saturating_sub(1));
         !self.is_exhausted() && world.step(observer)

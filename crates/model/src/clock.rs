@@ -1,4 +1,4 @@
-//! The clock of a node.
+//! Server and client clocks, which faults can step or slew.
 
 use serde::Serialize;
 
@@ -6,45 +6,47 @@ use super::fault::ClockDirection;
 use super::time::{Duration, Time};
 
 const MILLION: u64 = 1_000_000;
-/// What a client's clock shows when a run begins. All faults together set it back by less.
+/// The reading of a client's clock at the start of a run. It exceeds the sum of all possible
+/// rollbacks, so readings never underflow.
 const EPOCH: Duration = Duration::from_secs(365 * 86_400);
 
-/// How much faster a clock runs than it should, in millionths.
+/// A clock's drift rate, in parts per million.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Ppm(u32);
 
 impl Ppm {
-    /// So many millionths.
+    /// Creates a rate from parts per million.
     pub const fn new(millionths: u32) -> Ppm {
         Ppm(millionths)
     }
 
-    /// How many millionths.
+    /// Returns the rate in parts per million.
     pub const fn get(self) -> u32 {
         self.0
     }
 
-    /// How much a clock with this rate gains while `passed` goes by.
-    pub fn gain(self, passed: Duration) -> Duration {
-        passed * u64::from(self.0) / MILLION
+    /// Returns how much a clock that drifts at this rate gains over `elapsed`.
+    pub fn gain(self, elapsed: Duration) -> Duration {
+        elapsed * u64::from(self.0) / MILLION
     }
 
-    /// How long a clock with this rate takes to gain so much.
+    /// Returns how long a clock that drifts at this rate takes to gain `gain`.
     fn time_to_gain(self, gain: Duration) -> Duration {
         gain * MILLION / u64::from(self.0)
     }
 
-    /// The time after which a clock with this rate shows at least `shown` more than before.
-    fn time_to_advance(self, shown: Duration) -> Duration {
+    /// Returns the true time in which a clock that drifts at this rate advances by at least
+    /// `amount`.
+    fn time_to_advance(self, amount: Duration) -> Duration {
         let rate = MILLION + u64::from(self.0);
-        Duration::from_micros((shown * MILLION).as_micros().div_ceil(rate))
+        Duration::from_micros((amount * MILLION).as_micros().div_ceil(rate))
     }
 }
 
-/// A clock that an administrator or a time daemon may set.
+/// A clock that an administrator or a time daemon can adjust.
 ///
-/// It starts in step with true time. A wall clock can be stepped and slewed. A monotonic clock
-/// cannot be stepped; slewing makes it run faster too, as `CLOCK_MONOTONIC` does on Linux
+/// It starts in sync with true time. A wall clock can be stepped or slewed. A monotonic clock
+/// cannot be stepped, but slewing speeds it up too, like `CLOCK_MONOTONIC` on Linux
 /// (`clock_gettime(2)`).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Clock {
@@ -52,7 +54,7 @@ pub struct Clock {
     slew: Option<Slew>,
 }
 
-/// Makes a clock run fast until it has gained something.
+/// A gradual adjustment: the clock runs fast by `rate` until it has gained `gain`.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Slew {
     since: Time,
@@ -67,22 +69,23 @@ impl Slew {
 }
 
 impl Clock {
-    /// What the clock shows at the true time `now`.
+    /// Returns the clock's reading at the true time `now`.
     pub fn reading_at(self, now: Time) -> Time {
         now + self.offset + self.gained(now)
     }
 
-    /// The true time at which the clock first shows `reading`, if nobody sets it meanwhile. If it
-    /// had shown that when it was last set, the result is no later than that time.
+    /// Returns the true time at which the clock first reaches `reading`, assuming no further
+    /// adjustments. If the clock had already reached `reading` at its last adjustment, the result
+    /// is no later than that adjustment.
     pub fn time_of_reading(self, reading: Time) -> Time {
-        let plain = reading - self.offset;
+        let unslewed = reading - self.offset;
         let Some(Slew { since, gain, rate }) = self.slew else {
-            return plain;
+            return unslewed;
         };
         if self.reading_at(since + rate.time_to_gain(gain)) <= reading {
-            return plain - gain;
+            return unslewed - gain;
         }
-        since.min(plain) + rate.time_to_advance(plain.since(since))
+        since.min(unslewed) + rate.time_to_advance(unslewed.since(since))
     }
 
     /// Steps the clock forward by `by`.
@@ -90,13 +93,13 @@ impl Clock {
         self.offset += by;
     }
 
-    /// Lets the clock run fast from `now` on until it has gained `by`, besides what it has still
-    /// to gain.
+    /// Makes the clock run fast from `now` until it has gained `by`, plus the remainder of any
+    /// earlier slew.
     pub fn slew(&mut self, now: Time, by: Duration, rate: Ppm) {
         let gained = self.gained(now);
-        let left = self.slew.map_or(Duration::ZERO, |slew| slew.gain.saturating_sub(gained));
+        let remaining = self.slew.map_or(Duration::ZERO, |slew| slew.gain.saturating_sub(gained));
         self.offset += gained;
-        self.slew = Some(Slew { since: now, gain: left + by, rate });
+        self.slew = Some(Slew { since: now, gain: remaining + by, rate });
     }
 
     fn gained(self, now: Time) -> Duration {
@@ -104,29 +107,35 @@ impl Clock {
     }
 }
 
-/// The clock by which a client judges its lease. It can be set ahead and back.
+/// The clock that a client uses to time its lease. It can be adjusted in both directions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct ClientClock {
-    /// How far it was set ahead, as a clock that is only ever set forward.
+    /// The forward adjustments, tracked as a clock that only gains time.
     ahead: Clock,
-    /// How far it was set back, in the same way.
+    /// The backward adjustments, also tracked as a clock that only gains time.
     behind: Clock,
 }
 
-/// The end of a lease, for which a client waits by its own clock.
+/// A lease deadline as measured by a client's own clock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct LeaseDeadline {
-    /// The true time at which it comes if nobody sets the clock.
+    /// The true time of the deadline if the clock is not adjusted.
     at: Time,
-    /// How far the clock had been set when the client began to wait.
+    /// The clock's total adjustments at the time the deadline was set.
     ahead: Duration,
     behind: Duration,
 }
 
 impl ClientClock {
-    /// Sets the clock, little by little if there is a rate.
-    pub fn adjust(&mut self, now: Time, to: ClockDirection, by: Duration, rate: Option<Ppm>) {
-        let clock = match to {
+    /// Adjusts the clock: slews it if `rate` is given, and steps it otherwise.
+    pub fn adjust(
+        &mut self,
+        now: Time,
+        direction: ClockDirection,
+        by: Duration,
+        rate: Option<Ppm>,
+    ) {
+        let clock = match direction {
             ClockDirection::Forward => &mut self.ahead,
             ClockDirection::Backward => &mut self.behind,
         };
@@ -136,47 +145,50 @@ impl ClientClock {
         }
     }
 
-    /// What it shows at the true time `now`. Only readings of clients can be compared with it.
+    /// Returns the reading at the true time `now`. It is comparable only with other client clock
+    /// readings.
     pub fn reading_at(self, now: Time) -> Time {
         self.ahead.reading_at(now) + EPOCH - self.behind.reading_at(now).since(now)
     }
 
-    /// The first true time from `now` on at which it shows `reading`, if nobody sets it meanwhile.
+    /// Returns the first true time at or after `now` at which the clock reaches `reading`, assuming
+    /// no further adjustments.
     pub fn time_of_reading(self, reading: Time, mut now: Time) -> Time {
         while self.reading_at(now) < reading {
-            // No clock runs twice as fast as it should, so this does not overshoot.
+            // No clock runs at twice the true rate, so this cannot overshoot.
             now = now + (reading.since(self.reading_at(now)) / 2).max(Duration::from_micros(1));
         }
         now
     }
 
-    /// Whether it was ever set.
+    /// Returns whether the clock has ever been adjusted.
     pub fn was_adjusted(self) -> bool {
         self != ClientClock::default()
     }
 
-    /// The end of a lease that is over at the true time `at`, as the client learns at `now`.
+    /// Returns the deadline that the client sets at `now` for a lease that expires at the true time
+    /// `at`.
     pub fn lease_deadline(self, now: Time, at: Time) -> LeaseDeadline {
         let [ahead, behind] =
             [self.ahead, self.behind].map(|clock| clock.reading_at(now).since(now));
         LeaseDeadline { at, ahead, behind }
     }
 
-    /// Whether the clock shows that a lease is over.
-    pub fn has_reached(self, end: LeaseDeadline, now: Time) -> bool {
-        self.ahead.reading_at(now) >= self.target_reading(end, now)
+    /// Returns whether `deadline` has passed according to this clock.
+    pub fn has_reached(self, deadline: LeaseDeadline, now: Time) -> bool {
+        self.ahead.reading_at(now) >= self.target_reading(deadline, now)
     }
 
-    /// When the clock will show that, if nobody sets it meanwhile. If it runs too slowly, that may
-    /// be too early, so ask again then.
-    pub fn time_of_deadline(self, end: LeaseDeadline, now: Time) -> Time {
-        self.ahead.time_of_reading(self.target_reading(end, now)).max(now)
+    /// Returns when the clock will reach `deadline`, assuming no further adjustments. The result
+    /// can be too early if the clock is running slow, so the caller must check again at that time.
+    pub fn time_of_deadline(self, deadline: LeaseDeadline, now: Time) -> Time {
+        self.ahead.time_of_reading(self.target_reading(deadline, now)).max(now)
     }
 
-    /// What the clock would have to show if it had only been set ahead.
-    fn target_reading(self, end: LeaseDeadline, now: Time) -> Time {
-        let lost = self.behind.reading_at(now).since(now).saturating_sub(end.behind);
-        end.at + end.ahead + lost
+    /// Returns the reading of the `ahead` clock at which `deadline` is reached.
+    fn target_reading(self, deadline: LeaseDeadline, now: Time) -> Time {
+        let lost = self.behind.reading_at(now).since(now).saturating_sub(deadline.behind);
+        deadline.at + deadline.ahead + lost
     }
 }
 
@@ -185,17 +197,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_client_whose_clock_is_set_sees_its_lease_end_so_much_later_or_earlier() {
+    fn clock_step_shifts_lease_deadline() {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut clock = ClientClock::default();
-        let end = clock.lease_deadline(at(0), at(5_000));
-        assert!(!clock.has_reached(end, at(4_999)) && clock.has_reached(end, at(5_000)));
+        let deadline = clock.lease_deadline(at(0), at(5_000));
+        assert!(!clock.has_reached(deadline, at(4_999)) && clock.has_reached(deadline, at(5_000)));
         clock.adjust(at(1_000), ClockDirection::Backward, Duration::from_secs(3), None);
-        assert_eq!(clock.time_of_deadline(end, at(1_000)), at(8_000));
-        assert!(!clock.has_reached(end, at(7_999)) && clock.has_reached(end, at(8_000)));
+        assert_eq!(clock.time_of_deadline(deadline, at(1_000)), at(8_000));
+        assert!(!clock.has_reached(deadline, at(7_999)) && clock.has_reached(deadline, at(8_000)));
         clock.adjust(at(2_000), ClockDirection::Forward, Duration::from_secs(4), None);
-        assert_eq!(clock.time_of_deadline(end, at(2_000)), at(4_000));
-        // A client that begins to wait afterwards does not notice.
+        assert_eq!(clock.time_of_deadline(deadline, at(2_000)), at(4_000));
+        // A deadline that is set after the adjustments is not affected by them.
         assert_eq!(
             clock.time_of_deadline(clock.lease_deadline(at(2_000), at(9_000)), at(2_000)),
             at(9_000)
@@ -203,10 +215,10 @@ mod tests {
     }
 
     #[test]
-    fn a_client_whose_clock_runs_slowly_finds_the_end_of_its_lease_by_asking_again() {
+    fn slow_clock_reaches_deadline_within_few_checks() {
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         let mut clock = ClientClock::default();
-        let end = clock.lease_deadline(at(0), at(10_000));
+        let deadline = clock.lease_deadline(at(0), at(10_000));
         clock.adjust(
             at(0),
             ClockDirection::Backward,
@@ -214,20 +226,20 @@ mod tests {
             Some(Ppm::new(100_000)),
         );
         let mut now = at(0);
-        let mut looks = 0;
-        while !clock.has_reached(end, now) {
-            let next = clock.time_of_deadline(end, now);
+        let mut checks = 0;
+        while !clock.has_reached(deadline, now) {
+            let next = clock.time_of_deadline(deadline, now);
             assert!(next > now);
-            (now, looks) = (next, looks + 1);
+            (now, checks) = (next, checks + 1);
         }
         assert_eq!(now.as_micros() / 1_000, 11_111);
-        assert!(looks < 10);
+        assert!(checks < 10);
     }
 
     const DEFAULT_SLEW_RATE: Ppm = Ppm::new(500);
 
     #[test]
-    fn a_clock_that_is_slewed_gains_half_a_millisecond_a_second_until_it_is_right() {
+    fn slewed_clock_gains_500_ppm_until_adjustment_completes() {
         let mut clock = Clock::default();
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
         clock.slew(at(1_000), Duration::from_millis(3), DEFAULT_SLEW_RATE);
@@ -238,7 +250,7 @@ mod tests {
     }
 
     #[test]
-    fn a_clock_shows_a_reading_when_it_says_it_will_and_not_before() {
+    fn time_of_reading_returns_earliest_matching_time() {
         for rate in [1, 500, 83_333].map(Ppm::new) {
             let mut clock = Clock::default();
             clock.step(Duration::from_millis(7));
@@ -247,12 +259,12 @@ mod tests {
             for micros in (1_300_000..20_000_000).step_by(997) {
                 let reading = Time::from_micros(micros);
                 let when = clock.time_of_reading(reading);
-                assert!(clock.reading_at(when) >= reading, "{reading} is shown by {when}");
+                assert!(clock.reading_at(when) >= reading, "{reading} should be reached by {when}");
                 if when > Time::from_micros(2_000_001) {
                     let before = when - Duration::from_micros(1);
                     assert!(
                         clock.reading_at(before) < reading,
-                        "{reading} is not shown before {when}"
+                        "{reading} should not be reached before {when}"
                     );
                 }
             }

@@ -1,4 +1,5 @@
-//! What clients, servers and the storage use to read the time, send messages and report events.
+//! The interface through which clients, servers and storage read the time, send messages and emit
+//! events.
 
 use std::hash::{Hash, Hasher};
 use std::sync::Arc;
@@ -12,10 +13,10 @@ use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
 
-/// The shortest time for which a run can go on after its last fault and its last work.
+/// The minimum time that a run is allowed to continue after its last fault and its last work.
 pub const MIN_RECOVERY_WINDOW: Duration = Duration::from_secs(600);
 
-/// How long it takes a client to notice that its connection to the storage has broken.
+/// The time that a client takes to detect a broken connection to storage.
 const STORAGE_TIMEOUT: Duration = Duration::from_millis(500);
 
 /// The faults of a run, and which of them have been scheduled.
@@ -23,11 +24,11 @@ const STORAGE_TIMEOUT: Duration = Duration::from_millis(500);
 pub struct FaultSchedule {
     list: Arc<[Fault]>,
     scheduled: Vec<bool>,
-    /// When the run ends at the latest.
+    /// The latest time at which the run can end.
     pub horizon: Time,
-    /// How long the run goes on after its last fault and its last work, at the most.
+    /// The maximum time that the run continues after its last fault and its last work.
     recovery_window: Duration,
-    /// When a fault last began, struck or ended.
+    /// The last time at which a fault began, took effect or ended.
     pub last_activity: Option<Time>,
 }
 
@@ -39,10 +40,11 @@ impl Hash for FaultSchedule {
 }
 
 impl FaultSchedule {
-    /// Some faults, none of them scheduled. `turn` is the longest time for which one client may keep
-    /// the others waiting, and `last_start` is when the last of them first asks.
-    pub fn new(list: &[Fault], turn: Duration, last_start: Time) -> FaultSchedule {
-        let recovery_window = MIN_RECOVERY_WINDOW.max(turn * ClientId::MAX as u64);
+    /// Creates a schedule in which no fault is scheduled yet. `max_tenure` is the longest time that
+    /// one client can keep the others waiting, and `last_start` is the start time of the last
+    /// client.
+    pub fn new(list: &[Fault], max_tenure: Duration, last_start: Time) -> FaultSchedule {
+        let recovery_window = MIN_RECOVERY_WINDOW.max(max_tenure * ClientId::MAX as u64);
         let horizon = (Time::ZERO + recovery_window).max(last_start + recovery_window / 2);
         FaultSchedule {
             scheduled: vec![false; list.len()],
@@ -53,62 +55,62 @@ impl FaultSchedule {
         }
     }
 
-    /// Lets the run go on for long enough after `at`.
+    /// Extends the horizon to at least one recovery window after `at`.
     pub fn extend_horizon(&mut self, at: Time) {
         self.horizon = self.horizon.max(at + self.recovery_window);
     }
 
-    /// Notes that a fault has an effect at `at`.
+    /// Records that a fault has an effect at `at`.
     pub fn record_activity(&mut self, at: Time) {
         self.last_activity = self.last_activity.max(Some(at));
     }
 
-    /// The fault at this place in the list.
-    pub fn get(&self, number: usize) -> Option<Fault> {
-        self.list.get(number).copied()
+    /// Returns the fault at `index` in the list.
+    pub fn get(&self, index: usize) -> Option<Fault> {
+        self.list.get(index).copied()
     }
 
-    /// Whether there are faults that have not been scheduled.
+    /// Returns whether any fault has not been scheduled yet.
     pub fn has_unscheduled(&self) -> bool {
         self.scheduled.contains(&false)
     }
 
-    /// Schedules the faults that `due` gives a time for, unless that was done before.
+    /// Schedules each unscheduled fault for which `due` returns a start time.
     pub fn schedule(&mut self, event_queue: &mut EventQueue, due: impl Fn(Start) -> Option<Time>) {
-        for (number, fault) in self.list.iter().enumerate() {
-            if self.scheduled[number] {
+        for (index, fault) in self.list.iter().enumerate() {
+            if self.scheduled[index] {
                 continue;
             }
             if let Some(at) = due(fault.start) {
-                self.scheduled[number] = true;
+                self.scheduled[index] = true;
                 self.horizon = self.horizon.max(at + fault.duration() + self.recovery_window);
-                event_queue.schedule(at, ScheduledEvent::FaultBegins(number));
+                event_queue.schedule(at, ScheduledEvent::FaultBegins(index));
             }
         }
     }
 }
 
-/// Everything in the world except the actors themselves.
+/// The state of the world apart from the actors themselves.
 pub struct Context<'a> {
     /// The true time.
     pub now: Time,
 
-    /// The links between the actors.
+    /// The network that connects the actors.
     pub network: &'a mut Network,
-    /// The source of chance.
+    /// The random number generator.
     pub random: &'a mut Random,
-    /// What is going to happen.
+    /// The pending events.
     pub event_queue: &'a mut EventQueue,
-    /// What goes wrong.
+    /// The faults of the run.
     pub faults: &'a mut FaultSchedule,
-    /// The present attempt of each client.
+    /// The current attempt of each client.
     pub attempts: &'a mut [Attempt; ClientId::MAX],
-    /// Who is told what happens.
+    /// The receiver of emitted events.
     pub observer: &'a mut dyn Observer,
 }
 
 impl Context<'_> {
-    /// Tells the observer what happens now.
+    /// Reports an event at the current time to the observer.
     pub fn emit(&mut self, actor: Node, kind: EventKind) {
         let client = match (actor, kind) {
             (Node::Client(client), _) | (_, EventKind::WriteBlocked { client }) => Some(client),
@@ -122,7 +124,7 @@ impl Context<'_> {
         self.observer.observe(Event { at: self.now, actor, attempt, kind });
     }
 
-    /// This context with another observer.
+    /// Reborrows this context with a different observer.
     pub fn with_observer<'a>(&'a mut self, observer: &'a mut dyn Observer) -> Context<'a> {
         Context {
             now: self.now,
@@ -135,7 +137,7 @@ impl Context<'_> {
         }
     }
 
-    /// Plans the arrival of a message. A fault can delay or lose it.
+    /// Sends a message and schedules its arrival. A fault may delay or drop it.
     pub fn send(&mut self, from: Node, to: Node, message: Message) {
         let envelope = Envelope { from, to, message };
         let delay = match self.network.has_message_faults() {
@@ -150,7 +152,8 @@ impl Context<'_> {
         }
     }
 
-    /// How much later than usual a message arrives because of a fault; nothing, if it is lost.
+    /// Applies any matching fault to a message. Returns the extra delay, or `None` if the message
+    /// is dropped.
     #[cold]
     fn apply_message_fault(&mut self, envelope: &Envelope) -> Option<Duration> {
         let Some(MessageFault { client, route, delay, is_reported, .. }) =
@@ -158,36 +161,37 @@ impl Context<'_> {
         else {
             return Some(Duration::ZERO);
         };
-        // The search can still move the arrival of a write, so that counts when it happens.
-        let late = delay.filter(|_| route != Route::ToStorage).unwrap_or_default();
-        self.faults.record_activity(self.now + late);
+        // The search can still reschedule a delayed write, so its activity is recorded on arrival.
+        let activity_delay = delay.filter(|_| route != Route::ToStorage).unwrap_or_default();
+        self.faults.record_activity(self.now + activity_delay);
         if !is_reported {
             let topic = envelope.message.topic();
             self.emit(Node::Client(client), EventKind::MessageDelayed { route, topic, by: delay });
         }
-        // Clients ask a lock service again by themselves. But they ask the storage only once, and
-        // wait even if the answer takes long. So this timer is set only if no answer will come.
+        // Clients retry lock requests on their own, but they send each storage request once and
+        // wait indefinitely for the reply. The timeout is therefore set only if no reply will
+        // arrive.
         if let (Route::ToStorage | Route::FromStorage, None) = (route, delay) {
             self.set_timer(client, self.now + STORAGE_TIMEOUT, Timer::StorageTimeout);
         }
         delay
     }
 
-    /// Wakes a client at `at`.
+    /// Schedules a client timer to fire at `at`.
     pub fn set_timer(&mut self, client: ClientId, at: Time, timer: Timer) {
         self.event_queue.schedule(at, ScheduledEvent::ClientTimer(client, timer));
     }
 
-    /// Has a server look at the lease or key of a client at `at`.
+    /// Schedules `server` to check at `at` whether the lease or key of `client` has expired.
     pub fn schedule_lease_check(&mut self, server: ServerId, client: ClientId, at: Time) {
         self.event_queue.schedule(at.max(self.now), ScheduledEvent::LeaseCheck(server, client));
     }
 
-    /// A client has got to a point of its job: faults that are tied to it begin.
-    pub fn reach_anchor(&mut self, who: ClientId, point: Anchor) {
+    /// Schedules the faults that are tied to the `reached` anchor of client `id`.
+    pub fn reach_anchor(&mut self, id: ClientId, reached: Anchor) {
         let now = self.now;
         self.faults.schedule(self.event_queue, |start| match start {
-            Start::After { client, anchor, offset } if client == who && anchor == point => {
+            Start::After { client, anchor, offset } if client == id && anchor == reached => {
                 Some(now + offset)
             }
             Start::After { .. } | Start::At(_) => None,

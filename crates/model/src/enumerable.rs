@@ -1,6 +1,6 @@
 //! A macro for fieldless enums that list their own variants.
 
-/// Defines a fieldless enum with a constant `ALL`, which therefore cannot miss a variant.
+/// Defines a fieldless enum with a generated `ALL` constant, so the list cannot omit a variant.
 macro_rules! enumerable {
     ($(#[$meta:meta])* pub enum $name:ident { $($(#[$doc:meta])* $variant:ident,)+ }) => {
         $(#[$meta])*

@@ -1,4 +1,4 @@
-//! What can happen in a run, as data. Sentences about it are made elsewhere.
+//! The events of a run, as plain data. Other crates turn them into text.
 
 mod details;
 
@@ -10,21 +10,22 @@ use super::fault::{ClockDirection, OutageMode, Route};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
 use super::time::{Duration, Time};
 
-/// Something that happened.
+/// An event in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Event {
-    /// When it happened.
+    /// The time of the event.
     pub at: Time,
-    /// Who did it, or to whom it happened.
+    /// The node that acted or was affected.
     pub actor: Node,
-    /// The attempt of the client that acts, or whose write arrives. Lock servers know of none.
+    /// The attempt of the acting client, or of the client whose write arrived. `None` for lock
+    /// server events.
     pub attempt: Option<Attempt>,
-    /// What happened.
+    /// The kind of event, with its details.
     pub kind: EventKind,
 }
 
 impl Event {
-    /// The client that acts, if it is a client.
+    /// Returns the actor if it is a client.
     pub fn client(&self) -> Option<ClientId> {
         match self.actor {
             Node::Client(client) => Some(client),
@@ -33,315 +34,318 @@ impl Event {
     }
 }
 
-/// What happened. Each kind says who its actor is: a client, unless it says otherwise.
+/// The kind of an [`Event`]. The actor is a client unless the variant names another node.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case", rename_all_fields = "snake_case")]
 pub enum EventKind {
-    /// A client asks for the lock. It does so again after each refusal.
+    /// A client requests the lock. Emitted again for each retry.
     LockRequested,
-    /// A client's try has failed, and it will ask again after `retry_in`.
+    /// A client fails to acquire the lock and will retry after `retry_in`.
     AcquireFailed {
-        /// How many servers said yes.
+        /// The number of servers that granted the request.
         grants: u8,
-        /// How many servers answered at all.
+        /// The number of servers that replied.
         replies: u8,
-        /// The delay before the next try.
+        /// The delay before the next attempt.
         retry_in: Duration,
     },
-    /// A client hears that the lock is its own. Its belief begins, and so does the promise.
+    /// A client learns that it holds the lock. Its belief and its local lease both begin.
     Acquired {
-        /// The token that came with the lock.
+        /// The fencing token issued with the lock.
         token: Option<Token>,
-        /// The random value under which it holds the lock.
+        /// The random value that identifies the client as the holder.
         value: Option<LockValue>,
-        /// The end of the promise: until then, by its own clock, it may rely on the lock.
+        /// The local lease deadline, until which the client may rely on the lock by its own clock.
         until: Time,
     },
-    /// A client learns that its lease was renewed, which moves the end of the promise.
+    /// A client learns that its lease was renewed, which extends its local lease.
     Renewed {
-        /// The new end of the promise.
+        /// The new local lease deadline.
         until: Time,
     },
-    /// A client's promise is over. It need not notice.
+    /// A client's local lease expires. The client does not necessarily notice.
     LocalLeaseExpired,
-    /// A client's library learns that the lock is lost.
+    /// A client's library detects that the lock is lost.
     LossDetected {
-        /// Whether the client asks its library about that. Only then its belief ends.
+        /// Whether the application handles the notification. Its belief ends only if it does.
         handled: bool,
-        /// Whether the library concludes that from a timeout, and was not told by the service.
+        /// Whether the library inferred the loss from a timeout instead of being told by the
+        /// service.
         assumed: bool,
     },
-    /// A client's library says that it has lost touch with the service, so that nobody can tell
-    /// whether the session still lives.
+    /// A client's library reports that it is disconnected from the service, so the state of its
+    /// session is unknown.
     SessionSuspended,
-    /// It is in touch with the service again.
+    /// A client's library reports that it has reconnected to the service.
     SessionResumed,
-    /// A client has read the stored value and begins its work.
+    /// A client reads the stored value and starts its work.
     Read {
-        /// Whose value it read.
+        /// The client that wrote the value, or `None` if storage is empty.
         value: Option<ClientId>,
-        /// The version of that value.
+        /// The version of the value.
         version: Version,
     },
-    /// A client stops doing anything.
+    /// A client's process is paused.
     Paused {
-        /// For how long.
+        /// The duration of the pause.
         duration: Duration,
     },
-    /// A client goes on.
+    /// A client resumes after a pause.
     Resumed,
-    /// A client dies.
+    /// A client crashes.
     Crashed,
-    /// A client looks at its clock and its lease. A bad result ends its belief.
+    /// A client checks its lease against its own clock. A failed check ends its belief.
     LeaseChecked {
-        /// Whether the promise still stands.
+        /// Whether the local lease is still valid.
         valid: bool,
     },
     /// A client sends its write.
     WriteSent {
-        /// The token it sends along.
+        /// The fencing token attached to the write.
         token: Option<Token>,
-        /// The version of the value it has read.
+        /// The version that the client read.
         base_version: Version,
     },
-    /// A client learns what became of its write.
+    /// A client receives the reply to its write.
     WriteReplyReceived {
-        /// Whether the storage took it.
+        /// Whether storage accepted the write.
         accepted: bool,
     },
-    /// A client stops without knowing that it has written.
+    /// A client aborts without a confirmed write.
     Aborted {
-        /// What made it stop.
+        /// The cause of the abort.
         reason: AbortReason,
     },
-    /// A client gives the lock back, which ends its belief and the promise.
+    /// A client releases the lock, which ends its belief and its local lease.
     Releasing,
-    /// A client has given back what it had, and begins again soon, since something went wrong.
+    /// A client has cleaned up after a failed attempt and will retry shortly.
     Retrying,
-    /// A client goes on asking for a lock that cannot become free yet. These tries are left out.
+    /// The simulation skips a client's polling, because the lock cannot become free yet.
     PollingSkipped {
-        /// When its tries are simulated again.
+        /// The time at which polling is simulated again.
         until: Time,
     },
-    /// The storage: a period of the scheduled job begins, and one e-mail is expected.
+    /// A period of the scheduled job begins, and one email is expected in it. The actor is storage.
     PeriodBegan {
         /// The period that begins.
         period: Period,
     },
-    /// A client's timer for the scheduled job fires, and a new attempt begins.
+    /// A client's job timer fires, and a new attempt begins.
     JobDue {
-        /// For which period.
+        /// The period that the job belongs to.
         period: Period,
     },
-    /// A client leaves out the job of a period.
+    /// A client skips the job for a period.
     JobSkipped {
-        /// The period whose job it leaves out.
+        /// The period that the job belongs to.
         period: Period,
-        /// What kept it from the job.
+        /// The reason for skipping the job.
         reason: SkipReason,
     },
-    /// A client is done with its work, and puts off the release for its minimum hold.
+    /// A client has finished its work and defers the release until its minimum hold elapses.
     ReleaseDeferred {
-        /// Until when.
+        /// The end of the minimum hold.
         until: Time,
     },
-    /// A client's work stands still. Its library does not.
+    /// A client's work hangs while its library keeps running.
     Hung,
-    /// Its work goes on.
+    /// A client's work continues after a hang.
     HangEnded,
-    /// A client is shut down in good order.
+    /// A client shuts down gracefully.
     ShutDown {
-        /// Whether it releases what it has.
+        /// Whether the client releases its lock on shutdown.
         releases: bool,
     },
-    /// A client's release has failed, and is not tried again.
+    /// A client's release fails and is not retried.
     ReleaseFailed {
-        /// Whether its library goes on renewing the lock, or keeps its connection open.
+        /// Whether the library keeps renewing the lock or keeps its connection open.
         keeps_lock: bool,
     },
-    /// The service: it serves nobody.
+    /// The service becomes unavailable.
     OutageBegan {
-        /// What that does to requests and to locks.
+        /// The effect of the outage on requests and locks.
         mode: OutageMode,
     },
-    /// The service: it answers again.
+    /// The service becomes available again.
     OutageEnded,
-    /// A client is done.
+    /// A client finishes its workload.
     Finished,
-    /// A server: a client stands in the queue.
+    /// A server adds a client to the wait queue.
     Queued {
-        /// The client that waits.
+        /// The waiting client.
         client: ClientId,
-        /// The token that is now its own, if it gets one before it gets the lock.
+        /// The client's fencing token, if the service issues one before it grants the lock.
         token: Option<Token>,
     },
-    /// The service: a client holds the lock from now on, known to it or not.
+    /// The service grants the lock to a client, which may not know it yet.
     Granted {
         /// The new holder.
         client: ClientId,
-        /// Its token.
+        /// The holder's fencing token.
         token: Option<Token>,
     },
-    /// The service: a client does not hold the lock any more.
+    /// The service no longer considers a client the holder.
     LockEnded {
-        /// The holder until now.
+        /// The previous holder.
         client: ClientId,
-        /// What has ended its lock.
+        /// The reason that its tenure ended.
         reason: LockEndReason,
     },
-    /// The service: nobody gets the lock for a while, since its last holder has failed.
+    /// The service starts a lock-delay: it grants the lock to no one because the last holder
+    /// failed.
     LockDelayBegan {
-        /// Until when.
+        /// The end of the lock-delay.
         until: Time,
     },
-    /// The service: the session of a client that was still waiting is over.
+    /// The service removes a waiter whose session has ended.
     WaiterRemoved {
-        /// The client that waited.
+        /// The removed waiter.
         client: ClientId,
-        /// What has ended its session.
+        /// The reason that its session ended.
         reason: LockEndReason,
     },
-    /// A server: it was asked to release a lock that the client did not hold there.
+    /// A server receives a release from a client that does not hold the lock on that server.
     NothingToRelease {
-        /// Who asked.
+        /// The client that sent the release.
         client: ClientId,
     },
-    /// The service: a client has unlocked, and a connection of the pool still has the lock.
+    /// The service handles an unlock, but a pooled connection still holds the lock.
     UnlockIneffective {
-        /// The client that has unlocked.
+        /// The client that sent the unlock.
         client: ClientId,
-        /// Whether the unlock ran on another connection. Otherwise the lock was taken several times.
+        /// Whether the unlock ran on a different connection. If not, the lock was acquired
+        /// reentrantly.
         wrong_connection: bool,
     },
-    /// A server: a client has given the key of another one more time, and takes it for its own.
+    /// A server lets one client renew another's key, which the renewing client mistakes for its
+    /// own.
     RenewedByOther {
-        /// Whose key it is.
+        /// The owner of the key.
         client: ClientId,
-        /// Who has renewed it.
+        /// The client that renewed the key.
         by: ClientId,
     },
-    /// One of several servers: it stores a client's value under the lock's key.
+    /// One of several servers stores a client's value under the lock key.
     KeySet {
         /// The owner of the key.
         client: ClientId,
-        /// The value.
+        /// The stored lock value.
         value: LockValue,
     },
-    /// One of several servers: the key is gone.
+    /// One of several servers removes the lock key.
     KeyRemoved {
-        /// Whose it was.
+        /// The previous owner of the key.
         client: ClientId,
-        /// What has removed it.
+        /// The reason for the removal.
         reason: LockEndReason,
     },
-    /// A server: its clock steps forward.
+    /// A server's clock jumps forward.
     ServerClockJumped {
-        /// How far.
+        /// The size of the jump.
         by: Duration,
     },
-    /// A server: its clock runs fast from now on, until it has gained something.
+    /// A server's clock starts to run fast until it has gained `by`.
     ServerClockSlewed {
-        /// How much.
+        /// The total adjustment.
         by: Duration,
-        /// How much too fast it runs.
+        /// The slew rate.
         #[serde(rename = "ppm")]
         rate: Ppm,
     },
-    /// A client's clock is set, stepped or slewed.
+    /// A client's clock is stepped or slewed.
     ClientClockChanged {
-        /// Which way.
+        /// The direction of the adjustment.
         direction: ClockDirection,
-        /// How far.
+        /// The total adjustment.
         by: Duration,
-        /// By how much it runs too fast or too slow meanwhile, if it does not jump.
+        /// The slew rate, or `None` if the clock jumps.
         #[serde(rename = "ppm")]
         rate: Option<Ppm>,
     },
-    /// The service: its leader is gone, and nobody answers.
+    /// The service loses its leader and stops responding.
     LeaderLost,
-    /// The service: another leader answers from now on, and gives every session more time.
+    /// The service elects a new leader, which resumes serving and extends every session.
     LeaderElected,
-    /// The service: a replica takes the place of the primary.
+    /// The service promotes a replica to primary.
     ReplicaPromoted {
-        /// How far it is behind. It does not know of anything newer.
+        /// The replication lag. More recent changes are lost.
         lag: Duration,
     },
-    /// The service: the old primary lives on, and a client still talks to it.
+    /// The service splits: the old primary stays up, and one client remains connected to it.
     SplitBrainBegan {
-        /// The client that stays with the old primary.
+        /// The client that remains connected to the old primary.
         client: ClientId,
-        /// For how long, if not until the run ends.
+        /// The duration of the split, or `None` if it lasts until the run ends.
         duration: Option<Duration>,
     },
-    /// The service: the old primary is gone, and the client that talked to it talks to the new one.
+    /// The service's old primary goes away, and its client switches to the new primary.
     SplitBrainEnded {
-        /// The client that had stayed with it.
+        /// The client that was connected to the old primary.
         client: ClientId,
     },
-    /// The service: a replica that was promoted holds the lock for a client that has given it back,
-    /// or whose lock had ended.
+    /// The service's newly promoted replica restores a lock that was already released or had
+    /// otherwise ended.
     StaleLockRestored {
         /// The former holder.
         client: ClientId,
     },
-    /// A server dies, and with it all that it knows.
+    /// A server crashes and loses its state.
     ServerDown {
-        /// For how long, if not for ever.
+        /// The time until the server restarts, or `None` if it never does.
         downtime: Option<Duration>,
     },
-    /// A server that knows nothing takes part again.
+    /// A server restarts with empty state.
     ServerUp,
-    /// A client and a server, or all of them, cannot talk any more. The actor is the client.
+    /// A client is partitioned from one server or from all of them.
     Partitioned {
-        /// The other end.
+        /// The unreachable server, or `None` for all servers.
         server: Option<ServerId>,
-        /// For how long, if not until the run ends.
+        /// The duration of the partition, or `None` if it lasts until the run ends.
         duration: Option<Duration>,
     },
-    /// They can talk again.
+    /// A client's partition heals.
     PartitionHealed {
-        /// The other end.
+        /// The server that is reachable again, or `None` for all servers.
         server: Option<ServerId>,
     },
-    /// A message from a client, or to it, is held up on its way or lost. A write that is only late
-    /// is not reported here: it shows when it arrives.
+    /// A message to or from a client is delayed or dropped. A delayed write is not reported here,
+    /// because its delay is evident when it arrives.
     MessageDelayed {
-        /// Which way it goes.
+        /// The route of the message.
         route: Route,
-        /// What it is about.
+        /// The topic of the message.
         topic: MessageTopic,
-        /// For how long it is held up, if it is not lost.
+        /// The delay, or `None` if the message is dropped.
         by: Option<Duration>,
     },
-    /// The storage: a write has arrived and waits, since the service does not answer the question
-    /// whether its token is still good.
+    /// Storage blocks a write because the service is not available to validate its token.
     WriteBlocked {
-        /// Whose write.
+        /// The client that sent the write.
         client: ClientId,
     },
-    /// The storage: a write has arrived and was accepted.
+    /// Storage accepts a write.
     WriteAccepted {
-        /// The write.
+        /// The accepted write.
         write: Write,
-        /// The version that it made.
+        /// The new version of the stored value.
         version: Version,
     },
-    /// The storage: a write has arrived and was refused.
+    /// Storage rejects a write.
     WriteRejected {
-        /// The write.
+        /// The rejected write.
         write: Write,
-        /// What the check has found.
+        /// The reason for the rejection.
         reason: RejectReason,
     },
 }
 
 impl EventKind {
-    /// Whether the client that acts leaves its last attempt behind.
+    /// Returns whether the acting client starts a new attempt.
     pub fn begins_attempt(&self) -> bool {
         matches!(self, EventKind::Retrying | EventKind::JobDue { .. })
     }
 
-    /// Whether the client that acts stops believing that it holds the lock.
+    /// Returns whether the acting client stops believing that it holds the lock.
     pub(crate) fn ends_belief(&self) -> bool {
         matches!(
             self,
@@ -355,7 +359,7 @@ impl EventKind {
         )
     }
 
-    /// The client that still talks to the old primary after a replica has taken its place.
+    /// Returns the client that remains connected to the old primary, if a split brain begins.
     pub fn client_on_old_primary(&self) -> Option<ClientId> {
         match self {
             EventKind::SplitBrainBegan { client, .. } => Some(*client),
@@ -363,7 +367,7 @@ impl EventKind {
         }
     }
 
-    /// Whether the client that acts may not rely on the lock any longer, or is dead and cannot.
+    /// Returns whether the acting client's local lease ends, including by a crash.
     pub(crate) fn ends_local_lease(&self) -> bool {
         matches!(
             self,
@@ -376,14 +380,14 @@ impl EventKind {
     }
 }
 
-/// Is told what happens in a run, as it happens.
+/// A receiver of the events of a run, called as they happen.
 pub trait Observer {
-    /// Takes note of an event. Events come in order.
+    /// Handles an event. Events arrive in chronological order.
     fn observe(&mut self, event: Event);
 
-    /// Takes note of a fault that begins now, whether anything comes of it or not. Faults are
-    /// counted from 0, in the order of [`Setup::faults`](super::Setup::faults).
-    fn on_fault_start(&mut self, _number: usize, _at: Time) {}
+    /// Handles the start of a fault, whether or not the fault has any effect. `index` is its
+    /// position in [`Setup::faults`](super::Setup::faults).
+    fn on_fault_start(&mut self, _index: usize, _at: Time) {}
 }
 
 impl Observer for Vec<Event> {

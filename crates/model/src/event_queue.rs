@@ -1,4 +1,4 @@
-//! The events that are due, in their order.
+//! The ordered queue of pending events.
 
 use std::hash::{Hash, Hasher};
 
@@ -7,30 +7,32 @@ use super::message::Envelope;
 use super::node::{ClientId, Node, Period, ServerId};
 use super::time::Time;
 
-/// A long lease that is renewed often leaves many stale timers. Above this length they are removed.
+/// The queue length above which stale lease timers are removed. A long lease with frequent renewals
+/// leaves many of them behind.
 const COMPACTION_THRESHOLD: usize = 256;
 
-/// Something that is going to happen.
+/// A pending simulation event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ScheduledEvent {
-    /// The fault with this number in the setup's list begins.
+    /// The fault at this index in the setup's list begins.
     FaultBegins(usize),
     /// A fault of this kind ends on a target.
     FaultEnds(FaultKind, Target),
     /// A message arrives.
     MessageArrives(Envelope),
-    /// A server looks whether the lease or key of a client is over.
+    /// A server checks whether a client's lease or key has expired.
     LeaseCheck(ServerId, ClientId),
-    /// The service looks whether its lock-delay is over.
+    /// The service checks whether its lock-delay has elapsed.
     LockDelayCheck,
-    /// A period of the scheduled job begins, unless the run has shown enough.
+    /// A period of the scheduled job begins, unless the run is already complete.
     PeriodBegins(Period),
-    /// A timer of a client fires.
+    /// A client timer fires.
     ClientTimer(ClientId, Timer),
 }
 
 impl ScheduledEvent {
-    /// Whether it is about the end of a lease. Of equal ones, only the newest has an effect.
+    /// Returns whether this is a lease expiry timer. Among equal timers, only the newest has an
+    /// effect.
     fn is_lease_timer(&self) -> bool {
         matches!(
             self,
@@ -46,7 +48,7 @@ impl ScheduledEvent {
         )
     }
 
-    /// Faults come first within a microsecond, then the nodes in their order.
+    /// Returns the sort key within one microsecond: faults first, then nodes in [`Node`] order.
     fn rank(&self) -> u64 {
         let node = match *self {
             ScheduledEvent::FaultBegins(_) | ScheduledEvent::FaultEnds(..) => return 0,
@@ -64,61 +66,61 @@ impl ScheduledEvent {
     }
 }
 
-/// Why a client wants to be woken.
+/// The purpose of a client timer.
 ///
-/// A timer cannot be taken back. So its handler has to check whether it still matters.
+/// Timers cannot be canceled, so each handler must check whether its timer is stale.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Timer {
-    /// It is time to ask for the lock, for the first time or again.
+    /// Request the lock, either for the first time or as a retry.
     Acquire,
-    /// The work is done, if nothing stopped it meanwhile.
+    /// Finish the work, unless it was interrupted.
     WorkDone,
-    /// The write is to be sent.
+    /// Send the write.
     SendWrite,
-    /// The promise may be over.
+    /// Check whether the local lease has expired.
     LocalLeaseExpiry,
-    /// By the client's own clock, which was set, its lease may be over.
+    /// Check whether the lease has expired according to the client's adjusted clock.
     AdjustedLeaseExpiry,
-    /// It is time for the next renewal, or to repeat one that was not answered.
+    /// Send the next renewal, or retry an unanswered one.
     Renew,
-    /// The client stops waiting for answers to the round of questions that it sent at this time.
+    /// Stop waiting for replies to the round of requests that was sent at this time.
     RequestTimeout(Time),
-    /// It is time to connect to the service again.
+    /// Reconnect to the service.
     Reconnect,
-    /// The client's library may have lost touch with the service.
+    /// Check whether the library should report that it is disconnected.
     SuspendSession,
-    /// It may be time to assume that the session is lost.
+    /// Check whether the library should assume that the session is lost.
     SessionTimeout,
-    /// A holder may have tried to renew for as long as its deadline allows.
+    /// Check whether the renewal deadline has passed.
     RenewDeadline,
-    /// The scheduled job of this period is due.
+    /// Run the scheduled job for this period.
     JobDue(Period),
-    /// The minimum hold is over.
+    /// Release the lock now that the minimum hold has elapsed.
     MinHoldElapsed,
-    /// A release that was not answered is to be repeated.
+    /// Retry an unanswered release.
     RetryRelease,
-    /// The connection to the storage has broken before an answer came.
+    /// Handle a storage connection that broke before the reply arrived.
     StorageTimeout,
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Entry {
     at: Time,
-    /// Its place among what happens at the same time: by who handles it, then by order of creation.
+    /// The tie-breaker among simultaneous events: by handling node, then by creation order.
     order: u64,
     event: ScheduledEvent,
 }
 
-/// The queue of happenings: by time, then by who handles them, then by order of creation.
+/// The pending events, ordered by time, then by handling node, then by creation order.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventQueue {
-    /// The latest first, so that what comes next is taken from the end.
+    /// The entries in reverse order, so that the next event is popped from the end.
     entries: Vec<Entry>,
     sequence: u32,
 }
 
-/// Hashes what is to happen, and the order in which it was planned, which decides what comes first
-/// at the same time. How much has been planned before makes no difference.
+/// Hashes the pending events and their relative order, which breaks ties between simultaneous
+/// events. Absolute sequence numbers are ignored.
 impl Hash for EventQueue {
     fn hash<H: Hasher>(&self, state: &mut H) {
         for entry in &self.entries {
@@ -130,7 +132,7 @@ impl Hash for EventQueue {
 }
 
 impl EventQueue {
-    /// Plans a happening.
+    /// Schedules `event` at `at`. Does nothing if `at` is [`Time::NEVER`].
     pub fn schedule(&mut self, at: Time, event: ScheduledEvent) {
         if at == Time::NEVER {
             return;
@@ -143,49 +145,55 @@ impl EventQueue {
         self.insert(Entry { at, order, event });
     }
 
-    /// Takes out what happens next, and when.
+    /// Removes and returns the next event with its time.
     pub fn pop(&mut self) -> Option<(Time, ScheduledEvent)> {
         self.entries.pop().map(|entry| (entry.at, entry.event))
     }
 
-    /// All that is to happen, the earliest first.
+    /// Iterates over the pending events, earliest first.
     pub fn iter(&self) -> impl ExactSizeIterator<Item = (Time, &ScheduledEvent)> {
         self.entries.iter().rev().map(|entry| (entry.at, &entry.event))
     }
 
-    /// When something happens next.
+    /// Returns the time of the next event.
     pub fn next_time(&self) -> Option<Time> {
         self.entries.last().map(|entry| entry.at)
     }
 
-    /// Whether something of a kind is to happen at the time of what happens next.
-    pub fn any_at_next_time(&self, is: impl Fn(&ScheduledEvent) -> bool) -> bool {
+    /// Returns whether any event that is due at [`Self::next_time`] matches `predicate`.
+    pub fn any_at_next_time(&self, predicate: impl Fn(&ScheduledEvent) -> bool) -> bool {
         let next = self.entries.iter().rev().take_while(|entry| Some(entry.at) == self.next_time());
-        next.map(|entry| &entry.event).any(is)
+        next.map(|entry| &entry.event).any(predicate)
     }
 
-    /// When something of a kind is to happen first.
-    pub fn first_time_of(&self, is: impl Fn(&ScheduledEvent) -> bool) -> Option<Time> {
-        self.entries.iter().rfind(|entry| is(&entry.event)).map(|entry| entry.at)
+    /// Returns the time of the first event that matches `predicate`.
+    pub fn first_time_of(&self, predicate: impl Fn(&ScheduledEvent) -> bool) -> Option<Time> {
+        self.entries.iter().rfind(|entry| predicate(&entry.event)).map(|entry| entry.at)
     }
 
-    /// Moves something of a kind from the time `from` to the time `to`. Within its new microsecond,
-    /// it gets the place that it would have if it had been planned for that time at first.
-    pub fn reschedule(&mut self, from: Time, to: Time, is: impl Fn(&ScheduledEvent) -> bool) {
-        let found = self.entries.iter().rposition(|entry| entry.at == from && is(&entry.event));
+    /// Moves the first event at `from` that matches `predicate` to `to`. The event keeps its
+    /// tie-breaker, so it is ordered as if it had originally been scheduled at `to`.
+    pub fn reschedule(
+        &mut self,
+        from: Time,
+        to: Time,
+        predicate: impl Fn(&ScheduledEvent) -> bool,
+    ) {
+        let found =
+            self.entries.iter().rposition(|entry| entry.at == from && predicate(&entry.event));
         if let Some(index) = found {
             let entry = self.entries.remove(index);
             self.insert(Entry { at: to, ..entry });
         }
     }
 
-    /// Cancels everything of a kind.
-    pub fn cancel(&mut self, is: impl Fn(&ScheduledEvent) -> bool) {
-        self.entries.retain(|entry| !is(&entry.event));
+    /// Cancels all events that match `predicate`.
+    pub fn cancel(&mut self, predicate: impl Fn(&ScheduledEvent) -> bool) {
+        self.entries.retain(|entry| !predicate(&entry.event));
     }
 
     fn insert(&mut self, entry: Entry) {
-        // Most things are planned for soon, so the place is looked for from the end.
+        // Most events are scheduled for the near future, so search from the end.
         let key = |entry: &Entry| (entry.at, entry.order);
         let later = self.entries.iter().rposition(|other| key(other) > key(&entry));
         self.entries.insert(later.map_or(0, |index| index + 1), entry);
@@ -197,7 +205,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn within_a_microsecond_faults_come_first_then_servers_then_clients_then_the_older() {
+    fn orders_simultaneous_events_by_fault_server_client_then_age() {
         let at = Time::from_micros(5);
         let timer = |client, timer| ScheduledEvent::ClientTimer(client, timer);
         let server = ScheduledEvent::LeaseCheck(ServerId::FIRST, ClientId::A);
@@ -213,9 +221,9 @@ mod tests {
             event_queue.schedule(at, in_order[shuffled]);
         }
         event_queue.schedule(Time::ZERO, timer(ClientId::B, Timer::SendWrite));
-        let taken: Vec<ScheduledEvent> =
-            std::iter::from_fn(|| event_queue.pop()).map(|(_, what)| what).collect();
-        assert_eq!(taken[0], timer(ClientId::B, Timer::SendWrite));
-        assert_eq!(taken[1..], in_order);
+        let popped: Vec<ScheduledEvent> =
+            std::iter::from_fn(|| event_queue.pop()).map(|(_, event)| event).collect();
+        assert_eq!(popped[0], timer(ClientId::B, Timer::SendWrite));
+        assert_eq!(popped[1..], in_order);
     }
 }

@@ -1,5 +1,5 @@
-//! What goes wrong in a run, as data. Every fault has the same four parts, and
-//! [`FaultKind::rules`] says which of them go together.
+//! Faults, as plain data. Every fault has a kind, a target, a start and an extent, and
+//! [`FaultKind::rules`] defines the valid combinations.
 
 pub(super) mod table;
 
@@ -13,27 +13,27 @@ use super::node::{ClientId, Node, ServerId};
 use super::time::{Duration, Time};
 use crate::enumerable::enumerable;
 
-/// One thing that goes wrong. A fault whose parts do not go together has no effect.
+/// A fault to inject into a run. A fault with an invalid combination of fields has no effect.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Fault {
-    /// What goes wrong.
+    /// The kind of fault.
     pub kind: FaultKind,
-    /// What it hits.
+    /// The component that the fault affects.
     pub target: Target,
-    /// When it begins.
+    /// The start of the fault.
     pub start: Start,
-    /// How long it lasts, or how far it goes.
+    /// The duration or magnitude of the fault.
     pub extent: Extent,
 }
 
-/// What a fault hits.
+/// The component that a fault affects.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Target {
-    /// The process of a client.
+    /// A client's process.
     Client(ClientId),
-    /// A client's connection to one lock server, or with `None` to all of them.
+    /// A client's connection to one lock server, or to all of them if `None`.
     Connection(ClientId, Option<ServerId>),
-    /// The next message that a client sends or gets on a route.
+    /// The next message that a client sends or receives on a route.
     Message(ClientId, Route),
     /// One lock server.
     Server(ServerId),
@@ -42,7 +42,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// The client that is hit, or that is at one end of what is hit.
+    /// Returns the targeted client, or the client end of the targeted connection or message.
     pub fn client(self) -> Option<ClientId> {
         match self {
             Target::Client(id) | Target::Connection(id, _) | Target::Message(id, _) => Some(id),
@@ -50,7 +50,7 @@ impl Target {
         }
     }
 
-    /// The lock server that is involved, if it is a certain one.
+    /// Returns the lock server, if the target involves a specific one.
     pub fn server(self) -> Option<ServerId> {
         match self {
             Target::Connection(_, server) => server,
@@ -60,37 +60,37 @@ impl Target {
         }
     }
 
-    /// The node that suffers the fault. The first server stands for the whole service.
+    /// Returns the node that the fault affects. The first server represents the whole service.
     pub fn affected_node(self) -> Node {
         self.client().map_or(Node::Server(self.server().unwrap_or(ServerId::FIRST)), Node::Client)
     }
 
-    /// The client whose write this is, if it is one.
+    /// Returns the sending client if the target is a write.
     pub fn writer(self) -> Option<ClientId> {
         if let Target::Message(client, Route::ToStorage) = self { Some(client) } else { None }
     }
 }
 
-/// How long a fault lasts, or how far it goes.
+/// The duration or magnitude of a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Extent {
-    /// It happens at once, and the system gets over it by itself.
+    /// The fault is instantaneous, and the system recovers on its own.
     Instant,
-    /// It lasts so long.
+    /// The fault lasts for this duration.
     For(Duration),
-    /// It sets a clock by so much.
+    /// The fault adjusts a clock by this amount.
     By(Duration),
-    /// It is never undone.
+    /// The fault is permanent.
     Forever,
 }
 
 impl Extent {
-    /// How long it lasts, if it ends after a set time.
+    /// Returns the duration if the fault ends after a fixed time.
     pub fn duration(self) -> Option<Duration> {
-        if let Extent::For(length) = self { Some(length) } else { None }
+        if let Extent::For(duration) = self { Some(duration) } else { None }
     }
 
-    /// Its number, whether that is a length or a step of a clock.
+    /// Returns the duration or the clock adjustment, if the extent has either.
     pub fn amount(self) -> Option<Duration> {
         match self {
             Extent::For(amount) | Extent::By(amount) => Some(amount),
@@ -98,7 +98,7 @@ impl Extent {
         }
     }
 
-    /// The same with another number, if it has one.
+    /// Returns the extent with its amount replaced. An extent without an amount is unchanged.
     #[must_use]
     pub fn with_amount(self, amount: Duration) -> Extent {
         match self {
@@ -108,83 +108,83 @@ impl Extent {
         }
     }
 
-    /// Whether both differ in their number at the most.
+    /// Returns whether both extents are the same variant, ignoring their amounts.
     pub fn is_same_variant(self, other: Extent) -> bool {
         self.with_amount(Duration::ZERO) == other.with_amount(Duration::ZERO)
     }
 }
 
 impl Fault {
-    /// A fault at the beginning of a run. [`Fault::with_start`] moves it.
+    /// Creates a fault that starts at time zero. Use [`Fault::with_start`] to change the start.
     pub const fn new(kind: FaultKind, target: Target, extent: Extent) -> Fault {
         Fault { kind, target, start: Start::At(Time::ZERO), extent }
     }
 
-    /// A freeze of a client at the beginning of a run.
-    pub const fn pause(client: ClientId, length: Duration) -> Fault {
-        Fault::new(FaultKind::Pause, Target::Client(client), Extent::For(length))
+    /// Creates a client pause that starts at time zero.
+    pub const fn pause(client: ClientId, duration: Duration) -> Fault {
+        Fault::new(FaultKind::Pause, Target::Client(client), Extent::For(duration))
     }
 
-    /// A crash of a client at the beginning of a run.
+    /// Creates a client crash at time zero.
     pub const fn crash(client: ClientId) -> Fault {
         Fault::new(FaultKind::Crash, Target::Client(client), Extent::Forever)
     }
 
-    /// An outage in which requests hang, at the beginning of a run.
-    pub const fn outage(length: Duration) -> Fault {
-        OutageMode::Hang.to_fault(length)
+    /// Creates an outage that starts at time zero and makes requests hang.
+    pub const fn outage(duration: Duration) -> Fault {
+        OutageMode::Hang.to_fault(duration)
     }
 
-    /// The same fault with another start.
+    /// Returns the fault with its start replaced.
     #[must_use]
     pub fn with_start(self, start: Start) -> Fault {
         Fault { start, ..self }
     }
 
-    /// The same fault with another number in its extent, if that has one.
+    /// Returns the fault with the amount of its extent replaced; see [`Extent::with_amount`].
     #[must_use]
     pub fn with_amount(self, amount: Duration) -> Fault {
         Fault { extent: self.extent.with_amount(amount), ..self }
     }
 
-    /// How long it lasts; zero unless it ends after a set time.
+    /// Returns the duration, or zero if the fault does not end after a fixed time.
     pub fn duration(&self) -> Duration {
         self.extent.duration().unwrap_or_default()
     }
 
-    /// Whether both are of one kind and hit the same.
+    /// Returns whether both faults have the same kind and target.
     pub fn has_same_kind_and_target(&self, other: &Fault) -> bool {
         (self.kind, self.target) == (other.kind, other.target)
     }
 }
 
-/// Which way a clock is set.
+/// The direction of a clock adjustment.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum ClockDirection {
-    /// It shows a later time than before.
+    /// The clock is set to a later time.
     Forward,
-    /// It shows an earlier time than before.
+    /// The clock is set to an earlier time.
     Backward,
 }
 
-/// The way of a message between a client and a lock server or the storage. If no lock server is
-/// given, this is about the next message from or to each of them.
+/// The route of a message between a client and either a lock server or storage. A service route
+/// without a server matches the next message to or from each server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Route {
-    /// The client's write, to the storage.
+    /// The client's write to storage.
     ToStorage,
-    /// Any answer of the storage.
+    /// Any reply from storage.
     FromStorage,
-    /// Any request of the client to a lock server.
+    /// Any request from the client to a lock server.
     ToService(Option<ServerId>),
     /// Any message from a lock server to the client.
     FromService(Option<ServerId>),
 }
 
 impl Route {
-    /// The lock server at its other end, if it is a certain one.
+    /// Returns the lock server, if the route names a specific one.
     pub fn server(self) -> Option<ServerId> {
         match self {
             Route::ToService(server) | Route::FromService(server) => server,
@@ -193,45 +193,45 @@ impl Route {
     }
 }
 
-/// When a fault begins.
+/// The start of a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Start {
-    /// At a fixed instant.
+    /// An absolute time.
     At(Time),
-    /// A while after a client first gets to a point of its job, so that a scenario works out with
-    /// any lease and any length of the work.
+    /// An offset from the first time that a client reaches an anchor. This lets a scenario work
+    /// with any lease and work duration.
     After {
-        /// Whose job.
+        /// The client that triggers the fault.
         client: ClientId,
-        /// The point of the job.
+        /// The point in the client's job.
         anchor: Anchor,
-        /// How long after it.
+        /// The delay after the anchor is reached.
         offset: Duration,
     },
 }
 
 enumerable! {
-    /// A point in a client's job that faults can be tied to.
+    /// A point in a client's job that can trigger a fault.
     pub enum Anchor {
         /// The client learns that it holds the lock.
         Acquired,
-        /// It begins its work.
+        /// The client starts its work.
         Work,
-        /// It has looked at its lease and found it good.
+        /// The client has checked its lease and found it valid.
         Checked,
-        /// It is about to send its write.
+        /// The client is about to send its write.
         Write,
     }
 }
 
 impl Start {
-    /// As soon as a client first gets to a point of its job.
+    /// Returns a start at the time when `client` first reaches `anchor`.
     pub const fn at_anchor(client: ClientId, anchor: Anchor) -> Start {
         Start::After { client, anchor, offset: Duration::ZERO }
     }
 }
 
-/// At most [`FaultList::MAX`] faults, in the order in which they were added.
+/// A list of at most [`FaultList::MAX`] faults, in insertion order.
 #[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct FaultList {
     list: [Fault; FaultList::MAX],
@@ -239,26 +239,27 @@ pub struct FaultList {
 }
 
 impl FaultList {
-    /// How many faults there can be at the most.
+    /// The maximum number of faults.
     pub const MAX: usize = 16;
 
-    /// A list of these faults. `None` if they are too many.
+    /// Collects `faults` into a list. Returns `None` if there are too many.
     pub fn of(faults: impl IntoIterator<Item = Fault>) -> Option<FaultList> {
         faults.into_iter().try_fold(FaultList::default(), FaultList::with)
     }
 
-    /// The list with one more fault at its end. `None` if it is full.
+    /// Returns the list with `fault` appended, or `None` if the list is full.
     pub fn with(mut self, fault: Fault) -> Option<FaultList> {
         *self.list.get_mut(self.len)? = fault;
         self.len += 1;
         Some(self)
     }
 
-    /// The list in which each fault is replaced or left out. `change` gets its place too.
+    /// Returns the list with each fault replaced or removed by `change`, which also receives the
+    /// index.
     #[must_use]
     pub fn filter_map(&self, change: impl Fn(usize, Fault) -> Option<Fault>) -> FaultList {
         let mut changed = FaultList::default();
-        for fault in self.iter().enumerate().filter_map(|(place, fault)| change(place, *fault)) {
+        for fault in self.iter().enumerate().filter_map(|(index, fault)| change(index, *fault)) {
             changed.list[changed.len] = fault;
             changed.len += 1;
         }

@@ -1,4 +1,4 @@
-//! Watches whether the work gets done: for how long nobody works, and which periods have their job.
+//! Tracks liveness: the longest downtime, and the periods whose job has completed.
 
 use super::event::{Event, EventKind};
 use super::node::Period;
@@ -9,27 +9,27 @@ use super::time::{Duration, Time};
 pub struct PeriodSet(Vec<Period>);
 
 impl PeriodSet {
-    /// Adds a period. Returns false if it was there already.
+    /// Adds a period. Returns false if it was already present.
     pub fn insert(&mut self, period: Period) -> bool {
-        let place = self.0.binary_search(&period).err();
-        place.map(|place| self.0.insert(place, period)).is_some()
+        let index = self.0.binary_search(&period).err();
+        index.map(|index| self.0.insert(index, period)).is_some()
     }
 
-    /// Whether a period is in the set.
+    /// Returns whether `period` is in the set.
     pub fn contains(&self, period: Period) -> bool {
         self.0.binary_search(&period).is_ok()
     }
 
-    /// How many of the periods before `end` are not in the set.
+    /// Returns the number of periods before `end` that are not in the set.
     pub fn count_missing_before(&self, end: Option<Period>) -> u32 {
         end.map_or(0, |end| end.number() - 1 - self.0.partition_point(|it| *it < end) as u32)
     }
 }
 
-/// Who wants to work and who does. Sets of clients have one bit for each.
+/// Tracks which clients want to work and which are working. The `u8` fields are client bitmasks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LivenessTracker {
-    /// The periods whose e-mail has arrived.
+    /// The periods whose email has been accepted.
     pub completed_periods: PeriodSet,
     period: Option<Period>,
     alive: u8,
@@ -42,17 +42,18 @@ pub struct LivenessTracker {
 }
 
 impl LivenessTracker {
-    /// The longest time up to `now` in which a live client wanted to work and nobody did.
+    /// Returns the longest interval up to `now` in which a live client wanted to work but none was
+    /// working.
     pub fn longest_downtime(&self, now: Time) -> Duration {
         self.max_downtime.max(now.since(self.downtime_since.unwrap_or(now)))
     }
 
-    /// The clients that are at work.
+    /// Returns the bitmask of working clients.
     pub fn working_mask(&self) -> u8 {
         self.alive & self.holding & !self.paused & !self.hung
     }
 
-    /// Takes note of an event.
+    /// Updates the tracker with an event.
     pub fn observe(&mut self, event: &Event) {
         let bit = event.client().map_or(0, |client| 1 << client.index());
         match event.kind {
@@ -71,7 +72,7 @@ impl LivenessTracker {
             }
             EventKind::PeriodBegan { period } => self.period = Some(period),
             EventKind::WriteAccepted { .. } => {}
-            // A waiter that has lost its place in the queue still wants the lock.
+            // A waiter that has lost its queue position still wants the lock.
             kind if kind.ends_belief() => self.holding &= !bit,
             _ => return,
         }

@@ -1,70 +1,70 @@
-//! The messages that clients, lock servers and the storage send to each other.
+//! The messages exchanged by clients, lock servers and storage.
 
 use super::event::{MessageTopic, Write};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
 use super::time::Time;
 
-/// A message on its way.
+/// A message in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Envelope {
-    /// Who sent it.
+    /// The sender.
     pub from: Node,
-    /// Who is to get it.
+    /// The recipient.
     pub to: Node,
-    /// What it says.
+    /// The payload.
     pub message: Message,
 }
 
-/// What a message says.
+/// The payload of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Message {
-    /// A client asks something of a lock server.
+    /// A request from a client to a lock server.
     Request {
-        /// What it asks.
+        /// The requested operation.
         request: Request,
-        /// When it asked; the answer repeats it.
+        /// The send time, which the reply echoes.
         sent_at: Time,
     },
-    /// A lock server answers a client.
+    /// A reply from a lock server to a client.
     Reply {
-        /// The answer.
+        /// The result of the request.
         reply: Reply,
-        /// When the client asked.
+        /// The send time of the request.
         request_sent_at: Time,
     },
-    /// A lock server tells a waiting client that the one before it in the queue is gone.
+    /// A notification to a waiter that its predecessor in the queue is gone.
     PredecessorGone,
     /// A lock server that has lost its leader closes a client's connection.
     ConnectionClosed,
-    /// A client asks the storage for its value.
+    /// A client's request for the stored value.
     Read {
-        /// Its token, which a storage may remember.
+        /// The client's fencing token, which storage may record.
         token: Option<Token>,
-        /// Its lock value, if it is to leave it there.
+        /// The client's lock value, if storage should record it.
         value: Option<LockValue>,
-        /// The attempt that reads; the answer repeats it.
+        /// The client's attempt, which the reply echoes.
         attempt: Attempt,
     },
-    /// The storage answers.
+    /// The reply to a read.
     ReadReply {
-        /// The attempt that has read.
+        /// The attempt that sent the read.
         attempt: Attempt,
-        /// Who wrote the stored value; nobody, if it is still empty.
+        /// The client that wrote the stored value, or `None` if storage is empty.
         value: Option<ClientId>,
         /// The version of the value.
         version: Version,
     },
-    /// A client writes to the storage.
+    /// A client's write to storage.
     Write(Write),
-    /// The storage answers.
+    /// The reply to a write.
     WriteReply {
-        /// Whether it took the write.
+        /// Whether storage accepted the write.
         accepted: bool,
     },
 }
 
 impl Message {
-    /// What it is about.
+    /// Returns the topic of the message.
     pub fn topic(&self) -> MessageTopic {
         match self {
             Message::Request { request, .. } => match request {
@@ -94,69 +94,69 @@ impl Message {
     }
 }
 
-/// What a client asks of a lock server.
+/// A request from a client to a lock server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Request {
-    /// The lock, or a place in the queue for it. The value matters to Redis only.
+    /// Acquires the lock or joins the wait queue. Only Redis uses the value.
     Acquire(LockValue),
-    /// Whether it is the client's turn, after the one before it is gone. The token is the one
-    /// that it got with its place in the queue.
+    /// Checks whether the client holds the lock now that its predecessor is gone. Carries the token
+    /// that the client received when it joined the queue.
     Confirm(Option<Token>),
-    /// More time for its session or key.
+    /// Renews the session or key.
     Renew(LockValue),
-    /// To take the lock back, and the place in the queue.
+    /// Releases the lock and leaves the wait queue.
     Release(LockValue),
-    /// For a key, unless a key was granted for this period or a later one.
+    /// Acquires the key, unless it was already granted for this period or a later one.
     Claim(LockValue, Period),
-    /// To read the record.
+    /// Reads the lock record.
     Get,
-    /// To name the client in the record, if that has not changed.
+    /// Sets the client as the holder in the record, unless the record has changed.
     CompareAndSwap {
         /// The identity of the client's process.
         identity: LockValue,
-        /// The version that it has seen.
+        /// The record version that the client last observed.
         version: Version,
-        /// Whether it thinks that it has the lock.
+        /// Whether the client believes that it already holds the lock.
         is_renewal: bool,
     },
-    /// The client's process has ended, and its kernel closes the connection.
+    /// Closes the connection, as the kernel does when the client's process exits.
     Close,
 }
 
-/// What a lock server answers.
+/// A lock server's reply to a request.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Reply {
     /// The client holds the lock.
     Granted(Option<Token>),
-    /// It has a place in the queue, and maybe the token that goes with it.
+    /// The client has joined the wait queue, possibly with a token.
     Queued(Option<Token>),
-    /// Somebody else has the key, and there is no queue.
+    /// Another client holds the key, and there is no wait queue.
     Denied,
-    /// The session or key lives on.
+    /// The session or key was renewed.
     Renewed {
-        /// Whether the client holds the lock, known to it or not.
+        /// Whether the client holds the lock, which it may not know yet.
         is_holder: bool,
     },
-    /// There is no such session or key any more.
+    /// The session or key no longer exists.
     Lost,
-    /// The client does not hold the lock any more.
+    /// The client no longer holds the lock.
     Released,
     /// The service cannot serve the request now.
     Unavailable,
-    /// TCP has delivered the request, so it is not sent again. But no answer will come.
+    /// TCP has delivered the request, so it is not retransmitted, but the service will never reply.
     Stalled,
-    /// The record.
+    /// The current lock record.
     Record {
-        /// The identity that it names.
+        /// The identity of the holder, if any.
         holder: Option<LockValue>,
-        /// Its version.
+        /// The version of the record.
         version: Version,
     },
-    /// The record names the client, and has the next version.
+    /// The compare-and-swap succeeded: the record names the client and has the next version.
     Swapped {
-        /// It rises whenever the holder changes.
+        /// A token that increases whenever the holder changes.
         token: Token,
-        /// As in the request.
+        /// The `is_renewal` flag of the request.
         is_renewal: bool,
     },
 }

@@ -1,4 +1,4 @@
-//! Watches a run, and ends it as soon as nothing can go wrong any more.
+//! Monitors a run for one violation, so that a search can stop as soon as the result is known.
 
 use super::event::{Event, EventKind, Observer};
 use super::node::{ClientId, ClientSet};
@@ -7,48 +7,45 @@ use super::outcome_tracker::OutcomeTracker;
 use super::property::Property;
 use super::setup::Setup;
 
-/// What is known so far of whether a run goes wrong.
+/// The verdict on a run so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MonitorStatus {
-    /// It has gone wrong.
+    /// The violation has occurred.
     Violated,
-    /// It does not, whatever else happens.
+    /// The violation can no longer occur.
     Satisfied,
     /// It is too early to tell.
     Undecided,
 }
 
-/// The judge, which decides whether a run goes wrong, and all that is needed to know that it cannot
-/// go wrong any more.
+/// An observer that detects a violation, and also detects when that violation can no longer occur.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct PropertyMonitor {
     tracker: OutcomeTracker,
     property: Property,
-    /// Whether that can happen in the workload at all.
+    /// Whether the violation is possible in this workload.
     is_possible: bool,
-    /// How many clients take part.
     client_count: u32,
-    /// Whether a write can still come after a client has written or is done.
+    /// Whether a client can still write after it has written once or finished.
     can_write_later: bool,
-    /// Whether the run has left out steps, at which no fault could begin or end.
+    /// Whether the run skipped steps, at which no fault could begin or end.
     pub has_skipped_steps: bool,
-    /// Those who got the lock.
+    /// Clients that have acquired the lock.
     acquired: ClientSet,
-    /// Those whose write is on its way or has been.
+    /// Clients that have sent a write.
     write_sent: ClientSet,
-    /// Those of whom no write can arrive any more.
+    /// Clients from which no further write can arrive.
     done_writing: ClientSet,
-    /// Those who are done: they know that they have given the lock back.
+    /// Clients that have finished and know that they released the lock.
     finished: ClientSet,
-    /// Those who do not believe any more that they hold the lock, and will not again.
+    /// Clients that have permanently stopped believing that they hold the lock.
     belief_ended: ClientSet,
-
-    /// Those who may not rely on the lock any more, and will not again.
+    /// Clients whose local lease has permanently ended.
     local_lease_ended: ClientSet,
 }
 
 impl PropertyMonitor {
-    /// Watches a run for one thing that can go wrong.
+    /// Creates a monitor for `property` in a run of `setup`.
     pub fn new(property: Property, setup: &Setup) -> PropertyMonitor {
         PropertyMonitor {
             tracker: OutcomeTracker::default(),
@@ -62,27 +59,26 @@ impl PropertyMonitor {
             done_writing: ClientSet::default(),
             finished: ClientSet::default(),
             belief_ended: ClientSet::default(),
-
             local_lease_ended: ClientSet::default(),
         }
     }
 
-    /// What is known so far.
+    /// Returns the verdict so far.
     pub fn status(&self) -> MonitorStatus {
         if !self.is_possible {
             return MonitorStatus::Satisfied;
         }
-        // Every run is without a write at first.
+        // Every run looks stuck until its first write, so `Stuck` is decided only at the end.
         if self.property != Property::Stuck
             && self.property.occurred_in(self.tracker.partial_outcome())
         {
             return MonitorStatus::Violated;
         }
-        let left = |gone: ClientSet| self.client_count - gone.count();
-        let is_good = match self.property {
-            // Two have to do it at once, and nobody gets the lock a second time.
-            Property::BeliefOverlap => left(self.belief_ended) < 2,
-            Property::LeaseOverlap => left(self.local_lease_ended) < 2,
+        let remaining = |excluded: ClientSet| self.client_count - excluded.count();
+        let is_satisfied = match self.property {
+            // An overlap requires two clients, and no client acquires the lock twice.
+            Property::BeliefOverlap => remaining(self.belief_ended) < 2,
+            Property::LeaseOverlap => remaining(self.local_lease_ended) < 2,
             Property::MissedJob
             | Property::Duplicate
             | Property::Stepdown
@@ -92,35 +88,37 @@ impl PropertyMonitor {
             | Property::LateRejection
             | Property::Conflict
             | Property::Fenced => false,
-            Property::LateWrite => left(self.done_writing) == 0,
+            Property::LateWrite => remaining(self.done_writing) == 0,
             Property::Overwritten => {
-                left(self.done_writing) == 0 || self.only_latest_holder_remains()
+                remaining(self.done_writing) == 0 || self.only_latest_holder_remains()
             }
-            // If the last client that can write has not got the lock yet, it will read the newest
-            // data first.
+            // If the only client that can still write has not acquired the lock yet, it will read
+            // the latest value first.
             Property::LostUpdate => {
-                left(self.done_writing) == 0
-                    || left(self.done_writing) == 1
-                        && left(self.done_writing.union(self.acquired)) == 1
+                remaining(self.done_writing) == 0
+                    || remaining(self.done_writing) == 1
+                        && remaining(self.done_writing.union(self.acquired)) == 1
             }
         };
-        if is_good && !self.can_write_later {
+        if is_satisfied && !self.can_write_later {
             MonitorStatus::Satisfied
         } else {
             MonitorStatus::Undecided
         }
     }
 
-    /// Whether all clients but one are done, and that one is the latest holder, or will be if it
-    /// gets the lock. By then the service has heard all that the others asked for, so it does not
-    /// give them the lock again.
+    /// Returns whether at most one client is unfinished, and that client is the latest holder or
+    /// will be if it acquires the lock. By then, the service has processed every request from the
+    /// other clients, so it will not grant them the lock again.
     fn only_latest_holder_remains(&self) -> bool {
-        let mut left = ClientId::first(self.client_count as usize)
+        let mut remaining = ClientId::first(self.client_count as usize)
             .filter(|client| !self.finished.contains(*client));
-        left.next().is_none_or(|last| !self.tracker.is_superseded(last)) && left.next().is_none()
+        remaining.next().is_none_or(|last| !self.tracker.is_superseded(last))
+            && remaining.next().is_none()
     }
 
-    /// What is known once the run has ended like this. It stays open if the run was cut short.
+    /// Returns the verdict on a run that ended with `end`. A truncated run without a violation
+    /// remains undecided.
     pub fn final_status(&self, end: RunEnd) -> MonitorStatus {
         let outcome = self.tracker.clone().finish(end);
         match outcome.ending {

@@ -1,4 +1,4 @@
-//! How long messages take, and which of them get lost.
+//! The simulated network: latency, jitter, partitions and message faults.
 
 use super::fault::Route;
 use super::message::{Envelope, Message};
@@ -6,26 +6,26 @@ use super::node::{ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
 
-/// The links between clients and servers, and between clients and the storage.
+/// The links from clients to lock servers and to storage.
 ///
-/// Messages on one link arrive in the order in which they were sent, as on a connection: one that a
-/// fault delays holds back those behind it.
+/// Each link delivers messages in order, like a TCP connection, so a delayed message also blocks
+/// the messages behind it.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Network {
     latency: Duration,
     jitter: Duration,
-    /// Faults that wait for a message.
+    /// Faults that are waiting for a matching message.
     message_faults: Vec<MessageFault>,
-    /// A client and the server that it cannot reach, or `None` if it can reach no server.
+    /// The active partitions. A server of `None` means that the client cannot reach any server.
     partitions: Vec<(ClientId, Option<ServerId>)>,
-    /// The last arrival on each link that carried a message. Kept only with jitter, or once a
-    /// message is late.
+    /// The latest arrival time on each link. Tracked only with jitter, or once a message has been
+    /// delayed.
     last_arrivals: Vec<(Node, Node, Time)>,
     in_flight: u32,
 }
 
 impl Network {
-    /// A network on which nothing has been sent.
+    /// Creates an idle network.
     pub fn new(latency: Duration, jitter: Duration) -> Network {
         Network {
             latency,
@@ -37,13 +37,13 @@ impl Network {
         }
     }
 
-    /// Whether messages are on their way.
+    /// Returns whether no message is in flight.
     pub fn is_idle(&self) -> bool {
         self.in_flight == 0
     }
 
-    /// Delays the next message that goes this way, or loses it if `by` is `None`. If the way names
-    /// none of several lock servers, this happens to the next message from or to each of them.
+    /// Delays the next message on `route`, or drops it if `delay` is `None`. If a service route
+    /// names no server, the fault applies to the next message to or from each server.
     pub fn delay_next(
         &mut self,
         client: ClientId,
@@ -58,7 +58,7 @@ impl Network {
             }
             Route::ToService(None) | Route::FromService(None) => (1 << servers) - 1,
         };
-        // A write that is late shows when it arrives.
+        // A delayed write needs no event, because its delay is evident when it arrives.
         let is_reported = delay.is_some_and(|by| by.is_zero() || route == Route::ToStorage);
         self.message_faults.push(MessageFault {
             client,
@@ -69,23 +69,23 @@ impl Network {
         });
     }
 
-    /// Whether faults wait for a message.
+    /// Returns whether any fault is waiting for a message.
     pub fn has_message_faults(&self) -> bool {
         !self.message_faults.is_empty()
     }
 
-    /// The fault that a message meets when it is sent. The delays of several faults add up.
+    /// Consumes the faults that match an outgoing message and merges them by adding their delays.
     pub fn take_fault(&mut self, envelope: &Envelope) -> Option<MessageFault> {
         if self.is_dropped_by_partition(envelope) {
             return None;
         }
-        let mut met: Option<MessageFault> = None;
+        let mut merged: Option<MessageFault> = None;
         self.message_faults.retain_mut(|fault| {
-            let caught = fault.remaining_targets & fault.target_bit(envelope);
-            if caught == 0 {
+            let matched = fault.remaining_targets & fault.target_bit(envelope);
+            if matched == 0 {
                 return true;
             }
-            met = Some(match met {
+            merged = Some(match merged {
                 Some(other) => MessageFault {
                     delay: other.delay.zip(fault.delay).map(|(one, other)| one + other),
                     is_reported: other.is_reported && fault.is_reported,
@@ -94,20 +94,20 @@ impl Network {
                 None => *fault,
             });
             fault.is_reported = true;
-            fault.remaining_targets &= !caught;
+            fault.remaining_targets &= !matched;
             fault.remaining_targets != 0
         });
-        met
+        merged
     }
 
-    /// Cuts the link between a client and a server, or all of them, in both directions. Returns
-    /// false if the same was cut already. Then it is cut twice now.
+    /// Partitions a client from one server, or from all of them, in both directions. Returns false
+    /// if an identical partition was already active, in which case both must be healed.
     pub fn partition(&mut self, client: ClientId, server: Option<ServerId>) -> bool {
         self.partitions.push((client, server));
         self.partitions.iter().filter(|partition| **partition == (client, server)).count() == 1
     }
 
-    /// Takes back one such cut. Returns false if another one like it is left.
+    /// Heals one partition. Returns false if an identical partition is still active.
     pub fn heal(&mut self, client: ClientId, server: Option<ServerId>) -> bool {
         if let Some(index) =
             self.partitions.iter().position(|partition| *partition == (client, server))
@@ -127,15 +127,15 @@ impl Network {
         self.is_partitioned(client, server)
     }
 
-    /// Whether a client and a server cannot talk.
+    /// Returns whether `client` is partitioned from `server`.
     pub fn is_partitioned(&self, client: ClientId, server: ServerId) -> bool {
         self.partitions
             .iter()
             .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))
     }
 
-    /// Sends a message at `now` that takes `delay` longer than usual. Returns when it will arrive,
-    /// or `None` if it is lost.
+    /// Sends a message at `now` with an extra `delay`. Returns its arrival time, or `None` if a
+    /// partition drops it.
     pub fn send(
         &mut self,
         now: Time,
@@ -148,10 +148,11 @@ impl Network {
         }
         self.in_flight += 1;
         let arrival = now + self.latency + random.duration_up_to(self.jitter) + delay;
-        // A client sends nothing after its write until that is answered.
-        let is_late_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
+        // A delayed write blocks nothing, because a client sends no more to storage until the
+        // reply.
+        let is_delayed_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
         let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last_arrivals.is_empty();
-        if is_late_write || is_in_order {
+        if is_delayed_write || is_in_order {
             return Some(arrival);
         }
         let link = self
@@ -171,30 +172,30 @@ impl Network {
         Some(arrival)
     }
 
-    /// Ends the way of a message. Returns whether it gets through.
+    /// Takes an arriving message off the network. Returns false if a partition drops it.
     pub fn deliver(&mut self, envelope: &Envelope) -> bool {
         self.in_flight = self.in_flight.saturating_sub(1);
         !self.is_dropped_by_partition(envelope)
     }
 }
 
-/// A fault that waits for a message.
+/// A fault that is waiting for a matching message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct MessageFault {
-    /// The client at one end of the way.
+    /// The client at one end of the route.
     pub client: ClientId,
-    /// Which way the message goes.
+    /// The route of the message.
     pub route: Route,
-    /// How much later it arrives, if it does.
+    /// The extra delay, or `None` to drop the message.
     pub delay: Option<Duration>,
-    /// Whether the observer has been told, or need not be.
+    /// Whether the fault has already been reported to the observer, or needs no report.
     pub is_reported: bool,
-    /// One bit for each lock server whose message is still to come; the first one for the storage.
+    /// A bitmask of the lock servers whose message is still outstanding. Storage routes use bit 0.
     remaining_targets: u8,
 }
 
 impl MessageFault {
-    /// The bit for a message that goes this way, or 0 for any other.
+    /// Returns the target bit of a message on this fault's route, or 0 for any other message.
     fn target_bit(&self, envelope: &Envelope) -> u8 {
         let (start, end) = match self.route {
             Route::ToStorage | Route::ToService(_) => (envelope.from, envelope.to),

@@ -1,33 +1,33 @@
-//! Names for what takes part in a run, and the numbers they hand to each other.
+//! Identifiers for the nodes of a run, and the tokens, versions and counters that they exchange.
 
 use std::fmt;
 use std::num::NonZeroU16;
 
 use serde::{Serialize, Serializer};
 
-/// A client, A to E.
+/// The identifier of a client, from A to E.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ClientId(u8);
 
 impl ClientId {
-    /// The client that asks first, and to which every preset's fault happens.
+    /// The client that requests the lock first, and the target of every preset's fault.
     pub const A: ClientId = ClientId(0);
-    /// The client that asks second.
+    /// The client that requests the lock second.
     pub const B: ClientId = ClientId(1);
-    /// How many clients a run can have at the most.
+    /// The maximum number of clients in a run.
     pub const MAX: usize = 5;
 
-    /// The first `count` clients, at most [`ClientId::MAX`].
+    /// Iterates over the first `count` clients, up to [`ClientId::MAX`].
     pub fn first(count: usize) -> impl Iterator<Item = ClientId> {
         (0..count.min(ClientId::MAX) as u8).map(ClientId)
     }
 
-    /// 0 for A, 1 for B, and so on.
+    /// Returns the zero-based index: 0 for A, 1 for B, and so on.
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
 
-    /// The client's letter.
+    /// Returns the client's letter.
     pub fn letter(self) -> char {
         char::from(b'A' + self.0)
     }
@@ -40,8 +40,8 @@ impl fmt::Display for ClientId {
 }
 
 impl Serialize for ClientId {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        to.serialize_char(self.letter())
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_char(self.letter())
     }
 }
 
@@ -75,62 +75,61 @@ impl FromIterator<ClientId> for ClientSet {
     }
 }
 
-/// A server of the lock service. Only Redlock has more than one that matters here.
+/// The identifier of a lock server. Only Redlock is modeled with more than one server.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ServerId(u8);
 
 impl ServerId {
     /// The only server, or the first of several.
     pub const FIRST: ServerId = ServerId(0);
-    /// How many servers a run can have at the most.
+    /// The maximum number of servers in a run.
     pub const MAX: u8 = 7;
 
-    /// The first `count` servers.
+    /// Iterates over the first `count` servers.
     pub fn first(count: u8) -> impl Iterator<Item = ServerId> {
         (0..count).map(ServerId)
     }
 
-    /// 0 for the first server.
+    /// Returns the zero-based index.
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
 
-    /// 1 for the first server, as people count.
+    /// Returns the one-based number, for display.
     pub fn number(self) -> u8 {
         self.0 + 1
     }
 }
 
 impl Serialize for ServerId {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        to.serialize_u8(self.number())
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.serialize_u8(self.number())
     }
 }
 
-/// Everything that can act, send and receive.
+/// A participant that can act, send messages and receive them.
 ///
-/// The order of the variants is the order in which things that happen in the same microsecond
-/// are handled.
+/// Events in the same microsecond are handled in the order of these variants.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum Node {
-    /// A server of the lock service.
+    /// A lock server.
     Server(ServerId),
-    /// The storage that the clients write to.
+    /// The storage that clients write to.
     Storage,
     /// A client.
     Client(ClientId),
 }
 
-/// A fencing token: a number that rises with every new holder of the lock.
+/// A fencing token: a number that increases with each new lock holder.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Token(u64);
 
 impl Token {
-    /// The token of the first client in every run. It is not 1 so that a token is not mistaken
-    /// for a count of anything.
+    /// The first token issued in every run. It is not 1, so that tokens are not mistaken for
+    /// counts.
     pub const FIRST: Token = Token(33);
 
-    /// The next higher token.
+    /// Returns the next token.
     pub fn next(self) -> Token {
         Token(self.0 + 1)
     }
@@ -148,12 +147,12 @@ impl fmt::Display for Token {
     }
 }
 
-/// The version of the stored value: how many writes the storage has accepted.
+/// The version of the stored value, equal to the number of accepted writes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Version(u64);
 
 impl Version {
-    /// The version after one more accepted write.
+    /// Returns the next version.
     pub fn next(self) -> Version {
         Version(self.0 + 1)
     }
@@ -171,13 +170,14 @@ impl fmt::Display for Version {
     }
 }
 
-/// The random value that a client of Redis or Redlock stores under the lock's key.
+/// The random value that a Redis or Redlock client stores under the lock key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LockValue(u16);
 
 impl LockValue {
-    /// A value of `bits` random bits, a few of which are given up so that no two clients ever
-    /// have the same: real values are long enough for that, and too long to show.
+    /// Creates a value from random `bits`. The low three bits are replaced with the client's index
+    /// to rule out collisions. Real values are long enough not to need this, but too long to
+    /// display.
     pub fn new(bits: u16, client: ClientId) -> LockValue {
         LockValue(bits & !7 | u16::from(client.0))
     }
@@ -190,17 +190,17 @@ impl fmt::Display for LockValue {
 }
 
 impl Serialize for LockValue {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        to.collect_str(self)
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        serializer.collect_str(self)
     }
 }
 
-/// Which attempt of a client at its job, counted from 1.
+/// The number of a client's attempt at its job, starting at 1.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 pub struct Attempt(u16);
 
 impl Attempt {
-    /// The attempt with which a client starts.
+    /// A client's first attempt.
     pub const FIRST: Attempt = Attempt(1);
 
     pub(super) fn next(self) -> Attempt {
@@ -208,20 +208,21 @@ impl Attempt {
     }
 }
 
-/// A period of a scheduled job, counted from 1. It is also the idempotency key of its e-mail.
+/// The number of a scheduled job's period, starting at 1. It is also the idempotency key of that
+/// period's email.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 pub struct Period(NonZeroU16);
 
 impl Period {
-    /// The period with which a run starts.
+    /// The first period of a run.
     pub const FIRST: Period = Period(NonZeroU16::MIN);
 
-    /// The period after this one.
+    /// Returns the next period.
     pub fn next(self) -> Period {
         Period(self.0.saturating_add(1))
     }
 
-    /// 1 for the first period.
+    /// Returns the one-based period number.
     pub fn number(self) -> u32 {
         self.0.get().into()
     }

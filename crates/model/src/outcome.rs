@@ -1,97 +1,103 @@
-//! The facts about a run.
+//! The measured results of a run.
 
 use serde::{Serialize, Serializer};
 
 use super::node::{ClientId, Period};
 use super::time::{Duration, Time};
 
-/// The facts about a run.
+/// The measured results of a run.
 ///
-/// A write is *late* if its sender has no right to rely on the lock when it arrives, and does not
-/// hold it according to the service either.
+/// A write is *late* if, when it arrives, its sender neither has a valid local lease nor holds the
+/// lock according to the service.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 pub struct Outcome {
-    /// Who wrote the value that is stored in the end.
+    /// The client that wrote the final stored value.
     #[serde(serialize_with = "serialize_stored")]
     pub stored: Option<ClientId>,
-    /// How many writes the storage accepted.
+    /// The number of accepted writes.
     pub accepted: u32,
-    /// How many it refused.
+    /// The number of rejected writes.
     pub rejected: u32,
-    /// How many late writes it accepted.
+    /// The number of late writes that were accepted.
     pub late_accepted: u32,
-    /// How many late writes it refused.
+    /// The number of late writes that were rejected.
     pub late_rejected: u32,
-    /// How many late writes replaced the value of a later holder.
+    /// The number of late writes that overwrote a later holder's value.
     pub overwritten: u32,
-    /// How many accepted writes were based on an older value than the stored one.
+    /// The number of accepted writes that were based on a stale version.
     pub lost_updates: u32,
-    /// How many writes were refused though they were not late.
+    /// The number of rejected writes that were not late.
     pub conflicts: u32,
-    /// How many e-mails were accepted beyond the first of their period.
+    /// The number of duplicate emails that were accepted, not counting the first of each period.
     pub duplicates: u32,
-    /// How many such e-mails the receiver dropped.
+    /// The number of duplicate emails that the receiver dropped.
     pub deduplicated: u32,
-    /// How many writes were refused for an old token. Not all are late: client-go takes a lost lock
-    /// again without telling its program.
+    /// The number of writes rejected for a stale token. These are not always late, because
+    /// client-go can reacquire a lost lock without notifying the application.
     #[serde(skip)]
     pub fenced: u32,
-    /// In how many periods nobody did the job.
+    /// The number of periods in which no client completed the job.
     pub missed: u32,
-    /// How many leaders gave up while the lock was still theirs.
+    /// The number of times that a leader stepped down while it still held the lock.
     pub stepdowns: u32,
-    /// The longest time in which a live client wanted to work and nobody did.
+    /// The longest interval in which a live client wanted to work but none was working.
     #[serde(rename = "idle_us")]
     pub downtime: Duration,
-    /// Why the run ended.
+    /// The reason that the run ended.
     pub ending: RunEndReason,
-    /// For how long two or more clients believed that they hold the lock.
+    /// The total time during which two or more clients believed that they held the lock.
     #[serde(rename = "overlap_us")]
     pub belief_overlap: Duration,
-    /// For how long two or more jobs or leaders were at work. Zero for single updates.
+    /// The total time during which two or more jobs or leaders were working. Zero for the update
+    /// workload.
     #[serde(rename = "concurrent_us")]
     pub work_overlap: Duration,
-    /// For how long two or more live clients were entitled to rely on the lock.
+    /// The total time during which two or more live clients had a valid local lease.
     #[serde(rename = "double_us")]
     pub lease_overlap: Duration,
-    /// For how long the lock was held by a client that had died.
+    /// The total time during which a dead client held the lock.
     #[serde(rename = "dead_us")]
     pub held_by_dead: Duration,
-    /// How long each client that got the lock had waited for it, from its first question.
+    /// The time from first request to acquisition, for each client that acquired the lock.
     #[serde(rename = "waits_us")]
     pub waits: Vec<(ClientId, Duration)>,
-    /// Who waits for the lock for ever.
+    /// The clients that wait for the lock forever.
     pub waiting: Vec<ClientId>,
-    /// Who gave up while it waited for the lock: it lost its session, or had no tries left.
+    /// The clients that aborted while waiting, because they lost their session or ran out of
+    /// attempts.
     pub dropped: Vec<ClientId>,
-    /// Who had got the lock and was not done when the run was cut short.
+    /// The clients that had acquired the lock but not finished when the run ended.
     pub unfinished: Vec<ClientId>,
-    /// Whether the storage's check ruled a lost update out, whatever the timing.
+    /// Whether the storage check ruled out a lost update, regardless of timing.
     #[serde(skip)]
     pub is_protected: bool,
 }
 
-/// When the storage's check rules a lost update out, or a duplicate of a scheduled job.
+/// The conditions under which the storage check rules out lost updates or duplicate jobs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum StorageGuarantee {
-    /// Never. Tokens on writes alone let a late write in before the next holder has written.
+    /// No guarantee. For example, fencing only writes admits a late write until the next holder has
+    /// written.
     #[default]
     None,
-    /// As long as the service gives no token to two clients.
+    /// Guaranteed as long as the service never issues the same token to two clients.
     WithUniqueTokens,
-    /// With any faults.
+    /// Guaranteed under any faults.
     Always,
 }
 
-fn serialize_stored<S: Serializer>(stored: &Option<ClientId>, to: S) -> Result<S::Ok, S::Error> {
+fn serialize_stored<S: Serializer>(
+    stored: &Option<ClientId>,
+    serializer: S,
+) -> Result<S::Ok, S::Error> {
     match stored {
-        Some(client) => to.collect_str(&format_args!("from {client}")),
-        None => to.serialize_str("empty"),
+        Some(client) => serializer.collect_str(&format_args!("from {client}")),
+        None => serializer.serialize_str("empty"),
     }
 }
 
 impl Outcome {
-    /// Whether a live client never got the lock, or nobody wrote.
+    /// Returns whether a live client never acquired the lock, or no write was accepted.
     pub fn is_stuck(&self) -> bool {
         match self.ending {
             RunEndReason::Complete => {
@@ -105,35 +111,35 @@ impl Outcome {
     }
 }
 
-/// How a run ended.
+/// The state in which a run ended.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct RunEnd {
-    /// The time of its last step.
+    /// The time of the last step.
     pub at: Time,
-    /// What has ended it.
+    /// The reason that the run ended.
     pub ending: RunEndReason,
     /// Whether the workload [repeats](super::WorkloadKind::repeats).
     pub repeats: bool,
-    /// The first period of a scheduled job that is not decided.
+    /// The first period of a scheduled job whose result is still undecided.
     pub first_undecided_period: Option<Period>,
-    /// Who waits for the lock for ever.
+    /// The clients that wait for the lock forever.
     pub waiting: Vec<ClientId>,
-    /// What the storage's check guaranteed.
+    /// The guarantee that the storage check provided.
     pub guarantee: StorageGuarantee,
-    /// Who had got the lock and was not done.
+    /// The clients that had acquired the lock but not finished.
     pub unfinished: Vec<ClientId>,
 }
 
-/// Why a run ended.
+/// The reason that a run ended.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum RunEndReason {
-    /// The workload is done, or it would only repeat itself.
+    /// The workload finished or reached a steady state.
     #[default]
     Complete,
-    /// Work is left, and nothing that is pending lets anybody do it.
+    /// Work remains, but no pending event can unblock it.
     Deadlock,
-    /// The run reached its limit of steps or of time. The rest is not known.
+    /// The run reached its step or time limit, so the rest is unknown.
     #[serde(rename = "cut-short")]
     Truncated,
 }

@@ -1,4 +1,4 @@
-//! Judges a run from its events: what is stored, and what went wrong.
+//! Computes the outcome of a run from its events.
 
 use super::event::{AbortReason, Event, EventKind, Observer, RejectReason, Write};
 use super::liveness::LivenessTracker;
@@ -6,7 +6,7 @@ use super::node::{ClientId, Period, Token, Version};
 use super::outcome::{Outcome, RunEnd, StorageGuarantee};
 use super::time::{Duration, Time};
 
-/// What the judge knows of a client.
+/// The tracked state of one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct ClientState {
     requested_at: Option<Time>,
@@ -15,26 +15,27 @@ struct ClientState {
     has_local_lease: bool,
     holds: bool,
     dead: bool,
-    /// The period of its latest job.
+    /// The period of the client's latest job.
     period: Option<Period>,
-    /// Which holder of the lock it was, counted from 1.
+    /// The number of the client's latest tenure among all grants, starting at 1. Zero if it has
+    /// none.
     tenure: u32,
 }
 
-/// What is wrong with the lock at one instant.
+/// The anomalies that are present at one instant.
 #[derive(Clone, Copy)]
 pub(super) struct Overlaps {
-    /// Several clients believe that they hold it.
+    /// Multiple clients believe that they hold the lock.
     pub belief: bool,
-    /// Several are at work.
+    /// Multiple clients are working.
     pub work: bool,
-    /// Several may rely on it.
+    /// Multiple clients have a valid local lease.
     pub lease: bool,
-    /// A client that is dead holds it.
+    /// A dead client holds the lock.
     pub held_by_dead: bool,
 }
 
-/// Watches a run and judges it. Needs no memory of the events.
+/// An observer that computes the [`Outcome`] of a run incrementally, without storing its events.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct OutcomeTracker {
     now: Time,
@@ -42,19 +43,19 @@ pub struct OutcomeTracker {
     tenure_count: u32,
     liveness: LivenessTracker,
     is_token_reused: bool,
-    /// Whether the jobs of two periods ran at once. No key of a period keeps those apart.
+    /// Whether jobs from two periods overlapped, which a per-period key cannot prevent.
     has_cross_period_overlap: bool,
     version: Version,
-    /// Which holder wrote the value that is stored now, counted from 1.
+    /// The tenure number of the client that wrote the stored value.
     stored_tenure: u32,
-    /// How long those who got the lock had waited for it, in the order in which they did.
+    /// The wait time of each client that acquired the lock, in acquisition order.
     waits: [Option<(ClientId, Duration)>; ClientId::MAX],
-    /// The rest of what is known.
+    /// The remaining results so far.
     outcome: Outcome,
 }
 
 impl OutcomeTracker {
-    /// The outcome of the run that was watched, if it ended like this.
+    /// Returns the outcome of the observed run, which ended with `end`.
     pub fn finish(mut self, end: RunEnd) -> Outcome {
         self.advance(end.at);
         self.outcome.waits = self.waits.into_iter().flatten().collect();
@@ -62,7 +63,7 @@ impl OutcomeTracker {
         self.outcome.downtime = self.liveness.longest_downtime(end.at);
         self.outcome.missed =
             self.liveness.completed_periods.count_missing_before(end.first_undecided_period);
-        // A standby that has lost its session queues again.
+        // A standby that loses its session rejoins the queue, so it does not count as dropped.
         if end.repeats {
             self.outcome.dropped.clear();
         } else {
@@ -78,7 +79,8 @@ impl OutcomeTracker {
         self.outcome
     }
 
-    /// The facts so far, except for the waits, and for those about the end of the run.
+    /// Returns the outcome so far, without the wait times and the fields that depend on how the run
+    /// ends.
     pub fn partial_outcome(&self) -> &Outcome {
         &self.outcome
     }
@@ -94,70 +96,71 @@ impl OutcomeTracker {
         }
     }
 
-    /// The clients that think that they have the lock, and are neither frozen nor hung.
+    /// Iterates over the clients that believe they hold the lock and are neither paused nor hung.
     pub fn working_clients(&self) -> impl Iterator<Item = ClientId> + use<> {
         let working = self.liveness.working_mask();
         ClientId::first(ClientId::MAX).filter(move |id| working & 1 << id.index() != 0)
     }
 
-    /// Whether the e-mail of a period has arrived.
+    /// Returns whether the email for `period` has been accepted.
     pub fn is_period_done(&self, period: Period) -> bool {
         self.liveness.completed_periods.contains(period)
     }
 
-    /// Since when a live client wants to work and nobody does, if that is so now.
+    /// Returns the start of the current downtime, if a live client wants to work but none is
+    /// working.
     pub fn downtime_since(&self) -> Option<Time> {
         self.liveness.downtime_since
     }
 
-    /// Who wrote the value that is stored now.
+    /// Returns the client that wrote the stored value.
     pub fn last_writer(&self) -> Option<ClientId> {
         self.outcome.stored
     }
 
-    /// The version of the value that is stored now.
+    /// Returns the version of the stored value.
     pub fn version(&self) -> Version {
         self.version
     }
 
-    /// Whether a write that arrives now from this client would be late.
+    /// Returns whether a write from `client` would be late if it arrived now.
     pub fn is_late(&self, client: ClientId) -> bool {
-        let standing = self.clients[client.index()];
-        !standing.has_local_lease && !standing.holds
+        let state = self.clients[client.index()];
+        !state.has_local_lease && !state.holds
     }
 
-    /// Whether a client holds the lock now according to the service.
+    /// Returns whether `client` holds the lock according to the service.
     pub fn holds(&self, client: ClientId) -> bool {
         self.clients[client.index()].holds
     }
 
-    /// Whether a client believes now that it holds the lock.
+    /// Returns whether `client` believes that it holds the lock.
     pub fn believes(&self, client: ClientId) -> bool {
         self.clients[client.index()].believes
     }
 
-    /// Whether a client is entitled now to rely on the lock.
+    /// Returns whether `client` has a valid local lease, which entitles it to rely on the lock.
     pub fn has_local_lease(&self, client: ClientId) -> bool {
         self.clients[client.index()].has_local_lease
     }
 
-    /// Whether the stored value is that of a later holder than this client. Nobody is later than a
-    /// client that never held the lock.
+    /// Returns whether a later holder than `client` wrote the stored value. Always false if
+    /// `client` never held the lock.
     pub(crate) fn is_superseded(&self, client: ClientId) -> bool {
-        let mine = self.clients[client.index()].tenure;
-        mine > 0 && self.stored_tenure > mine
+        let tenure = self.clients[client.index()].tenure;
+        tenure > 0 && self.stored_tenure > tenure
     }
 
-    /// Whether an accepted write that arrives now from this client would be late and replace the
-    /// value of a later holder.
+    /// Returns whether a write from `client`, if accepted now, would be late and overwrite a later
+    /// holder's value.
     pub(crate) fn overwrites(&self, client: ClientId) -> bool {
         self.is_late(client) && self.is_superseded(client)
     }
 
     fn advance(&mut self, to: Time) {
-        let passed = to.since(self.now);
+        let elapsed = to.since(self.now);
         self.now = to;
-        if passed.is_zero() {
+        if elapsed.is_zero() {
             return;
         }
         let Overlaps { belief, work, lease, held_by_dead } = self.overlaps();
@@ -165,14 +168,14 @@ impl OutcomeTracker {
             let periods = || self.working_clients().map(|id| self.clients[id.index()].period);
             self.has_cross_period_overlap |= periods().min() != periods().max();
         }
-        for (holds, length) in [
+        for (is_active, total) in [
             (work, &mut self.outcome.work_overlap),
             (belief, &mut self.outcome.belief_overlap),
             (lease, &mut self.outcome.lease_overlap),
             (held_by_dead, &mut self.outcome.held_by_dead),
         ] {
-            if holds {
-                *length += passed;
+            if is_active {
+                *total += elapsed;
             }
         }
     }
@@ -195,10 +198,10 @@ impl OutcomeTracker {
         self.version = version;
     }
 
-    fn record_rejected_write(&mut self, write: Write, why: RejectReason) {
+    fn record_rejected_write(&mut self, write: Write, reason: RejectReason) {
         self.outcome.rejected += 1;
-        self.outcome.fenced += u32::from(matches!(why, RejectReason::StaleToken { .. }));
-        self.outcome.deduplicated += u32::from(why == RejectReason::Duplicate);
+        self.outcome.fenced += u32::from(matches!(reason, RejectReason::StaleToken { .. }));
+        self.outcome.deduplicated += u32::from(reason == RejectReason::Duplicate);
         if self.is_late(write.client) {
             self.outcome.late_rejected += 1;
         } else {
@@ -229,11 +232,11 @@ impl Observer for OutcomeTracker {
                     client.believes = true;
                     client.has_local_lease = until > event.at;
                     let wait = event.at.since(client.requested_at.unwrap_or(event.at));
-                    let is_own = |place: &&mut Option<(ClientId, Duration)>| {
-                        place.is_none_or(|(other, _)| other == id)
+                    let is_own = |slot: &&mut Option<(ClientId, Duration)>| {
+                        slot.is_none_or(|(other, _)| other == id)
                     };
-                    if let Some(place) = self.waits.iter_mut().find(is_own) {
-                        place.get_or_insert((id, wait));
+                    if let Some(slot) = self.waits.iter_mut().find(is_own) {
+                        slot.get_or_insert((id, wait));
                     }
                 }
                 EventKind::Renewed { until } => client.has_local_lease = until > event.at,
@@ -254,9 +257,9 @@ impl Observer for OutcomeTracker {
         match event.kind {
             EventKind::Granted { client, .. } => {
                 self.tenure_count += 1;
-                let standing = &mut self.clients[client.index()];
-                standing.holds = true;
-                standing.tenure = self.tenure_count;
+                let state = &mut self.clients[client.index()];
+                state.holds = true;
+                state.tenure = self.tenure_count;
             }
             EventKind::StaleLockRestored { client } => self.clients[client.index()].holds = true,
             EventKind::LockEnded { client, .. } => self.clients[client.index()].holds = false,

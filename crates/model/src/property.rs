@@ -1,4 +1,5 @@
-//! All that can go wrong in a run: how to test for it, how bad it is, and which events prove it.
+//! The violations that a run can exhibit: how to detect each, its severity, and the events that
+//! prove it.
 
 use serde::Serialize;
 
@@ -11,53 +12,55 @@ use super::workload::WorkloadKind;
 use crate::enumerable::enumerable;
 
 enumerable! {
-    /// Something that can go wrong in a run, the worst first.
+    /// A violation or anomaly that a run can exhibit, ordered from most to least severe.
     pub enum Property {
-        /// An accepted write was based on an older value than the stored one.
+        /// An accepted write was based on a stale version.
         LostUpdate,
-        /// A late write replaced the value of a later holder.
+        /// A late write overwrote a later holder's value.
         Overwritten,
-        /// An e-mail was accepted beyond the first of its period.
+        /// More than one email was accepted for the same period.
         Duplicate,
-        /// Two jobs ran at once, or two leaders worked at once. A frozen or hung client does not work.
+        /// Two jobs or two leaders worked at the same time. A paused or hung client does not count
+        /// as working.
         WorkOverlap,
-        /// Work is left that nobody ever does.
+        /// Work remains that no client will ever do.
         Stuck,
-        /// Nobody did the job of a period.
+        /// No client completed the job for a period.
         MissedJob,
-        /// A leader gave up while the lock was still its own.
+        /// A leader stepped down while it still held the lock.
         Stepdown,
-        /// Two live clients could rely on the lock at once.
+        /// Two live clients had a valid local lease at the same time.
         LeaseOverlap,
-        /// The storage accepted a late write.
+        /// Storage accepted a late write.
         LateWrite,
-        /// Two clients believed at once that they hold the lock.
+        /// Two clients believed at the same time that they held the lock.
         BeliefOverlap,
-        /// The lock was held by a client that had died.
+        /// A dead client held the lock.
         HeldByDead,
-        /// The storage refused a late write.
+        /// Storage rejected a late write.
         LateRejection,
-        /// The storage refused a write that was not late.
+        /// Storage rejected a write that was not late.
         Conflict,
-        /// The storage refused a write for its token or its idempotency key, late or not.
+        /// Storage rejected a write, late or not, because of its fencing token or idempotency key.
         Fenced,
     }
 }
 
-/// How much of something there was in a run.
+/// The extent to which a [`Property`] occurred in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Amount {
-    /// It happened so many times.
+    /// The number of occurrences.
     Count(u32),
-    /// It was so for this long.
+    /// The total duration.
     Duration(Duration),
 }
 
 impl Property {
-    /// Those that a search can look for. The others show a lock or a check at work.
+    /// The properties that a search can look for. The others show a lock or a storage check working
+    /// as intended.
     pub const SEARCHABLE: &[Property] = Property::ALL.split_at(Property::HeldByDead as usize).0;
 
-    /// How much of it there was in a run.
+    /// Returns how often, or for how long, this property occurred in a run.
     pub fn amount(self, outcome: &Outcome) -> Amount {
         use Amount::{Count, Duration};
         match self {
@@ -78,12 +81,13 @@ impl Property {
         }
     }
 
-    /// Whether it happened in a run.
+    /// Returns whether this property occurred in a run.
     pub fn occurred_in(self, outcome: &Outcome) -> bool {
         !matches!(self.amount(outcome), Amount::Count(0) | Amount::Duration(Duration::ZERO))
     }
 
-    /// The class of a run in which nothing worse happens, and no check rules a loss out.
+    /// Returns the class of a run in which nothing worse occurs and no storage check rules out a
+    /// lost update.
     pub fn severity(self) -> OutcomeClass {
         match self {
             Property::LostUpdate => OutcomeClass::Corrupted,
@@ -93,7 +97,7 @@ impl Property {
             Property::Stuck => OutcomeClass::Stuck,
             Property::MissedJob | Property::Stepdown => OutcomeClass::Interrupted,
             Property::LateRejection | Property::Fenced => OutcomeClass::Protected,
-            // An overwrite is a late write too, and is judged as one.
+            // An overwrite is also a late write, and is classified as one.
             Property::Overwritten
             | Property::BeliefOverlap
             | Property::HeldByDead
@@ -101,7 +105,7 @@ impl Property {
         }
     }
 
-    /// Its key among the proofs in JSON. `None`: no single event proves it.
+    /// Returns this property's key in the JSON proofs, or `None` if it has no proof.
     pub fn proof_json_key(self) -> Option<&'static str> {
         Some(match self {
             Property::LostUpdate => "lost_updates",
@@ -119,7 +123,7 @@ impl Property {
         })
     }
 
-    /// The worst that can happen in a workload.
+    /// Returns the most severe violation that is possible in `workload`.
     pub fn worst_for(workload: WorkloadKind) -> Property {
         match workload {
             WorkloadKind::Update | WorkloadKind::Leader => Property::LostUpdate,
@@ -127,12 +131,12 @@ impl Property {
         }
     }
 
-    /// Whether it can happen in a workload at all.
+    /// Returns whether this property can occur in `workload`.
     pub fn applies_to(self, workload: WorkloadKind) -> bool {
         match self {
             Property::LostUpdate | Property::Overwritten => workload != WorkloadKind::Cron,
             Property::Duplicate | Property::MissedJob => workload == WorkloadKind::Cron,
-            // An update that has lost its lock shows its harm in its write.
+            // In the update workload, overlapping work matters only through the resulting write.
             Property::WorkOverlap => workload.repeats(),
             Property::Stepdown => workload == WorkloadKind::Leader,
             Property::LeaseOverlap
@@ -146,12 +150,13 @@ impl Property {
         }
     }
 
-    /// Whether it is about work that does not get done, and not about safety.
+    /// Returns whether this is a liveness violation rather than a safety violation.
     pub fn is_liveness(self) -> bool {
         matches!(self.severity(), OutcomeClass::Stuck | OutcomeClass::Interrupted)
     }
 
-    /// A number that changes with each event that proves it: a count, or whether it is so now.
+    /// Returns a value that changes with each event in the proof: a count, or 1 while a condition
+    /// holds.
     fn gauge(self, so_far: &Outcome, now: Overlaps) -> u32 {
         match self.amount(so_far) {
             Amount::Count(count) => count,
@@ -163,33 +168,33 @@ impl Property {
     }
 }
 
-/// How a run ended, worst first: harm that was done comes before harm that was only risked.
+/// The classification of a run, from most to least severe. Actual violations rank above risks.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum OutcomeClass {
-    /// An update was lost: a write replaced data that its sender had not read.
+    /// An update was lost: a write overwrote data that its sender had not read.
     Corrupted,
-    /// The job of a period had its effect more than once.
+    /// A period's job took effect more than once.
     Duplicated,
-    /// Two jobs or two leaders were at work at once, and no check made that harmless.
+    /// Two jobs or two leaders worked at the same time, and no storage check made that safe.
     Concurrent,
-    /// A client that is alive never gets the lock, or nobody wrote.
+    /// A live client never acquires the lock, or no write was accepted.
     Stuck,
-    /// A period had no job, or a leader gave up while the lock was still its own.
+    /// A period's job was missed, or a leader stepped down while it still held the lock.
     Interrupted,
-    /// Two clients could rely on the lock at once, or a late write was accepted. Nothing was
-    /// lost, but no check ruled that out.
+    /// Two local leases overlapped, or a late write was accepted. No update was lost, but no
+    /// storage check ruled that out.
     AtRisk,
-    /// The run was cut short before anything worse happened.
+    /// The run was truncated before anything worse happened.
     Incomplete,
-    /// A late write was refused, or the lock failed where the storage's check rules a loss out.
+    /// A late write was rejected, or the lock failed but the storage check ruled out a lost update.
     Protected,
-    /// None of that.
+    /// None of the other classes applies.
     Safe,
 }
 
 impl OutcomeClass {
-    /// Every way to end, worst first.
+    /// Every class, from most to least severe.
     pub const ALL: [OutcomeClass; 9] = [
         OutcomeClass::Corrupted,
         OutcomeClass::Duplicated,
@@ -202,14 +207,15 @@ impl OutcomeClass {
         OutcomeClass::Safe,
     ];
 
-    /// Whether real harm was done, and not only risked.
+    /// Returns whether a violation actually occurred, as opposed to being possible.
     pub fn is_violation(self) -> bool {
         self < OutcomeClass::AtRisk
     }
 }
 
 impl Outcome {
-    /// The worst thing that happened. Nothing else classifies a run.
+    /// Returns the most severe class that applies. This is the only place where runs are
+    /// classified.
     pub fn class(&self) -> OutcomeClass {
         let best = if self.ending == RunEndReason::Truncated {
             OutcomeClass::Incomplete
@@ -219,13 +225,13 @@ impl Outcome {
         self.classes().fold(best, OutcomeClass::min)
     }
 
-    /// Whether the lock failed to keep clients apart, and no check made up for that.
+    /// Returns whether mutual exclusion failed and no storage check compensated for it.
     pub fn is_unsafe(&self) -> bool {
         self.classes()
             .any(|class| class <= OutcomeClass::Concurrent || class == OutcomeClass::AtRisk)
     }
 
-    /// The class of each thing that happened.
+    /// Iterates over the classes of the properties that occurred.
     fn classes(&self) -> impl Iterator<Item = OutcomeClass> {
         Property::ALL.iter().filter(|it| it.occurred_in(self)).map(|it| match it.severity() {
             OutcomeClass::Concurrent | OutcomeClass::AtRisk if self.is_protected => {
@@ -236,30 +242,30 @@ impl Outcome {
     }
 }
 
-/// A property of a run, and what proves it.
+/// A property that occurred in a run, with the events that prove it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Proof {
-    /// What happened in the run.
+    /// The property that occurred.
     pub property: Property,
-    /// The places in [`Trace::events`] of the events that make it so: each write that counts, or
-    /// the events that begin and end a stretch of time.
+    /// Indices into [`Trace::events`]: either each counted event, or the events that begin and end
+    /// each interval.
     pub events: Vec<usize>,
 }
 
 impl Trace {
-    /// The properties of this run that events can prove, the worst first.
+    /// Returns a proof for each provable property of this run, most severe first.
     pub fn proofs(&self) -> Vec<Proof> {
         let found = Property::ALL
             .iter()
             .filter(|it| it.proof_json_key().is_some() && it.occurred_in(&self.outcome));
         let mut proofs: Vec<Proof> =
             found.map(|&property| Proof { property, events: Vec::new() }).collect();
-        let (mut judge, mut gauges) = (OutcomeTracker::default(), vec![0; proofs.len()]);
+        let (mut tracker, mut gauges) = (OutcomeTracker::default(), vec![0; proofs.len()]);
         for (index, &event) in self.events.iter().enumerate() {
-            judge.observe(event);
-            let overlaps = judge.overlaps();
+            tracker.observe(event);
+            let overlaps = tracker.overlaps();
             for (proof, gauge) in proofs.iter_mut().zip(&mut gauges) {
-                let now = proof.property.gauge(judge.partial_outcome(), overlaps);
+                let now = proof.property.gauge(tracker.partial_outcome(), overlaps);
                 if std::mem::replace(gauge, now) != now {
                     proof.events.push(index);
                 }

@@ -1,4 +1,4 @@
-//! The only source of chance in a run.
+//! The only source of randomness in a run.
 
 use std::hash::{Hash, Hasher};
 
@@ -7,13 +7,13 @@ use rand_chacha::ChaCha8Rng;
 
 use super::time::Duration;
 
-/// With this seed, the first random wait of a run is at least 99.999 % of the longest one.
+/// A seed whose first random backoff is at least 99.999% of the maximum.
 pub const WORST_BACKOFF_SEED: u32 = 68_954;
 
-/// A generator whose draws depend on the seed alone, natively as in WebAssembly: ChaCha with
-/// eight rounds, and only draws of a fixed width.
+/// A random number generator that depends only on its seed, both natively and in WebAssembly. It
+/// uses ChaCha8 and draws only fixed-width values.
 ///
-/// It is seeded at the first draw, since most runs need none.
+/// It is seeded lazily, because most runs never draw from it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Random {
     seed: u32,
@@ -28,7 +28,7 @@ impl Hash for Random {
 }
 
 impl Random {
-    /// A generator for the seed of a setup.
+    /// Creates a generator from a setup's seed.
     pub fn new(seed: u32) -> Random {
         Random { seed, generator: None }
     }
@@ -37,15 +37,15 @@ impl Random {
         self.generator.get_or_insert_with(|| ChaCha8Rng::seed_from_u64(u64::from(self.seed)))
     }
 
-    /// A length between zero and `most`, both included, each as likely.
-    pub fn duration_up_to(&mut self, most: Duration) -> Duration {
-        if most.is_zero() {
-            return most;
+    /// Returns a uniformly distributed duration in `0..=max`.
+    pub fn duration_up_to(&mut self, max: Duration) -> Duration {
+        if max.is_zero() {
+            return max;
         }
-        Duration::from_micros(self.generator().random_range(0..=most.as_micros()))
+        Duration::from_micros(self.generator().random_range(0..=max.as_micros()))
     }
 
-    /// Sixteen random bits.
+    /// Returns 16 random bits.
     pub fn next_u16(&mut self) -> u16 {
         self.generator().random()
     }
@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_slowest_seed_draws_the_longest_wait_first() {
+    fn worst_backoff_seed_draws_near_maximum_first() {
         let is_slow = |&seed: &u32| {
             Random::new(seed).duration_up_to(Duration::from_secs(1)).as_micros() >= 999_990
         };
@@ -64,7 +64,7 @@ mod tests {
     }
 
     #[test]
-    fn a_seed_gives_the_same_draws_for_ever() {
+    fn seed_produces_stable_sequence() {
         let mut random = Random::new(7);
         let second = Duration::from_secs(1);
         let drawn = [157_796, 167_989, 704_276].map(Duration::from_micros);
@@ -73,9 +73,9 @@ mod tests {
     }
 
     #[test]
-    fn a_draw_without_room_needs_no_generator() {
+    fn zero_range_does_not_initialize_generator() {
         let mut random = Random::new(7);
         assert_eq!(random.duration_up_to(Duration::ZERO), Duration::ZERO);
-        assert!(random.generator.is_none(), "nothing was drawn");
+        assert!(random.generator.is_none(), "the generator should not be seeded");
     }
 }

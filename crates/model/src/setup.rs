@@ -1,4 +1,4 @@
-//! What a run is made from.
+//! The configuration of a run.
 
 mod builder;
 
@@ -15,85 +15,87 @@ use super::storage::StorageCheck;
 use super::time::{Duration, Time};
 use super::workload::Workload;
 
-/// Everything that a run depends on. [`Setup::new`] creates one with default values.
+/// The complete configuration of a run. [`Setup::new`] creates one with default values.
 ///
-/// Any setup can be run, even one that makes no sense: a storage that requires fencing tokens from a
-/// service without any rejects every write.
+/// Any setup can be run, even a nonsensical one. For example, if storage requires fencing tokens
+/// and the service issues none, every write is rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Setup {
     /// The lock service, with its options.
     pub service: Service,
     /// What clients do with the lock.
     pub workload: Workload,
-    /// What the storage checks before it accepts a write.
+    /// The check that storage performs before it accepts a write.
     pub check: StorageCheck,
-    /// How each client behaves.
+    /// The behavior of each client.
     pub clients: Clients,
-    /// How their library deviates from the standard client of the service.
+    /// The ways in which the client library differs from the service's standard client.
     pub client_rules: ClientRules,
-    /// The time between two renewals. `None`: as the usual library of the service does.
+    /// The renewal interval, or `None` for the default of the service's standard client.
     pub interval: Option<Duration>,
-    /// How long a holder tries to renew before it gives up, from the start of the first renewal
-    /// that fails. `None`: as the usual library of the service does.
+    /// The renewal deadline: how long a holder keeps retrying, measured from the start of the first
+    /// failed renewal. `None` selects the default of the service's standard client.
     pub deadline: Option<Duration>,
-    /// When the renewal loop aborts the work. It applies to every client whose own
+    /// The abort policy of the renewal loop. It applies to every client whose own
     /// [`abort`](ClientSetup::abort) policy is weaker, and is `Never` in a run without renewals.
     pub renewal_abort: AbortPolicy,
-    /// Whether a client that is shut down releases its lock.
+    /// Whether a client releases its lock when it shuts down.
     pub releases_at_shutdown: bool,
     /// The minimum one-way delay of a message.
     pub latency: Duration,
     /// The maximum random delay that is added to the latency of each message.
     pub jitter: Duration,
-    /// How much too fast or too slow a clock runs while it is set. `None`: it jumps.
+    /// The rate at which clock faults slew a clock, or `None` if they step it.
     pub slew: Option<Ppm>,
-    /// The minimum downtime of a server that restarts without its keys. If it is longer than the
-    /// lease, every lock that the server has forgotten has expired when it comes back.
+    /// The minimum downtime of a server that restarts without its keys. If this exceeds the lease,
+    /// every lock that the server lost has expired by the time it is back.
     pub restart_delay: Duration,
-    /// What goes wrong. A fault of a client or a server that does not take part has no effect.
+    /// The faults to inject. A fault that targets a client or server outside the run has no effect.
     pub faults: FaultList,
-    /// The seed of all random values.
+    /// The seed for all random values.
     pub seed: u32,
 }
 
-/// How one client behaves.
+/// The behavior of one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ClientSetup {
-    /// When it first requests the lock.
+    /// The time of the client's first lock request.
     pub start: Time,
-    /// How long it works between its read and its write, not counting pauses.
+    /// The duration of the work between the read and the write, excluding pauses.
     pub work: Duration,
-    /// Whether it renews its lease while it holds the lock.
+    /// Whether the client renews its lease while it holds the lock.
     pub renewal: RenewalPolicy,
-    /// Whether it checks its lease right before it writes.
+    /// Whether the client checks its lease immediately before writing.
     pub checks_lease: bool,
-    /// When its own code aborts the work. [`Setup::abort_policy`] adds what its library does.
+    /// The abort policy of the application code. [`Setup::abort_policy`] combines it with the
+    /// library's.
     pub abort: AbortPolicy,
 }
 
 /// Whether a holder renews its lease.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum RenewalPolicy {
-    /// Its lease has to last for all its work.
+    /// The holder never renews, so one lease must cover all of its work.
     Never,
-    /// It renews during its work, but not while it waits for the answer to its write.
+    /// The holder renews during its work, but not while it waits for the reply to its write.
     UntilWrite,
-    /// It renews until it releases the lock.
+    /// The holder renews until it releases the lock.
     Always,
 }
 
-/// When a client aborts its work. Each policy also aborts in the cases of the one before it.
+/// The conditions under which a client aborts its work. Each policy includes the ones before it.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub enum AbortPolicy {
-    /// It keeps working, whatever its library knows.
+    /// The client keeps working regardless of what its library reports.
     Never,
-    /// It aborts when its library reports the lock as lost.
+    /// The client aborts when its library reports that the lock is lost.
     OnLockLost,
-    /// It aborts when its lease has expired by its own clock, or its library is disconnected.
+    /// The client aborts when its lease has expired by its own clock or its library is
+    /// disconnected.
     OnLocalExpiry,
 }
 
-/// The clients of a run, from A on.
+/// The clients of a run, starting with A.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Clients {
     all: [ClientSetup; ClientId::MAX],
@@ -101,19 +103,19 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// So many clients, but at least 1 and at most [`ClientId::MAX`].
+    /// Creates `count` clients, clamped to between 1 and [`ClientId::MAX`].
     pub fn new(count: u8, client: impl Fn(ClientId) -> ClientSetup) -> Clients {
         let mut all = [client(ClientId::A); ClientId::MAX];
         ClientId::first(count.into()).skip(1).for_each(|id| all[id.index()] = client(id));
         Clients { all, count: count.clamp(1, ClientId::MAX as u8) }
     }
 
-    /// How many take part.
+    /// Returns the number of clients in the run.
     pub fn count(&self) -> u8 {
         self.count
     }
 
-    /// Those that take part, in order.
+    /// Iterates over the clients in the run, in order.
     pub fn iter(&self) -> impl Iterator<Item = &ClientSetup> {
         self.all.iter().take(self.count.into())
     }
@@ -128,17 +130,17 @@ impl Index<ClientId> for Clients {
 }
 
 impl Setup {
-    /// The rules of the lock service.
+    /// Returns the rules of the lock service.
     pub fn profile(&self) -> ServiceProfile {
         self.service.profile()
     }
 
-    /// The names of the clients that take part.
+    /// Iterates over the IDs of the clients in the run.
     pub fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
         ClientId::first(self.clients.count.into())
     }
 
-    /// How many lock servers take part.
+    /// Returns the number of lock servers.
     pub fn servers(&self) -> u8 {
         self.profile().servers
     }
@@ -150,39 +152,43 @@ impl Setup {
         self.profile().granted_lease
     }
 
-    /// When the first client asks for the lock.
+    /// Returns the earliest client start time.
     pub fn first_start(&self) -> Time {
         self.clients.iter().map(|client| client.start).min().unwrap_or_default()
     }
 
-    /// When the last client first asks for the lock.
+    /// Returns the latest client start time.
     pub fn last_start(&self) -> Time {
         self.clients.iter().map(|client| client.start).max().unwrap_or_default()
     }
 
-    /// The longest work of any client.
+    /// Returns the longest work duration of any client.
     pub fn max_work_duration(&self) -> Duration {
         self.clients.iter().map(|client| client.work).max().unwrap_or_default()
     }
 
-    /// The longest time that a message takes without a fault.
+    /// Returns the maximum one-way delay of a message in the absence of faults.
     pub fn max_latency(&self) -> Duration {
         self.latency + self.jitter
     }
 
-    /// The time between two renewals, as set or as the library has it, with the latest timer.
+    /// Returns the effective renewal interval: the configured or default interval, plus the
+    /// library's maximum timer delay.
     pub fn renewal_interval(&self) -> Duration {
         let profile = self.profile();
         let validity = profile.granted_lease.saturating_sub(profile.drift_allowance());
-        let before_end =
-            self.client_rules.keys().renewal_threshold.map(|rest| validity.saturating_sub(rest));
-        let before_end = before_end.filter(|_| self.interval.is_none());
-        before_end.unwrap_or_else(|| self.nominal_interval(profile.granted_lease))
+        let from_threshold = self
+            .client_rules
+            .keys()
+            .renewal_threshold
+            .map(|threshold| validity.saturating_sub(threshold));
+        let from_threshold = from_threshold.filter(|_| self.interval.is_none());
+        from_threshold.unwrap_or_else(|| self.nominal_interval(profile.granted_lease))
             + self.client_rules.renewal_delay()
     }
 
-    /// Returns the configured time between two renewals of `lease`, or else the service's usual one.
-    /// [`Setup::renewal_interval`] adds the behavior of the client library.
+    /// Returns the configured renewal interval, or the service's default for `lease`.
+    /// [`Setup::renewal_interval`] also accounts for the client library.
     pub fn nominal_interval(&self, lease: Duration) -> Duration {
         self.interval.unwrap_or_else(|| self.profile().renewal_interval.for_lease(lease))
     }
@@ -192,22 +198,23 @@ impl Setup {
         self.clients.iter().any(|client| client.renewal != RenewalPolicy::Never)
     }
 
-    /// Returns when `client` aborts its work, by its own code or through the renewal loop.
+    /// Returns the effective abort policy of `client`: the stricter of its own and the renewal
+    /// loop's.
     pub fn abort_policy(&self, client: ClientId) -> AbortPolicy {
         self.clients[client].abort.max(self.renewal_abort)
     }
 
-    /// Returns whether `client` judges its lease by its own clock.
+    /// Returns whether `client` times its lease with its own clock.
     fn reads_clock(&self, client: ClientId) -> bool {
         self.clients[client].checks_lease || self.abort_policy(client) == AbortPolicy::OnLocalExpiry
     }
 
-    /// Returns whether `fault` can happen to this service, and its target takes part in the run.
+    /// Returns whether `fault` is possible for this service and its target is part of the run.
     pub fn supports_fault(&self, fault: &Fault) -> bool {
         fault.is_possible(&self.profile(), self.clients.count)
     }
 
-    /// Returns everything that a fault of this kind can hit in the run.
+    /// Returns all targets that a fault of this kind can affect in the run.
     pub fn targets(&self, kind: FaultKind) -> Vec<Target> {
         self.fault_environment().targets(kind)
     }
@@ -226,7 +233,8 @@ impl Setup {
         }
     }
 
-    /// Returns `fault`, extended to the [`Setup::restart_delay`] if it makes a server forget its keys.
+    /// Returns `fault`, extended to at least the [`Setup::restart_delay`] if it makes a server lose
+    /// its keys.
     #[must_use]
     pub fn with_restart_delay(&self, fault: Fault) -> Fault {
         let restarts = matches!(fault.kind, FaultKind::Restart | FaultKind::StateLossOutage);
@@ -236,28 +244,29 @@ impl Setup {
         }
     }
 
-    /// The deadline for a renewal, as set or as the usual library has it.
+    /// Returns the configured renewal deadline, or the default of the service's standard client.
     pub fn renewal_deadline(&self) -> Option<Duration> {
         self.deadline.or(self.profile().renewal_deadline)
     }
 
-    /// How long a client waits for the answer to a renewal before it repeats it.
+    /// Returns how long a client waits for a renewal reply before it retries.
     pub fn renewal_timeout(&self) -> Duration {
         reply_timeout(self.max_latency())
     }
 
-    /// How long it may take after the end of a lease until the next client has the lock, apart from
-    /// messages.
+    /// Returns the maximum time from lease expiry until the next client acquires the lock,
+    /// excluding message latency.
     pub fn handover_delay(&self) -> Duration {
         let (profile, interval) = (self.profile(), self.renewal_interval());
         let poll = self.workload.period().unwrap_or(interval + RecordRules::max_jitter(interval));
-        // One poll sees the last renewal late, and another one just misses the end of the lease.
+        // One poll observes the last renewal late, and another narrowly misses the expiry.
         profile.max_handover_delay
             + self.client_rules.sessions().takeover_delay
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
     }
 
-    /// The longest time from sending one renewal until the next one is confirmed, without a fault.
+    /// Returns the maximum time from sending one renewal until the next is confirmed, in the
+    /// absence of faults.
     pub fn max_renewal_gap(&self) -> Duration {
         let (interval, round_trip) = (self.renewal_interval(), self.max_latency() * 2);
         match self.profile().is_timed_by_waiters() {
@@ -266,41 +275,42 @@ impl Setup {
         }
     }
 
-    /// Whether a holder can lose its lock, or think so, without any fault and without jitter. That
-    /// may then differ from one time to the next, since work, renewals and ticks drift against each
-    /// other.
+    /// Returns whether a holder can lose its lock, or believe that it has, without faults or
+    /// jitter. If so, the result can vary between tenures, because the work, the renewals and the
+    /// service's ticks drift relative to each other.
     pub(super) fn can_expire_without_fault(&self) -> bool {
         let (profile, round_trip) = (self.profile(), self.latency * 2);
         let renewal = Setup { jitter: Duration::ZERO, ..*self }.max_renewal_gap();
-        let can_lapse = |id: ClientId| {
+        let can_expire = |id: ClientId| {
             let client = self.clients[id];
-            let turn = client.work + self.workload.min_hold() + round_trip * 3;
-            let silence = match client.renewal {
+            let tenure = client.work + self.workload.min_hold() + round_trip * 3;
+            let unrenewed = match client.renewal {
                 RenewalPolicy::Always if self.workload.kind().is_leader() => renewal,
-                RenewalPolicy::Always => renewal.min(turn),
-                RenewalPolicy::UntilWrite | RenewalPolicy::Never => turn,
+                RenewalPolicy::Always => renewal.min(tenure),
+                RenewalPolicy::UntilWrite | RenewalPolicy::Never => tenure,
             };
-            let looks = self.reads_clock(id);
+            let reads_clock = self.reads_clock(id);
             match profile.protocol {
-                // Only the server's count matters, and it does not wait for its answer to arrive.
-                Protocol::Sessions(rules) if !looks => {
-                    silence > profile.granted_lease + rules.grace_period + round_trip
+                // Only the server's timer matters, and it restarts before the reply reaches the
+                // client.
+                Protocol::Sessions(rules) if !reads_clock => {
+                    unrenewed > profile.granted_lease + rules.grace_period + round_trip
                 }
                 Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
-                    silence + profile.drift_allowance() > profile.granted_lease
+                    unrenewed + profile.drift_allowance() > profile.granted_lease
                 }
                 Protocol::Connection(_) => false,
             }
         };
-        self.client_ids().any(can_lapse)
+        self.client_ids().any(can_expire)
     }
 
-    /// Whether the seed makes a difference.
+    /// Returns whether the seed affects the run.
     pub fn is_random(&self) -> bool {
         self.profile().is_random || !self.jitter.is_zero()
     }
 
-    /// What the storage's check guarantees with this service and this workload.
+    /// Returns the guarantee that the storage check provides for this service and workload.
     pub fn guarantee(&self) -> StorageGuarantee {
         match self.check {
             StorageCheck::Unchecked
@@ -324,7 +334,7 @@ impl Setup {
         }
     }
 
-    /// All that the protocol gets to know of a client and its workload.
+    /// Returns the options that the lock protocol needs for client `id` and its workload.
     pub(super) fn lock_options(&self, id: ClientId) -> LockOptions {
         let workload = self.workload.kind();
         LockOptions {
@@ -335,9 +345,11 @@ impl Setup {
             renews: self.clients[id].renewal != RenewalPolicy::Never,
             renewal_interval: self.renewal_interval(),
             renewal_deadline: self.renewal_deadline().map(|deadline| {
-                // It always waits for the answer to its first try.
-                let least = deadline.min(self.renewal_timeout());
-                deadline.saturating_sub(self.client_rules.sessions().deadline_margin).max(least)
+                // The client always waits for the reply to its first attempt.
+                let min_deadline = deadline.min(self.renewal_timeout());
+                deadline
+                    .saturating_sub(self.client_rules.sessions().deadline_margin)
+                    .max(min_deadline)
             }),
             request_timeout: RecordRules::request_timeout(
                 self.renewal_deadline().unwrap_or_default(),

@@ -1,4 +1,4 @@
-//! The storage that the clients write to.
+//! The shared storage that clients write to.
 
 use super::event::{EventKind, RejectReason, Write};
 use super::liveness::PeriodSet;
@@ -6,24 +6,24 @@ use super::node::{ClientId, LockValue, Token, Version};
 use crate::enumerable::enumerable;
 
 enumerable! {
-    /// What the storage asks of a write.
+    /// The condition that a write must meet for storage to accept it.
     pub enum StorageCheckKind {
-        /// Nothing: every write is accepted.
+        /// No condition: every write is accepted.
         Unchecked,
-        /// A token no lower than the highest it has seen.
+        /// The fencing token must be at least the highest one that storage has seen.
         Fencing,
-        /// That the writer has read the version that is stored.
+        /// The write must be based on the stored version (compare-and-set).
         Conditional,
-        /// That nobody has left another lock value since the writer left its own.
+        /// The stored lock value must still be the writer's.
         LockValue,
-        /// That no message with the same idempotency key has arrived before.
+        /// The idempotency key must not have been seen before.
         IdempotencyKey,
-        /// That the writer still has its lock, which is in the same database.
+        /// The writer must still hold its lock, which lives in the same database.
         Transaction,
     }
 }
 
-/// What the storage checks, with the options of that check.
+/// A storage check with its options.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub enum StorageCheck {
     /// See [`StorageCheckKind::Unchecked`].
@@ -31,9 +31,10 @@ pub enum StorageCheck {
     Unchecked,
     /// See [`StorageCheckKind::Fencing`].
     Fencing {
-        /// Whether clients show their token when they read, too.
+        /// Whether reads also carry the fencing token.
         on_reads: bool,
-        /// Whether the storage asks the lock service about a token, and does not compare it.
+        /// Whether storage validates the token with the lock service instead of comparing it
+        /// locally.
         validates_with_service: bool,
     },
     /// See [`StorageCheckKind::Conditional`].
@@ -47,7 +48,7 @@ pub enum StorageCheck {
 }
 
 impl StorageCheck {
-    /// Which check it is, without its options.
+    /// Returns the kind of check, without its options.
     pub fn kind(self) -> StorageCheckKind {
         match self {
             StorageCheck::Unchecked => StorageCheckKind::Unchecked,
@@ -59,7 +60,7 @@ impl StorageCheck {
         }
     }
 
-    /// Whether the token of a read counts as seen.
+    /// Returns whether storage records the fencing token of a read.
     pub fn fences_reads(self) -> bool {
         matches!(self, StorageCheck::Fencing { on_reads: true, .. })
     }
@@ -72,25 +73,25 @@ impl StorageCheck {
     }
 }
 
-/// One value, and what the storage knows to judge the next write by.
+/// A single stored value, with the state needed to validate the next write.
 ///
-/// The check and the write are one step: nothing comes between them.
+/// The check and the write are atomic.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Storage {
     check: StorageCheck,
     value: Option<ClientId>,
     version: Version,
     highest_token: Token,
-    /// The lock value that a client has left here last.
+    /// The lock value most recently recorded by a read.
     lock_value: Option<LockValue>,
-    /// Writes on whose tokens the lock service has not said anything yet.
+    /// Writes that are waiting for the lock service to validate their tokens.
     pending_writes: Vec<Write>,
-    /// The idempotency keys of the e-mails that have arrived.
+    /// The idempotency keys of the accepted emails.
     seen_idempotency_keys: PeriodSet,
 }
 
 impl Storage {
-    /// An empty storage.
+    /// Creates an empty storage.
     pub fn new(check: StorageCheck) -> Storage {
         Storage {
             check,
@@ -103,20 +104,20 @@ impl Storage {
         }
     }
 
-    /// Whether writes wait for an answer of the lock service.
+    /// Returns whether any write is waiting for the lock service.
     pub fn has_pending_writes(&self) -> bool {
         !self.pending_writes.is_empty()
     }
 
-    /// The writes that have waited, to be decided on again.
+    /// Removes and returns the pending writes so that they can be retried.
     pub fn take_pending_writes(&mut self) -> Vec<Write> {
         std::mem::take(&mut self.pending_writes)
     }
 
-    /// Who wrote the stored value, if anybody has, and its version.
+    /// Returns the last writer, if any, and the current version.
     ///
-    /// A token that comes with the request counts as seen. Junqueira calls this marking the
-    /// resource. A lock value is kept here, and compared with that of each write.
+    /// If reads are fenced, `token` counts as seen, which Junqueira calls marking the resource. A
+    /// lock value is recorded for comparison with later writes.
     pub fn read(
         &mut self,
         token: Option<Token>,
@@ -127,14 +128,15 @@ impl Storage {
         (self.value, self.version)
     }
 
-    /// Takes or refuses a write. `vouched` is what the lock service says about its token. If that
-    /// matters and nobody answers, the write waits, and there is no verdict yet.
-    pub fn write(&mut self, write: Write, vouched: Option<bool>) -> Option<EventKind> {
-        if self.check.validates_with_service() && vouched.is_none() {
+    /// Accepts or rejects a write. `is_valid` is the lock service's verdict on the write's token,
+    /// or `None` if the service is unavailable. If the check needs a verdict and there is none, the
+    /// write is queued and this returns `None`.
+    pub fn write(&mut self, write: Write, is_valid: Option<bool>) -> Option<EventKind> {
+        if self.check.validates_with_service() && is_valid.is_none() {
             self.pending_writes.push(write);
             return None;
         }
-        if let Some(reason) = self.rejection_reason(&write, vouched == Some(true)) {
+        if let Some(reason) = self.rejection_reason(&write, is_valid == Some(true)) {
             return Some(EventKind::WriteRejected { write, reason });
         }
         self.value = Some(write.client);
@@ -151,22 +153,24 @@ impl Storage {
             token.map_or(self.highest_token, |token| token.max(self.highest_token));
     }
 
-    fn rejection_reason(&self, write: &Write, vouched: bool) -> Option<RejectReason> {
+    fn rejection_reason(&self, write: &Write, is_valid: bool) -> Option<RejectReason> {
         let (highest, version, value) = (self.highest_token, self.version, self.lock_value);
         match self.check.kind() {
             StorageCheckKind::Unchecked => None,
-            StorageCheckKind::Transaction => (!vouched).then_some(RejectReason::TransactionAborted),
+            StorageCheckKind::Transaction => {
+                (!is_valid).then_some(RejectReason::TransactionAborted)
+            }
             StorageCheckKind::IdempotencyKey => write
                 .period
                 .filter(|it| self.seen_idempotency_keys.contains(*it))
                 .map(|_| RejectReason::Duplicate),
             StorageCheckKind::Fencing if self.check.validates_with_service() => {
-                (!vouched).then_some(RejectReason::InvalidSequencer)
+                (!is_valid).then_some(RejectReason::InvalidSequencer)
             }
-            // A holder may write often, so its own token is let through again and again.
+            // A holder may write repeatedly, so a token equal to the highest is accepted.
             StorageCheckKind::Fencing => {
-                let low = write.token.is_none_or(|token| token < highest);
-                low.then_some(RejectReason::StaleToken { highest })
+                let is_stale = write.token.is_none_or(|token| token < highest);
+                is_stale.then_some(RejectReason::StaleToken { highest })
             }
             StorageCheckKind::Conditional => (write.base_version != version)
                 .then_some(RejectReason::VersionMismatch { stored: version }),
@@ -200,26 +204,27 @@ mod tests {
     }
 
     #[test]
-    fn with_fencing_a_lower_token_is_refused_and_an_equal_one_is_not() {
+    fn fencing_rejects_lower_token_and_accepts_equal_token() {
         let mut storage = Storage::new(FENCING);
         let (high, base) = (LOW_TOKEN.next(), Version::default());
         assert_eq!(write_rejection(&mut storage, write(ClientId::B, high, base)), None);
         assert_eq!(write_rejection(&mut storage, write(ClientId::B, high, base)), None);
-        let why = write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, base));
-        assert_eq!(why, Some(RejectReason::StaleToken { highest: high }));
+        let reason = write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, base));
+        assert_eq!(reason, Some(RejectReason::StaleToken { highest: high }));
         assert_eq!(storage.read(None, None).0, Some(ClientId::B));
     }
 
     #[test]
-    fn a_token_that_came_with_a_read_counts_as_seen() {
+    fn fenced_read_raises_highest_token() {
         let mut storage = Storage::new(FENCING);
         storage.read(Some(LOW_TOKEN.next()), None);
-        let why = write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, Version::default()));
-        assert_eq!(why, Some(RejectReason::StaleToken { highest: LOW_TOKEN.next() }));
+        let reason =
+            write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, Version::default()));
+        assert_eq!(reason, Some(RejectReason::StaleToken { highest: LOW_TOKEN.next() }));
     }
 
     #[test]
-    fn without_a_check_every_write_is_taken() {
+    fn unchecked_storage_accepts_every_write() {
         let mut storage = Storage::new(StorageCheck::Unchecked);
         let base = Version::default();
         storage.write(write(ClientId::B, LOW_TOKEN.next(), base), Some(true));
@@ -228,16 +233,16 @@ mod tests {
     }
 
     #[test]
-    fn with_conditional_writes_the_first_of_two_writers_wins() {
+    fn conditional_write_rejects_second_writer() {
         let mut storage = Storage::new(StorageCheck::Conditional);
         let base = Version::default();
         assert_eq!(write_rejection(&mut storage, write(ClientId::A, LOW_TOKEN, base)), None);
-        let why = write_rejection(&mut storage, write(ClientId::B, LOW_TOKEN.next(), base));
-        assert_eq!(why, Some(RejectReason::VersionMismatch { stored: base.next() }));
+        let reason = write_rejection(&mut storage, write(ClientId::B, LOW_TOKEN.next(), base));
+        assert_eq!(reason, Some(RejectReason::VersionMismatch { stored: base.next() }));
     }
 
     #[test]
-    fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
+    fn lock_value_check_accepts_only_latest_value() {
         let mut storage = Storage::new(StorageCheck::LockValue);
         let base = Version::default();
         let [a, b] = [ClientId::A, ClientId::B].map(|client| write(client, LOW_TOKEN, base));

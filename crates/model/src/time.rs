@@ -1,6 +1,6 @@
-//! Instants and lengths of time, in whole microseconds.
+//! Simulated instants and durations, in whole microseconds.
 //!
-//! Simulated time is an integer, so a run is the same on every platform, bit for bit.
+//! Time is an integer so that a run is bit-for-bit identical on every platform.
 
 use std::fmt;
 use std::ops::{Add, AddAssign, Div, Mul, Sub};
@@ -14,7 +14,7 @@ const MICROS_PER_SECOND: u64 = 1_000_000;
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default)]
 pub struct Time(u64);
 
-/// A length of simulated time, in microseconds.
+/// A span of simulated time, in microseconds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Duration(u64);
 
@@ -22,25 +22,26 @@ impl Time {
     /// The instant at which every run begins.
     pub const ZERO: Time = Time(0);
 
-    /// Later than everything: any instant plus [`Duration::FOREVER`]. JSON has `null` for it.
+    /// An instant later than all others, equal to any instant plus [`Duration::FOREVER`].
+    /// Serialized as `null`.
     pub const NEVER: Time = Time(u64::MAX);
 
-    /// The instant `micros` microseconds into the run.
+    /// Creates the instant `micros` microseconds after the start of the run.
     pub const fn from_micros(micros: u64) -> Time {
         Time(micros)
     }
 
-    /// Microseconds since the run began.
+    /// Returns the microseconds since the start of the run.
     pub const fn as_micros(self) -> u64 {
         self.0
     }
 
-    /// How long after `earlier` this instant is; zero if it is not after it.
+    /// Returns the time elapsed since `earlier`, or zero if `earlier` is later.
     pub const fn since(self, earlier: Time) -> Duration {
         Duration(self.0.saturating_sub(earlier.0))
     }
 
-    /// The first instant at or after this one that is a whole multiple of `step`.
+    /// Rounds up to a multiple of `step`. A zero `step` leaves the instant unchanged.
     pub const fn round_up(self, step: Duration) -> Time {
         if step.0 == 0 {
             return self;
@@ -50,74 +51,75 @@ impl Time {
 }
 
 impl Duration {
-    /// No time at all.
+    /// A duration of zero.
     pub const ZERO: Duration = Duration(0);
 
-    /// The lease of a lock without expiry. Sums and multiples of it are endless too.
+    /// An infinite duration, such as the lease of a lock that never expires. Addition and
+    /// multiplication saturate at this value.
     pub const FOREVER: Duration = Duration(u64::MAX);
 
-    /// This length, unless it is [`Duration::FOREVER`].
+    /// Returns this duration, or `None` if it is [`Duration::FOREVER`].
     pub fn finite(self) -> Option<Duration> {
         (self != Duration::FOREVER).then_some(self)
     }
 
-    /// A length of `micros` microseconds.
+    /// Creates a duration from microseconds.
     pub const fn from_micros(micros: u64) -> Duration {
         Duration(micros)
     }
 
-    /// A length of `millis` milliseconds.
+    /// Creates a duration from milliseconds.
     pub const fn from_millis(millis: u64) -> Duration {
         Duration(millis.saturating_mul(MICROS_PER_MILLI))
     }
 
-    /// A length of `seconds` seconds.
+    /// Creates a duration from seconds.
     pub const fn from_secs(seconds: u64) -> Duration {
         Duration(seconds.saturating_mul(MICROS_PER_SECOND))
     }
 
-    /// The length in microseconds.
+    /// Returns the duration in microseconds.
     pub const fn as_micros(self) -> u64 {
         self.0
     }
 
-    /// The length in whole milliseconds, rounded down.
+    /// Returns the duration in whole milliseconds, rounded down.
     pub const fn as_millis(self) -> u64 {
         self.0 / MICROS_PER_MILLI
     }
 
-    /// Whether the length is zero.
+    /// Returns whether the duration is zero.
     pub const fn is_zero(self) -> bool {
         self.0 == 0
     }
 
-    /// The shortest whole multiple of `step` that is not shorter than this length.
+    /// Rounds up to a multiple of `step`. A zero `step` leaves the duration unchanged.
     pub const fn round_up(self, step: Duration) -> Duration {
         Duration(Time(self.0).round_up(step).0)
     }
 
-    /// This length less `other`; zero if `other` is longer.
+    /// Subtracts `other`, or returns zero if `other` is longer.
     pub const fn saturating_sub(self, other: Duration) -> Duration {
         Duration(self.0.saturating_sub(other.0))
     }
 }
 
 impl Serialize for Time {
-    fn serialize<S: Serializer>(&self, to: S) -> Result<S::Ok, S::Error> {
-        (*self != Time::NEVER).then_some(self.0).serialize(to)
+    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
+        (*self != Time::NEVER).then_some(self.0).serialize(serializer)
     }
 }
 
 impl<'de> Deserialize<'de> for Time {
-    fn deserialize<D: Deserializer<'de>>(from: D) -> Result<Time, D::Error> {
-        Ok(Option::deserialize(from)?.map_or(Time::NEVER, Time))
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Time, D::Error> {
+        Ok(Option::deserialize(deserializer)?.map_or(Time::NEVER, Time))
     }
 }
 
 impl Add<Duration> for Time {
     type Output = Time;
-    fn add(self, length: Duration) -> Time {
-        Time(self.0.saturating_add(length.0))
+    fn add(self, duration: Duration) -> Time {
+        Time(self.0.saturating_add(duration.0))
     }
 }
 
@@ -136,8 +138,8 @@ impl AddAssign for Duration {
 
 impl Sub<Duration> for Time {
     type Output = Time;
-    fn sub(self, length: Duration) -> Time {
-        Time(self.0.saturating_sub(length.0))
+    fn sub(self, duration: Duration) -> Time {
+        Time(self.0.saturating_sub(duration.0))
     }
 }
 
@@ -155,7 +157,7 @@ impl Div<u64> for Duration {
     }
 }
 
-/// Seconds with as many decimals as needed, without a unit: `8`, `0.25`, `4.948`.
+/// Formats as seconds without a unit or trailing zeros: `8`, `0.25`, `4.948`.
 impl fmt::Display for Duration {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         let (whole, rest) = (self.0 / MICROS_PER_SECOND, self.0 % MICROS_PER_SECOND);
@@ -167,7 +169,7 @@ impl fmt::Display for Duration {
     }
 }
 
-/// Seconds since the run began, as for [`Duration`].
+/// Formats as seconds since the start of the run, like [`Duration`].
 impl fmt::Display for Time {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
         Duration(self.0).fmt(out)
@@ -179,15 +181,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_length_is_written_with_only_the_decimals_it_needs() {
-        let written = |micros| Duration::from_micros(micros).to_string();
-        assert_eq!(written(8_000_000), "8");
-        assert_eq!(written(250_000), "0.25");
-        assert_eq!(written(1), "0.000001");
+    fn duration_displays_without_trailing_zeros() {
+        let display = |micros| Duration::from_micros(micros).to_string();
+        assert_eq!(display(8_000_000), "8");
+        assert_eq!(display(250_000), "0.25");
+        assert_eq!(display(1), "0.000001");
     }
 
     #[test]
-    fn rounding_up_keeps_a_whole_multiple() {
+    fn round_up_leaves_exact_multiple_unchanged() {
         let step = Duration::from_millis(500);
         assert_eq!(Time(500_000).round_up(step), Time(500_000));
         assert_eq!(Time(500_001).round_up(step), Time(1_000_000));
@@ -195,7 +197,7 @@ mod tests {
     }
 
     #[test]
-    fn arithmetic_at_the_limits_saturates() {
+    fn arithmetic_saturates() {
         assert_eq!(Time(1).since(Time(2)), Duration::ZERO);
         assert_eq!(Time(u64::MAX) + Duration(1), Time(u64::MAX));
         assert_eq!(Duration::from_secs(u64::MAX), Duration(u64::MAX));

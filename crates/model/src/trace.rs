@@ -1,4 +1,4 @@
-//! A whole run: its events and its outcome.
+//! A recorded run: its events and its outcome.
 
 use super::budget::StepBudget;
 use super::event::{Event, EventKind, Observer as _, SkipReason};
@@ -9,69 +9,69 @@ use super::setup::Setup;
 use super::time::Time;
 use super::world::World;
 
-/// A run from beginning to end. All that a user sees is made from a trace.
+/// A complete recorded run. Everything that a user sees is derived from a trace.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Trace {
-    /// What the run was made from.
+    /// The configuration of the run.
     pub setup: Setup,
-    /// What happened, in order.
+    /// The events, in chronological order.
     pub events: Vec<Event>,
-    /// When the run ended.
+    /// The time at which the run ended.
     pub end: Time,
-    /// How the run ended.
+    /// The results of the run.
     pub outcome: Outcome,
 }
 
-/// A stretch of time during which something is true of a client.
+/// An interval during which a client is in a particular state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Span {
-    /// What is true.
+    /// The state.
     pub kind: SpanKind,
-    /// The client of which it is true.
+    /// The client that is in the state.
     pub client: ClientId,
-    /// From when.
+    /// The start of the interval.
     pub from: Time,
-    /// Until when, or until the end of the run.
+    /// The end of the interval, or the end of the run if the state persists.
     pub to: Time,
 }
 
-/// What can be true of a client for a stretch of time.
+/// The client state that a [`Span`] describes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SpanKind {
-    /// It has asked for the lock and not got it.
+    /// The client has requested the lock but not acquired it.
     Waiting,
-    /// It believes that it holds the lock.
+    /// The client believes that it holds the lock.
     Belief,
-    /// It is entitled to rely on the lock.
+    /// The client has a valid local lease, which entitles it to rely on the lock.
     LocalLease,
-    /// It holds the lock according to the service.
+    /// The client holds the lock according to the service.
     Ownership,
-    /// It is stopped.
+    /// The client is paused.
     Pause,
-    /// It cannot talk to this server, or to any server if none is given.
+    /// The client is partitioned from this server, or from all servers if `None`.
     Partition(Option<ServerId>),
-    /// One of several servers stores its value under the lock's key.
+    /// This server, one of several, stores the client's value under the lock key.
     Key(ServerId),
 }
 
-/// A run that is under way, with its events so far.
+/// A run in progress, with its events so far.
 pub struct Recording {
     world: World,
     events: Vec<Event>,
 }
 
 impl Recording {
-    /// A run in which nothing has happened yet.
+    /// Starts recording a run of `setup`.
     pub fn new(setup: Setup) -> Recording {
         Recording { world: World::new(setup), events: Vec::new() }
     }
 
-    /// Goes on until the run is over, or the budget is spent.
+    /// Advances until the run ends or `budget` is exhausted.
     pub fn advance(&mut self, budget: &StepBudget) {
         while budget.step(&mut self.world, &mut self.events) {}
     }
 
-    /// The run up to here.
+    /// Returns the trace of the run so far.
     pub fn finish(self) -> Trace {
         let Recording { world, events } = self;
         let outcome = Outcome::from_events(&events, world.run_end());
@@ -80,25 +80,25 @@ impl Recording {
 }
 
 impl Trace {
-    /// Runs a setup.
+    /// Runs `setup` and records its events.
     pub fn of(setup: Setup) -> Trace {
         Trace::with_budget(setup, &StepBudget::unlimited())
     }
 
-    /// Runs a setup as far as a budget allows.
+    /// Runs `setup` and records its events, stopping early if `budget` is exhausted.
     pub fn with_budget(setup: Setup, budget: &StepBudget) -> Trace {
         let mut recording = Recording::new(setup);
         recording.advance(budget);
         recording.finish()
     }
 
-    /// Whether the run has so many events that many runs like it would take too long. Clients that
-    /// never get the lock may ask for it for ten minutes.
+    /// Returns whether the run has so many events that simulating many variations of it would be
+    /// too slow. A client that never acquires the lock can poll for ten minutes.
     pub fn is_long(&self) -> bool {
         self.events.len() > 2_000
     }
 
-    /// The stretches of time that the events begin and end, in the order in which they begin.
+    /// Returns the spans derived from the events, ordered by start time.
     pub fn spans(&self) -> Vec<Span> {
         let mut spans = SpanBuilder { spans: Vec::new(), open: Vec::new(), end: self.end };
         for event in &self.events {
@@ -110,16 +110,16 @@ impl Trace {
 
 struct SpanBuilder {
     spans: Vec<Span>,
-    /// The places of those that are not over yet: they may last to the end of the run.
+    /// Indices of the spans that have not ended yet. They may last until the end of the run.
     open: Vec<usize>,
     end: Time,
 }
 
 impl SpanBuilder {
-    /// The place in the list of what is open.
+    /// Returns the position in `open` of the matching span.
     fn find_open(&self, kind: SpanKind, client: ClientId) -> Option<usize> {
-        self.open.iter().position(|&place| {
-            let span = &self.spans[place];
+        self.open.iter().position(|&index| {
+            let span = &self.spans[index];
             (span.kind, span.client) == (kind, client)
         })
     }
@@ -191,25 +191,25 @@ impl SpanBuilder {
 }
 
 impl Outcome {
-    /// Runs a setup and judges it, without keeping its events.
+    /// Runs `setup` and returns its outcome, without recording events.
     pub fn of(setup: Setup) -> Outcome {
         Outcome::with_budget(setup, &StepBudget::unlimited())
     }
 
-    /// The same, as far as a budget allows.
+    /// Runs `setup` and returns its outcome, stopping early if `budget` is exhausted.
     pub fn with_budget(setup: Setup, budget: &StepBudget) -> Outcome {
         let mut world = World::new(setup);
-        let mut judge = OutcomeTracker::default();
-        while budget.step(&mut world, &mut judge) {}
-        judge.finish(world.run_end())
+        let mut tracker = OutcomeTracker::default();
+        while budget.step(&mut world, &mut tracker) {}
+        tracker.finish(world.run_end())
     }
 
-    /// Judges the events of a run that ended like this.
+    /// Computes the outcome from the events of a run that ended with `end`.
     pub fn from_events(events: &[Event], end: RunEnd) -> Outcome {
-        let mut judge = OutcomeTracker::default();
+        let mut tracker = OutcomeTracker::default();
         for &event in events {
-            judge.observe(event);
+            tracker.observe(event);
         }
-        judge.finish(end)
+        tracker.finish(end)
     }
 }

@@ -1,4 +1,4 @@
-//! Runs that differ from a setup in one rule. They show what that rule has cost, or prevented.
+//! Counterfactual runs, which change one rule of a setup to show what that rule costs or prevents.
 
 use super::budget::StepBudget;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
@@ -9,31 +9,31 @@ use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
 
-/// How much more often an eager waiter asks.
+/// The factor by which an eager waiter polls more often.
 const EAGER_POLL_FACTOR: u64 = 20;
 
-/// A change to the rules of a run. No real service offers all of them.
+/// A counterfactual change to the rules of a run. No real service supports all of them.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WhatIf {
-    /// A client that stops releases its lock.
+    /// A client releases its lock when it shuts down.
     ReleaseOnShutdown,
-    /// A session ends with its lease, and not later.
+    /// A session expires with its lease, without a grace period.
     NoGracePeriod,
-    /// Nothing holds the lock back after its holder has failed.
+    /// The lock is available immediately after its holder fails, without a lock-delay.
     NoLockDelay,
-    /// The server drops a silent host at once.
+    /// The server drops an unresponsive host immediately.
     NoKeepalive,
     /// There is no minimum hold.
     NoMinHold,
-    /// A waiter notices almost at once that the lock is free.
+    /// A waiter notices almost immediately that the lock is free.
     EagerWaiters,
-    /// A holder goes on until the service tells it that its lock is gone.
+    /// A holder keeps working until the service reports that its lock is lost.
     NoEarlyAbort,
 }
 
 impl WhatIf {
-    /// The changed world before anything has happened. `None` if the change makes no difference to
-    /// its rules.
+    /// Returns the initial world with this change applied, or `None` if the change does not affect
+    /// `setup`.
     pub fn build_world(self, setup: Setup) -> Option<World> {
         let profile = self.apply_to_profile(setup.profile());
         let world = World::with_rules(self.apply_to_setup(setup), profile, |options| {
@@ -91,35 +91,35 @@ impl WhatIf {
 }
 
 impl World {
-    /// Runs on until a time, or to the end if that comes sooner, and judges the run so far. Nothing
-    /// must have happened in it yet.
+    /// Runs until `until`, or until the run ends if that is sooner, and returns the outcome so far.
+    /// The world must be in its initial state.
     pub fn outcome_at(mut self, until: Time, budget: &StepBudget) -> Outcome {
-        let mut judge = OutcomeTracker::default();
+        let mut tracker = OutcomeTracker::default();
         while self.next_event_time().is_some_and(|at| at <= until)
-            && budget.step(&mut self, &mut judge)
+            && budget.step(&mut self, &mut tracker)
         {}
         let end = self.run_end();
-        // Whatever is so now stays so until the next event.
+        // The current state persists until the next event.
         let at = if self.next_event_time().is_some() { until } else { end.at };
-        judge.finish(RunEnd { at, ..end })
+        tracker.finish(RunEnd { at, ..end })
     }
 
-    /// For how long nobody works between two times, though a live client wants to. Nothing must have
-    /// happened in the world yet.
+    /// Returns the total time between `from` and `to` in which a live client wants to work but none
+    /// is working. The world must be in its initial state.
     pub fn downtime_between(mut self, from: Time, to: Time, budget: &StepBudget) -> Duration {
-        let (mut judge, mut idle) = (OutcomeTracker::default(), Duration::ZERO);
+        let (mut tracker, mut downtime) = (OutcomeTracker::default(), Duration::ZERO);
         loop {
-            // A run that is over would only repeat itself, unless nobody ever works again.
+            // A finished run adds no further downtime, unless it is deadlocked.
             let is_stuck = || self.run_end().ending == RunEndReason::Deadlock;
             let Some(next) = self.next_event_time().or_else(|| is_stuck().then_some(to)) else {
-                return idle;
+                return downtime;
             };
             let next = next.min(to);
-            if judge.downtime_since().is_some() {
-                idle += next.since(self.now().max(from));
+            if tracker.downtime_since().is_some() {
+                downtime += next.since(self.now().max(from));
             }
-            if next == to || !budget.step(&mut self, &mut judge) {
-                return idle;
+            if next == to || !budget.step(&mut self, &mut tracker) {
+                return downtime;
             }
         }
     }

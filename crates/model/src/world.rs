@@ -1,7 +1,7 @@
-//! The running state: everything that a run needs to go on from here, and nothing of its past.
+//! The simulation state: everything needed to continue a run, without its history.
 //!
-//! What happens is told to an [`Observer`] and not kept, so a world is cheap to clone, and a
-//! search over many runs can branch anywhere.
+//! Events are passed to an [`Observer`] instead of being stored, so a world is cheap to clone and a
+//! search can branch at any step.
 
 mod faults;
 mod injection;
@@ -30,7 +30,7 @@ use super::storage::Storage;
 use super::time::{Duration, Time};
 use super::workload::{Workload, WorkloadProgress};
 
-/// All that never changes during a run.
+/// The immutable part of a run.
 #[derive(PartialEq, Eq, Debug)]
 struct RunConfig {
     setup: Setup,
@@ -39,7 +39,7 @@ struct RunConfig {
     can_expire_without_fault: bool,
 }
 
-/// The actors of a run and what lies between them.
+/// The state of a run: its actors, the network between them, and the pending events.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct World {
     config: Arc<RunConfig>,
@@ -54,17 +54,18 @@ pub struct World {
     attempts: [Attempt; ClientId::MAX],
     progress: WorkloadProgress,
     outages: ActiveOutages,
-    /// How many steps the run has taken.
+    /// The number of steps taken so far.
     steps: u32,
 }
 
 impl World {
-    /// The world before anything has happened.
+    /// Creates the initial world for `setup`.
     pub fn new(setup: Setup) -> World {
         World::with_rules(setup, setup.profile(), |options| options)
     }
 
-    /// The same with other rules for the service, and other options for each client's library.
+    /// Creates the initial world with a custom service profile, applying `change` to each client's
+    /// lock options.
     pub(super) fn with_rules(
         setup: Setup,
         profile: ServiceProfile,
@@ -125,12 +126,12 @@ impl World {
         world
     }
 
-    /// The true time.
+    /// Returns the current true time, which is unaffected by clock faults.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// Lets the next thing happen; false if the run is over.
+    /// Processes the next event. Returns false if the run has ended.
     pub fn step(&mut self, observer: &mut dyn Observer) -> bool {
         if self.is_finished() {
             return false;
@@ -145,7 +146,7 @@ impl World {
         self.steps += 1;
         self.now = at;
         match scheduled {
-            ScheduledEvent::FaultBegins(number) => self.begin_scheduled_fault(number, observer),
+            ScheduledEvent::FaultBegins(index) => self.begin_scheduled_fault(index, observer),
             ScheduledEvent::FaultEnds(kind, target) => self.end_fault(kind, target, observer),
             ScheduledEvent::MessageArrives(envelope) => self.deliver(envelope, observer),
             ScheduledEvent::LeaseCheck(server, client) => {
@@ -179,12 +180,12 @@ impl World {
     }
 
     fn begin_period(&mut self, period: Period, observer: &mut dyn Observer) {
-        let period_length = self.setup().workload.period();
-        let (WorkloadProgress::Cron(schedule), Some(every)) = (&mut self.progress, period_length)
+        let period_duration = self.setup().workload.period();
+        let (WorkloadProgress::Cron(schedule), Some(every)) = (&mut self.progress, period_duration)
         else {
             return;
         };
-        // The schedule looks at the world, so it cannot be a part of it meanwhile.
+        // `advance` borrows the world, so move the schedule out for the duration of the call.
         let mut schedule = std::mem::take(schedule);
         schedule.advance(period, self.now, self);
         self.progress = WorkloadProgress::Cron(schedule);
@@ -203,7 +204,8 @@ impl World {
         });
     }
 
-    /// When the run ends at the latest. It waits for a keepalive that frees the lock.
+    /// Returns the latest time at which the run can end, extended to cover a keepalive timeout that
+    /// would free the lock.
     fn horizon(&self) -> Time {
         self.faults.horizon.max(self.service.holder_keepalive_deadline().unwrap_or_default())
     }
@@ -229,9 +231,9 @@ impl World {
                         None => {
                             actors.service.handle_request(server, client, request, sent_at, context)
                         }
-                        Some(form) => actors
+                        Some(mode) => actors
                             .service
-                            .handle_request_during_outage(form, server, client, sent_at, context),
+                            .handle_request_during_outage(mode, server, client, sent_at, context),
                     }
                 })
             }
@@ -269,7 +271,7 @@ impl World {
         });
     }
 
-    /// Lends out the actors and, apart from them, everything they may touch.
+    /// Calls `act` with disjoint borrows of the actors and their context.
     fn with_actors<T>(
         &mut self,
         observer: &mut dyn Observer,
@@ -304,19 +306,19 @@ struct Actors<'a> {
 }
 
 impl Actors<'_> {
-    /// The storage asks the lock service again about the writes that wait.
+    /// Retries the writes that are waiting for validation by the lock service.
     fn retry_writes(&mut self, context: &mut Context) {
         for write in self.storage.take_pending_writes() {
             self.write(write, context);
         }
     }
 
-    /// The storage decides on a write, or waits until the lock service can tell it what it has to
-    /// know.
+    /// Lets storage accept or reject a write, or block it until the lock service can validate it.
     fn write(&mut self, write: Write, context: &mut Context) {
         let client = write.client;
-        let vouched = self.service.validate_write(&write).filter(|_| self.outages.mode().is_none());
-        let Some(verdict) = self.storage.write(write, vouched) else {
+        let is_valid =
+            self.service.validate_write(&write).filter(|_| self.outages.mode().is_none());
+        let Some(verdict) = self.storage.write(write, is_valid) else {
             context.emit(Node::Storage, EventKind::WriteBlocked { client });
             return;
         };

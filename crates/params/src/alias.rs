@@ -1,13 +1,14 @@
 //! The old spellings of URL keys and values. They are still accepted, but never printed.
 
-/// Where in a URL a spelling is used.
+/// The part of a URL to which an alias applies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scope {
-    /// A key of a run, also in `compare`, in `controls` and as an attribute of the element.
+    /// A key of a run, including in `compare`, in `controls` and as an attribute of the custom
+    /// element.
     Key,
     /// A requirement in the URL of *Check my lock*.
     Requirement,
-    /// A kind of fault, in `faults` and in the bounds of a search.
+    /// A fault kind, in `faults` and in the search bounds.
     Fault,
     /// A keyword in place of a number.
     Value,
@@ -16,7 +17,7 @@ pub enum Scope {
 /// An old spelling and its replacement.
 #[derive(Debug)]
 pub struct Alias {
-    /// Where the spelling is used.
+    /// The part of a URL to which the alias applies.
     pub scope: Scope,
     /// The spelling that is still accepted.
     pub old: &'static str,
@@ -44,10 +45,10 @@ pub const ALIASES: &[Alias] = &[
 ];
 
 impl Scope {
-    /// Returns the current spelling of `word`, which is `word` itself unless it is an alias.
-    pub fn canonical(self, word: &str) -> &str {
-        let alias = ALIASES.iter().find(|alias| alias.scope == self && alias.old == word);
-        alias.map_or(word, |alias| alias.current)
+    /// Returns the current spelling of `name`, which is `name` itself unless it is an alias.
+    pub fn canonical(self, name: &str) -> &str {
+        let alias = ALIASES.iter().find(|alias| alias.scope == self && alias.old == name);
+        alias.map_or(name, |alias| alias.current)
     }
 
     /// Returns the old spellings of `current`.

@@ -1,96 +1,99 @@
-//! The question that a link opens below the run. [`AnalysisOptions`] reads the details after the colon.
+//! The analysis that the key `ask` opens below the run. [`AnalysisOptions`] parses the options
+//! after the colon.
 
 use crate::{Keyword, keyword_enum};
 
 keyword_enum! {
-    /// What can be asked.
+    /// The available analyses.
     AnalysisKind {
-        /// Whether faults can make this lock fail.
+        /// A search for faults that make the lock fail.
         Search = "search",
 
-        /// An old question. The page opens the check with the settings of the run.
+        /// A legacy analysis, which now opens the checker with the run's settings.
         Lease = "lease",
     }
 }
 
-/// A question and its details, as a short text.
+/// An analysis and its unparsed options, stored inline so that the type is `Copy`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AnalysisRequest {
-    /// What is asked.
+    /// The requested analysis.
     pub kind: AnalysisKind,
-    /// The whole text as it stands in the link, filled up with zeros.
+    /// The full text as written in the URL, padded with zeros.
     text: [u8; AnalysisRequest::MAX_LEN],
 }
 
-/// The details of a question. In a link they follow the word of the question, after a colon.
+/// The options of an analysis. In a URL they follow the analysis keyword and a colon.
 pub trait AnalysisOptions: Copy + PartialEq + Default {
-    /// The question that these details belong to.
+    /// The analysis that these options belong to.
     const KIND: AnalysisKind;
 
-    /// Reads what [`AnalysisOptions::print`] writes.
+    /// Parses the format that [`AnalysisOptions::print`] produces.
     ///
     /// # Errors
     ///
-    /// Says in a sentence what is not possible, and what is.
+    /// Returns a message that names the invalid part and what is allowed.
     fn parse(text: &str) -> Result<Self, String>;
 
-    /// Writes it for a link.
+    /// Prints the options for a URL.
     fn print(&self) -> String;
 }
 
 impl AnalysisRequest {
-    /// The longest text, in bytes.
+    /// The maximum length of the text, in bytes.
     pub const MAX_LEN: usize = 136;
 
-    /// Reads the word of an [`AnalysisKind`], with or without `:` and details after it. Only small
-    /// letters, digits and `.~:_-` are allowed, so that no link has to escape them.
+    /// Parses an [`AnalysisKind`] keyword, optionally followed by `:` and options. Only lowercase
+    /// letters, digits and `.~:_-` are allowed, so that the text never needs percent-encoding.
     pub fn parse(text: &str) -> Option<AnalysisRequest> {
-        let is_plain = |byte: u8| {
+        let is_allowed = |byte: u8| {
             byte.is_ascii_lowercase() || byte.is_ascii_digit() || b".~:_-".contains(&byte)
         };
-        let (word, _) = text.split_once(':').unwrap_or((text, ""));
-        let mut ask = AnalysisRequest {
-            kind: AnalysisKind::from_keyword(word)?,
+        let (keyword, _) = text.split_once(':').unwrap_or((text, ""));
+        let mut request = AnalysisRequest {
+            kind: AnalysisKind::from_keyword(keyword)?,
             text: [0; AnalysisRequest::MAX_LEN],
         };
-        if !text.bytes().all(is_plain) {
+        if !text.bytes().all(is_allowed) {
             return None;
         }
-        ask.text.get_mut(..text.len())?.copy_from_slice(text.as_bytes());
-        Some(ask)
+        request.text.get_mut(..text.len())?.copy_from_slice(text.as_bytes());
+        Some(request)
     }
 
-    /// The text, for [`Ask::parse`].
+    /// Returns the full text, in the format that [`AnalysisRequest::parse`] accepts.
     pub fn text(&self) -> String {
         self.text.iter().filter(|byte| **byte > 0).map(|byte| char::from(*byte)).collect()
     }
 
-    /// The details; empty, if there are none.
+    /// Returns the text after the first colon, or an empty string if there are no options.
     pub fn options_text(&self) -> String {
         let text = self.text();
-        text.split_once(':').map(|(_, details)| details.into()).unwrap_or_default()
+        text.split_once(':').map(|(_, options)| options.into()).unwrap_or_default()
     }
 
-    /// A question with these details. The link leaves them out if they are the default.
-    pub fn from_options<D: AnalysisOptions>(details: &D) -> Option<AnalysisRequest> {
-        let word = D::KIND.keyword();
-        if *details == D::default() {
-            return AnalysisRequest::parse(word);
+    /// Returns a request with these options, which are omitted from the text if they are the
+    /// defaults. Returns `None` if the text is not valid for [`AnalysisRequest::parse`].
+    pub fn from_options<D: AnalysisOptions>(options: &D) -> Option<AnalysisRequest> {
+        let keyword = D::KIND.keyword();
+        if *options == D::default() {
+            return AnalysisRequest::parse(keyword);
         }
-        AnalysisRequest::parse(&[word, ":", &details.print()].concat())
+        AnalysisRequest::parse(&[keyword, ":", &options.print()].concat())
     }
 
-    /// The details of the question, or the default ones if it has none.
+    /// Parses the request's options, or returns the defaults if it has none.
     ///
     /// # Errors
     ///
-    /// Says what cannot be asked, and what can.
+    /// Returns a message that names the invalid option and what is allowed.
     pub fn parse_options<D: AnalysisOptions>(&self) -> Result<D, String> {
-        let details = self.options_text();
-        if details.is_empty() {
+        let options = self.options_text();
+        if options.is_empty() {
             return Ok(D::default());
         }
-        D::parse(&details).map_err(|why| format!("ask={}: {why} The usual is asked.", self.text()))
+        D::parse(&options)
+            .map_err(|error| format!("ask={}: {error} Using the defaults.", self.text()))
     }
 }
 
@@ -100,39 +103,42 @@ mod tests {
     use crate::Query;
 
     #[test]
-    fn a_question_is_written_as_it_is_read() {
+    fn request_round_trips() {
         for text in ["search", "search:lost-update:2:pause.delay", "lease:0.01~2"] {
             assert_eq!(AnalysisRequest::parse(text).expect(text).text(), text);
         }
-        let ask = AnalysisRequest::parse("search:late:1").expect("a question");
-        assert_eq!((ask.kind, ask.options_text()), (AnalysisKind::Search, "late:1".into()));
+        let request = AnalysisRequest::parse("search:late:1").expect("request is valid");
+        assert_eq!((request.kind, request.options_text()), (AnalysisKind::Search, "late:1".into()));
     }
 
     #[test]
-    fn what_is_no_question_is_too_long_or_needs_escaping_is_not_read() {
+    fn rejects_unknown_kind_overlong_text_and_reserved_characters() {
         let long = ["lease:", &"a".repeat(AnalysisRequest::MAX_LEN)].concat();
         for text in ["", "leases", ":lease", "lease:A", "lease:a b", "lease:ä", "lease:<b>", &long]
         {
             assert_eq!(AnalysisRequest::parse(text), None, "{text}");
         }
         let longest = ["lease:", &"a".repeat(AnalysisRequest::MAX_LEN - 6)].concat();
-        assert_eq!(AnalysisRequest::parse(&longest).expect("just short enough").text(), longest);
+        assert_eq!(
+            AnalysisRequest::parse(&longest).expect("text is exactly MAX_LEN").text(),
+            longest
+        );
         assert_eq!(AnalysisRequest::parse(&[&longest, "a"].concat()), None);
     }
 
     #[test]
-    fn the_notice_of_a_question_that_is_not_read_says_of_what_and_how_long_it_may_be() {
+    fn invalid_request_notice_lists_allowed_characters_and_length() {
         let (query, notices) = Query::parse("ask=lease:LEASE.work");
         assert_eq!(query.view.analysis, None);
-        let said = format!(
-            "ask=lease:LEASE.work is not possible: it takes none, search or lease, with details \
-             after a colon, up to {} small letters, figures and .~:_- in all. none is used.",
+        let expected = format!(
+            "Invalid value for ask: lease:LEASE.work. Expected none, search or lease, with any \
+             options after a colon (at most {} characters from a-z, 0-9 and .~:_-). Using none.",
             AnalysisRequest::MAX_LEN
         );
-        assert_eq!(notices.iter().map(ToString::to_string).collect::<Vec<String>>(), [said]);
+        assert_eq!(notices.iter().map(ToString::to_string).collect::<Vec<String>>(), [expected]);
     }
 
-    /// A number from 0 to 9, and usually 5.
+    /// A number from 0 to 9 that defaults to 5.
     #[derive(Clone, Copy, PartialEq, Debug)]
     struct Digit(u8);
 
@@ -147,7 +153,7 @@ mod tests {
 
         fn parse(text: &str) -> Result<Digit, String> {
             let digit = text.parse().ok().filter(|digit| *digit < 10).map(Digit);
-            digit.ok_or_else(|| format!("{text} is not possible: it takes 0 to 9."))
+            digit.ok_or_else(|| format!("Invalid digit: {text}. Expected 0 to 9."))
         }
 
         fn print(&self) -> String {
@@ -156,17 +162,17 @@ mod tests {
     }
 
     #[test]
-    fn the_usual_is_asked_by_the_word_alone_and_anything_else_by_its_details() {
+    fn default_options_are_omitted_from_text() {
         for (digit, text) in [(5, "lease"), (7, "lease:7")] {
-            let ask = AnalysisRequest::from_options(&Digit(digit)).expect("a question");
-            assert_eq!((ask.text(), ask.parse_options()), (text.into(), Ok(Digit(digit))));
+            let request = AnalysisRequest::from_options(&Digit(digit)).expect("request is valid");
+            assert_eq!((request.text(), request.parse_options()), (text.into(), Ok(Digit(digit))));
         }
     }
 
     #[test]
-    fn what_cannot_be_asked_is_named_with_its_key_and_what_can() {
-        let ask = AnalysisRequest::parse("lease:12").expect("a question");
-        let said = "ask=lease:12: 12 is not possible: it takes 0 to 9. The usual is asked.";
-        assert_eq!(ask.parse_options::<Digit>(), Err(said.into()));
+    fn invalid_options_error_names_key_and_allowed_values() {
+        let request = AnalysisRequest::parse("lease:12").expect("request is valid");
+        let expected = "ask=lease:12: Invalid digit: 12. Expected 0 to 9. Using the defaults.";
+        assert_eq!(request.parse_options::<Digit>(), Err(expected.into()));
     }
 }

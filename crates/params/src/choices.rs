@@ -1,41 +1,43 @@
-//! The words of keys that exist only in links. A [`Setup`](locksim_model::Setup) has what they mean.
+//! Enums for the keys that exist only in URLs. A [`Setup`](locksim_model::Setup) holds their
+//! expanded meaning.
 
 use locksim_model::WorkloadKind;
 
 use crate::keyword_enum;
 
 keyword_enum! {
-    /// The scenarios that can be chosen. Client A is the one to which they happen.
+    /// The selectable scenarios. Client faults affect client A unless stated otherwise.
     Scenario {
         /// Nothing fails.
         Normal = "normal",
-        /// A stops during its work.
+        /// Client A pauses during its work.
         Pause = "pause",
-        /// A checks its lease, then stops, then writes.
+        /// Client A checks its lease, pauses, and then writes.
         CheckPause = "check-pause",
-        /// A's work takes long.
+        /// Client A's work takes longer than usual.
         Overrun = "overrun",
-        /// A's write is long on its way.
+        /// Client A's write is delayed in flight.
         Delay = "delay",
-        /// A dies during its work.
+        /// Client A crashes during its work.
         Crash = "crash",
-        /// A can reach the storage, and not the lock service.
+        /// Client A is partitioned from the lock service, but can still reach storage.
         Partition = "partition",
-        /// A lock server's wall clock steps ahead.
+        /// A lock server's wall clock jumps forward, or client B's if the service uses client
+        /// clocks.
         ClockJump = "clock-jump",
         /// The lock service loses its leader or its primary.
         Failover = "failover",
-        /// The lock service answers nobody for a while.
+        /// The lock service is temporarily unavailable to all clients.
         Outage = "outage",
-        /// A's work hangs for ever, and its library goes on.
+        /// Client A's work hangs forever while its lock library keeps running.
         Hang = "hang",
-        /// A is shut down in good order.
+        /// Client A is shut down gracefully.
         Stop = "stop",
-        /// The lock is taken from A.
+        /// Client A's lock is revoked.
         Revoke = "revoke",
-        /// B's timer fires later than A's.
+        /// Client B's scheduler fires later than A's.
         SchedulerSkew = "late",
-        /// The faults that the link lists.
+        /// The faults listed in the key `faults`.
         Custom = "custom",
     }
 }
@@ -43,88 +45,90 @@ keyword_enum! {
 keyword_enum! {
     /// Whether a holder renews its lease while it works.
     RenewalChoice {
-        /// If the usual client library of the service does so by itself. In the scenario `delay` it
-        /// stops at the write: a client that renewed until its write is answered would keep the lock.
+        /// Renews if the service's standard client library does so automatically. In the `delay`
+        /// scenario, renewal stops at the write, because a client that renewed until the reply
+        /// would keep the lock.
         Auto = "auto",
-        /// It does.
+        /// Always renews.
         On = "on",
-        /// It does not, as if the work kept the thread busy that should send the heartbeats.
+        /// Never renews, as if the work blocked the thread that sends the heartbeats.
         Off = "off",
-        /// It does during its work, but not while it waits for the answer to its write.
+        /// Renews during the work, but not while waiting for the reply to the write.
         DuringWork = "work",
     }
 }
 
 keyword_enum! {
-    /// How the job of client A differs from the others'.
+    /// How client A's behavior differs from that of the other clients.
     ClientABehavior {
-        /// Not at all.
+        /// Client A behaves like the other clients.
         Normal = "same",
-        /// It looks at its lease right before it writes.
+        /// Client A checks its lease immediately before it writes.
         ChecksLease = "checks",
-        /// Its work takes as long as the scenario's fault would.
+        /// Client A's work lasts for the duration in the key `pause`.
         LongWork = "works",
-        /// The same, and it renews its lease meanwhile.
+        /// Client A's work lasts for the duration in the key `pause`, and A renews its lease
+        /// meanwhile.
         LongWorkWithRenewal = "renews",
     }
 }
 
 keyword_enum! {
-    /// Where a single Redis gets a fencing token from.
+    /// The source of fencing tokens on a single Redis server.
     TokenSource {
-        /// Holders get no token.
+        /// No tokens are issued.
         None = "none",
-        /// From a counter that each new holder increments.
+        /// A counter that each new holder increments.
         Incr = "incr",
     }
 }
 
 keyword_enum! {
-    /// How a wall clock that is wrong is set right.
+    /// How an incorrect wall clock is corrected.
     ClockAdjustment {
-        /// At once.
+        /// The clock jumps to the new time.
         Step = "step",
-        /// Little by little.
+        /// The clock is adjusted gradually.
         Slew = "slew",
     }
 }
 
 keyword_enum! {
-    /// What a storage compares a sequencer of Chubby with.
+    /// How storage validates a Chubby sequencer.
     SequencerCheck {
-        /// The latest one that it has observed.
+        /// Storage compares it with the latest sequencer that it has observed.
         Observed = "observed",
-        /// What Chubby says about it, by `CheckSequencer`.
+        /// Storage asks Chubby by calling `CheckSequencer`.
         Checked = "checked",
     }
 }
 
 keyword_enum! {
-    /// When a server that has lost its memory takes part again.
+    /// When a server rejoins after losing its data.
     RestartMode {
-        /// As soon as it can.
+        /// As soon as it has restarted.
         Immediate = "prompt",
-        /// Not before every key that it may have forgotten is over.
+        /// Only after every key that it may have lost has expired.
         Delayed = "delayed",
     }
 }
 
 keyword_enum! {
-    /// What becomes of the lock of a client that is shut down.
+    /// What happens to a client's lock when the client is shut down.
     ShutdownMode {
-        /// What the usual library of the service does.
+        /// The client behaves like the service's standard client library.
         Auto = "auto",
-        /// The client releases it.
+        /// The client releases the lock.
         Release = "release",
-        /// It stays until its lease is over.
+        /// The lock remains held until its lease expires.
         Keep = "keep",
     }
 }
 
 keyword_enum! {
-    /// For how long a client has a connection of PostgreSQL to itself: PgBouncer's `pool_mode`.
+    /// How long a client has exclusive use of a PostgreSQL connection: PgBouncer's `pool_mode`.
     PoolMode {
-        /// Until it disconnects, as without a pool.
+        /// Until the client disconnects, as without a pool.
         Session = "session",
         /// For one transaction.
         Transaction = "transaction",
@@ -132,49 +136,49 @@ keyword_enum! {
 }
 
 keyword_enum! {
-    /// A key of a link that only some services know.
+    /// A URL key that applies only to some services.
     ServiceOption {
-        /// ZooKeeper's tick.
+        /// ZooKeeper's `tickTime`.
         Tick = "tick",
-        /// The longest session that the server grants.
+        /// The maximum session timeout that the server grants.
         MaxSession = "max-session",
-        /// How long a lock is held back after its holder has failed.
+        /// How long a lock stays unavailable after its holder fails.
         LockDelay = "lock-delay",
-        /// How many servers there are.
+        /// The number of servers.
         Nodes = "nodes",
-        /// The delay between two tries.
+        /// The delay between attempts.
         Retry = "retry",
-        /// After how many tries a waiter gives up.
+        /// The maximum number of attempts.
         Tries = "tries",
-        /// Whether the lock is granted only once in each period.
+        /// Whether the lock is granted only once per period.
         Once = "once",
-        /// Whether a counter stands in for fencing tokens.
+        /// Whether a counter provides fencing tokens.
         Token = "token",
-        /// Whose key a release deletes.
+        /// Whether a release checks ownership.
         Release = "release",
-        /// What a renewal does with a key that is gone.
+        /// How a renewal treats a key that the client no longer owns.
         Extend = "extend",
-        /// Whether a waiter looks for its own key first.
+        /// Whether a waiter verifies that its own key still exists.
         Recheck = "recheck",
-        /// Whether the storage asks the service about a token.
+        /// Whether storage validates a token with the service.
         Sequencer = "sequencer",
-        /// When a server that has lost its memory takes part again.
+        /// When a server rejoins after losing its data.
         Restart = "restart",
-        /// How far a replica is behind.
+        /// The replication lag.
         Lag = "lag",
-        /// Whose clock ends a lease.
+        /// Whether lease expiry uses the database's clock.
         DbTime = "db-time",
-        /// How connections are pooled.
+        /// The connection pooling mode.
         Pool = "pool",
-        /// When a silent connection is closed.
+        /// The timeout for an unresponsive connection.
         Keepalive = "keepalive",
-        /// Whether a waiter draws the worst waits.
+        /// Whether a waiter uses the worst-case backoff.
         WorstBackoff = "worst-backoff",
     }
 }
 
 impl Scenario {
-    /// The scenarios that tell a story with a workload, in the order in which they are offered.
+    /// Returns the scenarios that the UI offers for a workload, in menu order.
     pub fn for_workload(workload: WorkloadKind) -> &'static [Scenario] {
         use Scenario::*;
         match workload {

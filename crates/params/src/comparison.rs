@@ -9,25 +9,26 @@ use super::schema::{self, KEYS, Key};
 use super::{Query, ViewOptions};
 
 impl Query {
-    /// The second run, or `None` if it would be the same as this one. Keys that make no difference
-    /// to it have the values of the first run.
+    /// Returns the second run, or `None` if there is none or it equals the first. Keys that have no
+    /// effect on the second run take their values from the first.
     pub fn compared_query(&self) -> Option<Query> {
         let view = ViewOptions { compare: None, ..self.view };
-        let settle = |params: Params| Query { params: params.normalized(), view };
-        let run = settle(self.params);
-        let mut other = settle(self.view.compare?);
-        let counts = other.params;
-        for key in KEYS.iter().filter(|key| !(key.is_relevant)(&counts)) {
+        let normalize = |params: Params| Query { params: params.normalized(), view };
+        let run = normalize(self.params);
+        let mut other = normalize(self.view.compare?);
+        let other_params = other.params;
+        for key in KEYS.iter().filter(|key| !(key.is_relevant)(&other_params)) {
             (key.set)(&mut other, (key.get)(&run));
         }
-        // The copied faults may need a client or a server that this run does not have.
-        let other = settle(other.params);
+        // Normalize again, because the copied faults may target a client or server that the second
+        // run lacks.
+        let other = normalize(other.params);
         let differs = run.differing_keys(&other).next().is_some();
         differs.then_some(other)
     }
 
-    /// The keys whose values differ in another query, without those that make no difference to its
-    /// run. A library that only goes with the service is no difference.
+    /// Returns the keys that have a different value in `other` and are relevant to its run. A
+    /// library that is dropped only because the service differs does not count.
     pub fn differing_keys(&self, other: &Query) -> impl Iterator<Item = &'static Key> {
         let inherited = Params { library: self.params.library, ..other.params };
         let has_own_library = inherited.library() != other.params.library();
@@ -37,8 +38,8 @@ impl Query {
             .filter(|key| (key.get)(self) != (key.get)(other) && (key.is_relevant)(&other.params))
     }
 
-    /// Sets a key of this run. If the second run has the same value, it changes too, so that the
-    /// two runs get no new difference.
+    /// Sets a key of the first run. If the second run had the same value, it is updated too, so
+    /// that the change does not introduce a new difference.
     pub fn set(&mut self, key: &Key, value: Value) {
         if let Some(params) = self.view.compare {
             let mut other = Query { params, ..*self };
@@ -50,7 +51,7 @@ impl Query {
         (key.set)(self, value);
     }
 
-    /// Gives this run other settings, as if each changed key were [set](Query::set) one by one.
+    /// Replaces the first run's parameters by calling [`set`](Query::set) for each changed key.
     pub fn set_params(&mut self, params: Params) {
         let wanted = Query { params, ..*self };
         for key in KEYS {
@@ -61,9 +62,9 @@ impl Query {
         }
     }
 
-    /// Reads the value of `compare`, and puts that run beside this one. Returns the mistakes in it.
+    /// Parses the value of `compare`, sets the second run, and returns any notices.
     pub(super) fn parse_comparison(&mut self, text: &str) -> Vec<Notice> {
-        let mut reader = QueryParser::new(self.normalized());
+        let mut parser = QueryParser::new(self.normalized());
         for entry in text.split(';').filter(|entry| !entry.is_empty()) {
             let (name, value) = entry.split_once(':').unwrap_or((entry, ""));
             let current = Scope::Key.canonical(name);
@@ -71,38 +72,40 @@ impl Query {
                 .iter()
                 .find(|key| key.name == current && (key.affects_run() || **key == &schema::LIBRARY))
             {
-                Some(key) => reader.parse_key(key, value),
-                None => reader.notices.push(Notice::unknown_key(name)),
+                Some(key) => parser.parse_key(key, value),
+                None => parser.notices.push(Notice::unknown_key(name)),
             }
         }
-        reader.validate();
-        self.set_comparison(reader.query.params);
-        reader.notices
+        parser.validate();
+        self.set_comparison(parser.query.params);
+        parser.notices
     }
 
-    /// Puts another run beside this one, unless both are the same.
+    /// Sets the second run, or clears it if it equals the first.
     pub fn set_comparison(&mut self, params: Params) {
         self.view.compare = Some(params);
         self.view.compare = self.compared_query().map(|other| other.params);
     }
 }
 
-/// A series of changes to a run, for example while a slider is dragged. When its value passes that
-/// of the second run, both are the same for a moment, and [`Query::set`] would then keep them the
-/// same. So each change starts from the query before the first one.
+/// A series of edits to a run, such as a slider drag.
+///
+/// When the slider passes the second run's value, both runs are briefly equal, and [`Query::set`]
+/// would keep them equal from then on. To avoid that, every edit is applied to the query from
+/// before the first edit.
 #[derive(Default)]
 pub struct EditSequence(Option<(Query, Query)>);
 
 impl EditSequence {
-    /// The shown query with other settings for its run. If nothing else has changed the runs since
-    /// the last call, the change starts from the query before the first one.
+    /// Returns `shown` with `params` for its first run. The edit continues the sequence unless
+    /// something else has changed the runs since the last call.
     pub fn apply(&mut self, shown: Query, params: Params) -> Query {
         let runs = |query: &Query| {
             let Query { params, view } = query.normalized();
             (params, view.compare)
         };
-        let goes_on = self.0.filter(|(_, last)| runs(last) == runs(&shown));
-        let base = goes_on.map_or(shown, |(base, _)| base);
+        let ongoing = self.0.filter(|(_, last)| runs(last) == runs(&shown));
+        let base = ongoing.map_or(shown, |(base, _)| base);
         let view = ViewOptions { compare: base.view.compare, ..shown.view };
         let mut query = Query { params: base.params, view };
         query.set_params(params);

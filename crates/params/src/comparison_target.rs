@@ -1,35 +1,35 @@
-//! The runs that can be compared with a run.
+//! The comparisons that the UI offers for a run.
 
 use locksim_model::{ServiceKind, StorageCheckKind};
 
 use super::params::Params;
 use super::{Query, ViewOptions};
 
-/// What a run is compared with.
+/// The second run of a comparison, described relative to the first.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ComparisonTarget {
-    /// The same run with another check, or with none.
+    /// The same run with a storage check added or removed; see [`alternative_policy`].
     StorageCheck,
-    /// The same run with another service.
+    /// The same run with a different service.
     Service(ServiceKind),
     /// The run before the last change.
     Previous,
 }
 
 impl ComparisonTarget {
-    /// Which of these runs is below the run now. `None`: it is another one, such as from a link.
-    /// `before` is the run before the last change.
+    /// Returns the target that matches the query's second run, or `None` if there is no second run
+    /// or it matches no target. `before` is the run before the last change.
     pub fn current(query: &Query, before: Option<Params>) -> Option<ComparisonTarget> {
         let shown = query.normalized();
         let other = shown.view.compare?;
-        let offers =
+        let targets =
             [Some(ComparisonTarget::StorageCheck), Some(ComparisonTarget::Service(other.service))];
-        let offers =
-            offers.into_iter().chain([before.map(|_| ComparisonTarget::Previous)]).flatten();
-        offers.into_iter().find(|offer| offer.apply(&shown, before).view.compare == Some(other))
+        let targets =
+            targets.into_iter().chain([before.map(|_| ComparisonTarget::Previous)]).flatten();
+        targets.into_iter().find(|target| target.apply(&shown, before).view.compare == Some(other))
     }
 
-    /// The query that shows it below the run.
+    /// Returns `query` with this target as its second run.
     pub fn apply(self, query: &Query, before: Option<Params>) -> Query {
         let params = query.params.normalized();
         let other = match self {
@@ -43,13 +43,14 @@ impl ComparisonTarget {
     }
 }
 
-/// The service to compare a run with, if the reader has chosen none.
+/// Returns the default service to compare `service` with.
 pub fn alternative_service(service: ServiceKind) -> ServiceKind {
     if service == ServiceKind::Redis { ServiceKind::Etcd } else { ServiceKind::Redis }
 }
 
-/// The check to compare a run with: none if the run has one, and otherwise tokens, or versions if
-/// the service has no tokens.
+/// Returns the storage check to compare a run with. If the run has a check, that is no check.
+/// Otherwise it is the first supported one of idempotency keys, fencing tokens and conditional
+/// writes.
 pub fn alternative_policy(params: &Params) -> StorageCheckKind {
     match params.storage {
         StorageCheckKind::Unchecked if params.supports_policy(StorageCheckKind::IdempotencyKey) => {
@@ -67,7 +68,7 @@ pub fn alternative_policy(params: &Params) -> StorageCheckKind {
     }
 }
 
-/// The query with another run below its own.
+/// Returns `query` with `params` as its second run.
 fn with_comparison(query: &Query, params: Params) -> Query {
     let view = ViewOptions { compare: None, ..query.view };
     let mut both = Query { view, ..*query }.normalized();
@@ -75,7 +76,7 @@ fn with_comparison(query: &Query, params: Params) -> Query {
     both
 }
 
-/// The same two runs, the other one first.
+/// Swaps the two runs of a comparison. Returns `None` if there is no second run.
 pub fn swap_runs(query: &Query) -> Option<Query> {
     let other = query.compared_query()?;
     let mut swapped = Query { view: ViewOptions { compare: None, ..query.view }, ..other };
@@ -88,22 +89,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_chosen_comparison_is_recognised() {
-        for link in ["", "service=redis", "service=redlock&scenario=clock-jump", "storage=fencing"]
-        {
-            let query = *Query::parse(link).0;
+    fn current_recognizes_applied_target() {
+        for url in ["", "service=redis", "service=redlock&scenario=clock-jump", "storage=fencing"] {
+            let query = *Query::parse(url).0;
             let before = Params { lease: locksim_model::Duration::from_secs(7), ..query.params };
             let service = ComparisonTarget::Service(alternative_service(query.params.service));
-            for against in [ComparisonTarget::StorageCheck, service, ComparisonTarget::Previous] {
-                let both = against.apply(&query, Some(before));
-                assert!(both.compared_query().is_some(), "{link}: {against:?}");
-                assert_eq!(ComparisonTarget::current(&both, Some(before)), Some(against), "{link}");
+            for target in [ComparisonTarget::StorageCheck, service, ComparisonTarget::Previous] {
+                let both = target.apply(&query, Some(before));
+                assert!(both.compared_query().is_some(), "{url}: {target:?}");
+                assert_eq!(ComparisonTarget::current(&both, Some(before)), Some(target), "{url}");
             }
         }
     }
 
     #[test]
-    fn a_run_from_a_link_is_none_of_the_offers() {
+    fn arbitrary_or_missing_comparison_matches_no_target() {
         let query = Query::parse("compare=lease:6").0;
         assert_eq!(ComparisonTarget::current(&query, None), None);
         assert_eq!(ComparisonTarget::current(&Query::default(), None), None);

@@ -1,4 +1,4 @@
-//! Lengths of time as links write them.
+//! Parsing and printing of durations.
 
 use locksim_model::Duration;
 
@@ -6,15 +6,17 @@ pub const MICROS_PER_SECOND: u64 = 1_000_000;
 
 pub const MICROS_PER_MILLI: u64 = 1_000;
 
-/// Reads a length of time: `90`, `500ms`, `5m`, `1h30m`, `1d`. The page's own `20 min 1 s` is read too.
+/// Parses a duration such as `90`, `500ms`, `5m`, `1h30m` or `1d`. The display format, such as `20
+/// min 1 s`, is also accepted.
 pub fn parse_duration(text: &str) -> Option<Duration> {
     parse_decimal(text, MICROS_PER_SECOND)
         .or_else(|| parse_units(text, u64::MAX))
         .map(Duration::from_micros)
 }
 
-/// Reads numbers with ever smaller units, all below `above`. Both that and the sum are microseconds.
-fn parse_units(text: &str, above: u64) -> Option<u64> {
+/// Parses numbers with strictly decreasing units, all smaller than `unit_limit`, and returns their
+/// sum. Both the limit and the result are in microseconds.
+fn parse_units(text: &str, unit_limit: u64) -> Option<u64> {
     let is_letter = |it: char| it.is_ascii_alphabetic();
     let (number, rest) = text.split_at(text.find(is_letter)?);
     let (name, rest) = rest.split_at(rest.find(|it| !is_letter(it)).unwrap_or(rest.len()));
@@ -26,23 +28,23 @@ fn parse_units(text: &str, above: u64) -> Option<u64> {
         "d" => (MICROS_PER_SECOND, 86_400),
         _ => return None,
     };
-    let size = Some(unit * factor).filter(|size| *size < above)?;
+    let size = Some(unit * factor).filter(|size| *size < unit_limit)?;
     let smaller = if rest.is_empty() { 0 } else { parse_units(rest.trim_start(), size)? };
     parse_decimal(number.trim_end(), unit)?.checked_mul(factor)?.checked_add(smaller)
 }
 
-/// From this length on, people read minutes and hours.
+/// The shortest duration that is displayed in minutes and hours.
 pub const MINUTES_THRESHOLD: Duration = Duration::from_secs(120);
 
-/// Writes a length for people: "8.25 s", "90 s", "10 min", "24 h 0.02 s". Every length on the page
-/// comes from here, and [`parse_duration`] reads them all.
-pub fn humanize_duration(length: Duration) -> String {
+/// Formats a duration for display: "8.25 s", "90 s", "10 min", "24 h 0.02 s". All durations on the
+/// page use this format, and [`parse_duration`] accepts it.
+pub fn humanize_duration(duration: Duration) -> String {
     const MINUTE: u64 = 60 * MICROS_PER_SECOND;
-    if length < MINUTES_THRESHOLD {
-        return format!("{length} s");
+    if duration < MINUTES_THRESHOLD {
+        return format!("{duration} s");
     }
     let (minutes, rest) =
-        (length.as_micros() / MINUTE, Duration::from_micros(length.as_micros() % MINUTE));
+        (duration.as_micros() / MINUTE, Duration::from_micros(duration.as_micros() % MINUTE));
     let whole =
         [(minutes / 60, "h"), (minutes % 60, "min")].into_iter().filter(|(count, _)| *count > 0);
     let seconds = (!rest.is_zero()).then(|| format!("{rest} s"));
@@ -53,18 +55,19 @@ pub fn humanize_duration(length: Duration) -> String {
         .join(" ")
 }
 
-/// Writes a length for a link, in seconds. Whole minutes and hours above five minutes get their unit.
-pub fn print_duration(length: Duration) -> String {
+/// Prints a duration for a URL, in seconds. Above five minutes, whole minutes and hours use the
+/// units `m` and `h`.
+pub fn print_duration(duration: Duration) -> String {
     const MINUTE: u64 = 60 * MICROS_PER_SECOND;
-    match (length.as_micros() / MINUTE, length.as_micros() % MINUTE) {
+    match (duration.as_micros() / MINUTE, duration.as_micros() % MINUTE) {
         (minutes @ 6.., 0) if minutes % 60 == 0 => format!("{}h", minutes / 60),
         (minutes @ 6.., 0) => format!("{minutes}m"),
-        _ => length.to_string(),
+        _ => duration.to_string(),
     }
 }
 
-/// Reads a decimal number and returns it times `unit`, which is a power of ten. Decimals beyond
-/// that are cut off.
+/// Parses a decimal number and multiplies it by `unit`, which must be a power of ten. Any remaining
+/// fraction is truncated.
 pub fn parse_decimal(text: &str, unit: u64) -> Option<u64> {
     let (whole, decimals) = text.split_once('.').unwrap_or((text, ""));
     let all_digits = whole.bytes().chain(decimals.bytes()).all(|byte| byte.is_ascii_digit());

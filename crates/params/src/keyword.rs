@@ -1,4 +1,4 @@
-//! The keywords that stand for enum variants in URLs and in machine-readable output.
+//! The keywords that represent enum variants in URLs and in machine-readable output.
 
 use locksim_model::{
     Anchor, ClockDirection, FaultKind, OutageMode, OutcomeClass, Property, ReleaseMode,
@@ -13,23 +13,23 @@ pub trait Keyword: Copy + 'static {
     /// Returns the keyword of this variant.
     fn keyword(self) -> &'static str;
 
-    /// Returns the variant that `word` stands for, if any. The match is case-sensitive.
-    fn from_keyword(word: &str) -> Option<Self>;
+    /// Returns the variant that has this keyword, if any. The match is case-sensitive.
+    fn from_keyword(keyword: &str) -> Option<Self>;
 }
 
 /// Implements [`Keyword`] for an existing enum. The compiler rejects a list that misses a variant.
 #[macro_export]
 macro_rules! impl_keyword {
-    ($name:ident { $($variant:ident = $word:literal,)+ }) => {
+    ($name:ident { $($variant:ident = $keyword:literal,)+ }) => {
         impl $crate::Keyword for $name {
-            const KEYWORDS: &'static [&'static str] = &[$($word),+];
+            const KEYWORDS: &'static [&'static str] = &[$($keyword),+];
 
             fn keyword(self) -> &'static str {
-                match self { $($name::$variant => $word,)+ }
+                match self { $($name::$variant => $keyword,)+ }
             }
 
-            fn from_keyword(word: &str) -> Option<$name> {
-                match word { $($word => Some($name::$variant),)+ _ => None }
+            fn from_keyword(keyword: &str) -> Option<$name> {
+                match keyword { $($keyword => Some($name::$variant),)+ _ => None }
             }
         }
     };
@@ -38,7 +38,7 @@ macro_rules! impl_keyword {
 /// Defines a fieldless enum that implements [`Keyword`] and lists its variants in a constant `ALL`.
 #[macro_export]
 macro_rules! keyword_enum {
-    ($(#[$meta:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $word:literal,)+ }) => {
+    ($(#[$meta:meta])* $name:ident { $($(#[$doc:meta])* $variant:ident = $keyword:literal,)+ }) => {
         $(#[$meta])*
         #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
         pub enum $name { $($(#[$doc])* $variant,)+ }
@@ -48,7 +48,7 @@ macro_rules! keyword_enum {
             pub const ALL: &'static [$name] = &[$($name::$variant),+];
         }
 
-        $crate::impl_keyword!($name { $($variant = $word,)+ });
+        $crate::impl_keyword!($name { $($variant = $keyword,)+ });
     };
 }
 

@@ -1,10 +1,11 @@
 //! URL parameters, scenarios and client libraries, resolved to a [`Setup`](locksim_model::Setup).
 //!
-//! The query string is the page's public interface and its whole state. [`schema`] defines every key
-//! once, for parsing, printing, the documentation and the ranges of the controls.
+//! The query string is the page's public interface and holds its entire state. [`schema`] defines
+//! each key once, for parsing, printing, the documentation and the ranges of the controls.
 //!
-//! [`Params`] has one unvalidated field for each key. Only [`Resolved`] has a setup, so validation
-//! cannot be skipped, and it converts the witnesses that the model finds back into query strings:
+//! [`Params`] has one unvalidated field per key. A setup is only available from [`Resolved`], so
+//! validation cannot be skipped. `Resolved` also converts the model's witnesses back into query
+//! strings:
 //!
 //! ```
 //! use locksim_model::limits::Limits;
@@ -13,7 +14,7 @@
 //! let (query, notices) = Query::parse("service=redis&lease=10&work=4");
 //! assert!(notices.is_empty());
 //! let limits = Limits::of(query.run().setup());
-//! let witness = query.run().query_for(&limits.pause.witness).expect("it is within the ranges");
+//! let witness = query.run().query_for(&limits.pause.witness).expect("witness is in range");
 //! assert_eq!(Query::parse(&witness).0.run().setup(), &limits.pause.witness);
 //! ```
 
@@ -70,20 +71,20 @@ pub use validation::{Conflict, storage_policies};
 use crate::alias::Scope;
 use crate::library::LibraryId;
 
-/// The longest query that is read, in bytes.
+/// The maximum length of a query string that is parsed, in bytes.
 pub const MAX_QUERY_LEN: usize = 64 * 1024;
 
-/// The longest query that is printed in full, in bytes. Some programs that pass links on do not accept
-/// longer ones.
+/// The length in bytes above which a printed query is abbreviated, because some applications cannot
+/// handle longer URLs.
 pub const MAX_PRINTED_LEN: usize = 2_000;
 
-/// How many mistakes in a link get a notice of their own. One more notice counts the rest.
+/// The maximum number of individual notices for a query. One additional notice counts the rest.
 const MAX_NOTICES: usize = 8;
 
 keyword_enum! {
-    /// The colours of the page.
+    /// The page's color theme.
     ThemeChoice {
-        /// As the reader's system is set.
+        /// Follows the user's system setting.
         Auto = "auto",
         /// Dark on light.
         Light = "light",
@@ -92,53 +93,54 @@ keyword_enum! {
     }
 }
 
-/// How a run is shown. None of this changes the run itself.
+/// Display options, none of which affect the run itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
-    /// Whether the link has the old key `embed`. `assets/start.js` then opens `v1/`, which shows
+    /// Whether the URL has the legacy key `embed`, which makes `assets/start.js` open `v1/` to show
     /// only the figure.
     pub embed: bool,
-    /// The colours.
+    /// The color theme.
     pub theme: ThemeChoice,
-    /// The moment that is shown, as the time since the run began. A run that ends earlier is shown
-    /// at its end.
+    /// The cursor position, as an offset from the start of the run. If the run ends earlier, its
+    /// final state is shown.
     pub time: Duration,
-    /// The settings of a second run, which is shown below this one; see [`Query::compared_query`].
+    /// The parameters of a second run, shown below this one; see [`Query::compared_query`].
     pub compare: Option<Params>,
-    /// Which controls an embedded figure has.
+    /// The controls of an embedded figure.
     pub controls: Controls,
-    /// A question about the run. The run stops there until the reader has answered it.
+    /// A question about the run. Playback stops at the question until the user answers it.
     pub quiz: Option<Quiz>,
-    /// What is asked about many runs like this one.
+    /// The analysis to open below the run, such as a fault search.
     pub analysis: Option<AnalysisRequest>,
-    /// Whether the reader asks to see only what A knows; see [`View::is_client_view`].
+    /// Whether the user requested the client view; see [`ViewOptions::is_client_view`].
     pub client_view: bool,
-    /// Whether the run fills the screen, for a lecture.
+    /// Whether the run is shown in full-screen presentation mode.
     pub present: bool,
-    /// The number of the exercise that the run answers, from 1. Zero: none.
+    /// The 1-based number of the exercise that the run answers, or 0 for none.
     pub exercise: u8,
-    /// Whether the answer to that exercise is that it cannot be done.
+    /// Whether the user's answer is that the exercise has no solution.
     pub impossible: bool,
 }
 
 impl ViewOptions {
-    /// Whether only what A knows is shown. A question and an exercise are about the whole run.
+    /// Returns whether only what client A knows is shown. Quizzes and exercises disable the client
+    /// view because they are about the whole run.
     pub fn is_client_view(self) -> bool {
         self.client_view && self.quiz.is_none() && self.exercise == 0
     }
 
-    /// The same view on the whole page: without the quiz and the settings of an embedded figure.
+    /// Returns these options for the full page, without the quiz and the embedding options.
     pub fn for_full_page(self) -> ViewOptions {
         ViewOptions { embed: false, controls: Controls::default(), quiz: None, ..self }
     }
 }
 
-/// Everything that a query string says, before validation.
+/// The unvalidated contents of a query string.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Query {
-    /// The settings of the run as they were entered; see [`Query::resolve`].
+    /// The run's parameters as they were entered; see [`Query::resolve`].
     pub params: Params,
-    /// How it is shown.
+    /// The display options.
     pub view: ViewOptions,
 }
 
@@ -169,9 +171,10 @@ impl From<Params> for Query {
 }
 
 impl Query {
-    /// Parses and validates a query string, with or without its question mark.
+    /// Parses and validates a query string, with or without the leading question mark.
     ///
-    /// A key with a wrong value keeps its default and gets a notice. The other keys still count.
+    /// A key with an invalid value keeps its default and produces a notice. The other keys still
+    /// apply.
     pub fn parse(text: &str) -> (ResolvedQuery, Vec<Notice>) {
         let (query, notices) = Query::parse_unresolved(text);
         (query.resolve(), notices)
@@ -182,12 +185,12 @@ impl Query {
         if text.len() > MAX_QUERY_LEN {
             return (Query::default(), vec![Notice::TooLong]);
         }
-        // Other keys override the defaults of a library, wherever they stand.
+        // Look up the library first, because other keys override its defaults regardless of order.
         let library = form_urlencoded::parse(text.as_bytes())
             .filter(|(name, _)| name == schema::LIBRARY.name)
             .last();
-        let mut reader = QueryParser::new(default_query(
-            library.and_then(|(_, word)| LibraryId::from_keyword(&word)),
+        let mut parser = QueryParser::new(default_query(
+            library.and_then(|(_, keyword)| LibraryId::from_keyword(&keyword)),
         ));
         let (mut fencing, mut compare) = (None, None);
         for (name, value) in form_urlencoded::parse(text.as_bytes()) {
@@ -204,95 +207,99 @@ impl Query {
                                 allowed,
                                 String::new(),
                             );
-                            reader.notices.push(notice);
+                            parser.notices.push(notice);
                         }
                     }
                 }
                 None if name == schema::COMPARE => {
-                    reader.mark_seen(schema::COMPARE);
+                    parser.mark_seen(schema::COMPARE);
                     compare = Some(value);
                 }
-                None => reader.notices.push(Notice::unknown_key(&name)),
-                Some(key) => reader.parse_key(key, &value),
+                None => parser.notices.push(Notice::unknown_key(&name)),
+                Some(key) => parser.parse_key(key, &value),
             }
         }
         match fencing {
-            Some(_) if reader.has_seen("storage") => {
-                reader.notices.push(Notice::FencingAliasIgnored)
+            Some(_) if parser.has_seen("storage") => {
+                parser.notices.push(Notice::FencingAliasIgnored)
             }
-            Some(true) => reader.query.params.storage = StorageCheckKind::Fencing,
+            Some(true) => parser.query.params.storage = StorageCheckKind::Fencing,
             Some(false) | None => {}
         }
-        reader.validate();
-        // An exercise with the default run stands for its start. A link that spells this run out
-        // means it as an answer.
-        let names_run = KEYS.iter().any(|key| key.affects_run() && reader.has_seen(key.name));
-        if reader.query.view.exercise > 0 && names_run && reader.query.params == Params::default() {
-            reader.query.params = *Resolved::default().to_custom().params();
+        parser.validate();
+        // An exercise with the default run means "open the exercise's starting run". If the URL
+        // sets the default run explicitly, it is an answer, so convert it to a custom run.
+        let has_run_keys = KEYS.iter().any(|key| key.affects_run() && parser.has_seen(key.name));
+        if parser.query.view.exercise > 0
+            && has_run_keys
+            && parser.query.params == Params::default()
+        {
+            parser.query.params = *Resolved::default().to_custom().params();
         }
-        let QueryParser { mut query, mut notices, .. } = reader;
+        let QueryParser { mut query, mut notices, .. } = parser;
         query.params.library = query.params.library().map(|it| it.id);
         if let Some(text) = compare {
-            let wrong = query.parse_comparison(&text).into_iter();
-            notices.extend(wrong.map(|notice| Notice::InCompare(notice.into())));
+            let errors = query.parse_comparison(&text).into_iter();
+            notices.extend(errors.map(|notice| Notice::InCompare(notice.into())));
         }
-        let left_out = notices.len().saturating_sub(MAX_NOTICES);
-        if left_out > 0 {
+        let omitted = notices.len().saturating_sub(MAX_NOTICES);
+        if omitted > 0 {
             notices.truncate(MAX_NOTICES);
-            notices.push(Notice::Omitted(left_out));
+            notices.push(Notice::Omitted(omitted));
         }
         (query, notices)
     }
 
-    /// The same query, with the settings that its runs really use.
+    /// Returns this query with the parameters that its runs actually use.
     fn normalized(&self) -> Query {
         let compare = self.compared_query().map(|other| other.params);
         Query { params: self.params.normalized(), view: ViewOptions { compare, ..self.view } }
     }
 
-    /// The text of the shortest query that stands for the same, without a question mark. No
-    /// character in it needs escaping.
+    /// Returns the shortest equivalent query string, without the leading question mark. The result
+    /// never needs percent-encoding.
     ///
-    /// Settings that make no difference now are kept, because they may after another choice. Only a
-    /// link that would get too long leaves them out. If it is still too long, it also shortens the
-    /// words of its faults.
+    /// Settings that currently have no effect are kept, because a later change may make them
+    /// relevant. They are dropped only if the result would exceed [`MAX_PRINTED_LEN`]. If it is
+    /// still too long, the fault keywords are abbreviated as well.
     pub fn print(&self) -> String {
-        let link = self.print_with(ValueKind::print, false);
-        if link.len() <= MAX_PRINTED_LEN {
-            return link;
+        let text = self.print_with(ValueKind::print, false);
+        if text.len() <= MAX_PRINTED_LEN {
+            return text;
         }
-        let link = self.print_with(ValueKind::print, true);
-        if link.len() <= MAX_PRINTED_LEN {
-            link
+        let text = self.print_with(ValueKind::print, true);
+        if text.len() <= MAX_PRINTED_LEN {
+            text
         } else {
             self.print_with(ValueKind::print_abbreviated, true)
         }
     }
 
-    /// Writes the query, each value with `print`. If `lean`, it leaves out keys that make no
-    /// difference.
-    fn print_with(&self, print: fn(&ValueKind, Value) -> String, lean: bool) -> String {
-        let settled = self.normalized();
-        let defaults = default_query(settled.params.library);
-        let runs = [Some(settled.params), settled.view.compare];
-        let matters = |key: &Key| runs.iter().flatten().any(|params| (key.is_relevant)(params));
-        let given = KEYS.iter().filter(|key| !lean || matters(key)).filter_map(|key| {
-            let value = (key.get)(&settled);
-            (value != (key.get)(&defaults))
-                .then(|| [key.name, "=", &print(&key.kind, value)].concat())
-        });
+    /// Prints the query, formatting each value with `print`. If `relevant_only` is set, keys that
+    /// have no effect are omitted.
+    fn print_with(&self, print: fn(&ValueKind, Value) -> String, relevant_only: bool) -> String {
+        let normalized = self.normalized();
+        let defaults = default_query(normalized.params.library);
+        let runs = [Some(normalized.params), normalized.view.compare];
+        let is_relevant = |key: &Key| runs.iter().flatten().any(|params| (key.is_relevant)(params));
+        let pairs =
+            KEYS.iter().filter(|key| !relevant_only || is_relevant(key)).filter_map(|key| {
+                let value = (key.get)(&normalized);
+                (value != (key.get)(&defaults))
+                    .then(|| [key.name, "=", &print(&key.kind, value)].concat())
+            });
         let other = self.compared_query().map(|other| {
-            let differences = settled.differing_keys(&other).map(|key| {
+            let differences = normalized.differing_keys(&other).map(|key| {
                 let value = (key.get)(&other);
                 [key.name, ":", &print(&key.kind, value)].concat()
             });
             [schema::COMPARE, "=", &differences.collect::<Vec<String>>().join(";")].concat()
         });
-        given.chain(other).collect::<Vec<String>>().join("&")
+        pairs.chain(other).collect::<Vec<String>>().join("&")
     }
 }
 
-/// What the keys that a link leaves out stand for.
+/// Returns the values of the keys that a URL omits, which depend on the selected library.
 fn default_query(library: Option<LibraryId>) -> Query {
     Params { library: None, ..library.map(LibraryId::default_params).unwrap_or_default() }.into()
 }
@@ -308,7 +315,7 @@ mod tests {
     }
 
     #[test]
-    fn an_empty_query_is_the_default_run() {
+    fn empty_query_is_default_run() {
         for text in ["", "?", "&&", "?&="] {
             assert_eq!(Query::parse(text), (ResolvedQuery::default(), Vec::new()), "{text}");
         }
@@ -316,7 +323,7 @@ mod tests {
     }
 
     #[test]
-    fn numbers_may_have_decimals() {
+    fn accepts_decimal_numbers() {
         let (query, notices) = Query::parse("?lease=0.75&latency=2.5&pause=8.000&work=0.3333339");
         assert!(notices.is_empty(), "{notices:?}");
         assert_eq!(query.params.lease, Duration::from_millis(750));
@@ -325,35 +332,35 @@ mod tests {
     }
 
     #[test]
-    fn a_bad_value_is_named_with_what_is_allowed_and_the_rest_stands() {
+    fn invalid_value_is_reported_and_other_keys_apply() {
         let (query, _) = Query::parse("service=zookeeper&lease=1e9");
         assert_eq!(query.params.service, ServiceKind::ZooKeeper);
         assert_eq!(query.params.lease, Params::default().lease);
-        let said = notices("service=zookeeper&lease=1e9");
+        let messages = notices("service=zookeeper&lease=1e9");
         assert_eq!(
-            said,
+            messages,
             [
-                "lease=1e9 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h. 5 is used."
+                "Invalid value for lease: 1e9. Expected none, or 0.5 to 48h (in seconds, or with the unit ms, s, m or h). Using 5."
             ]
         );
-        let said = notices("service=paxos");
+        let messages = notices("service=paxos");
         assert_eq!(
-            said,
-            ["service=paxos is not possible: it takes etcd, zookeeper, redis, redlock, \
+            messages,
+            ["Invalid value for service: paxos. Expected etcd, zookeeper, redis, redlock, \
               chubby, kubernetes, postgres, shedlock or consul. \
-              etcd is used."]
+              Using etcd."]
         );
     }
 
     #[test]
-    fn an_unknown_key_is_named_and_long_text_is_cut() {
-        assert_eq!(notices("colour=red"), ["There is no key colour. It is left out."]);
+    fn unknown_key_is_reported_and_truncated() {
+        assert_eq!(notices("color=red"), ["Unknown key: color. Ignoring it."]);
         let long = notices(&format!("{}=1", "ä".repeat(500)));
         assert!(long[0].chars().count() < 100, "{long:?}");
     }
 
     #[test]
-    fn fencing_stands_for_storage_which_wins_over_it() {
+    fn fencing_alias_sets_storage_unless_storage_is_given() {
         assert_eq!(Query::parse("fencing=on").0.params.storage, StorageCheckKind::Fencing);
         assert_eq!(Query::parse("fencing=on").0.print(), "storage=fencing");
         let (query, notices) = Query::parse("fencing=on&storage=any");
@@ -362,7 +369,7 @@ mod tests {
     }
 
     #[test]
-    fn fencing_without_a_token_is_explained_and_the_link_without_it_is_printed() {
+    fn fencing_without_tokens_is_reported_and_dropped() {
         let (query, notices) = Query::parse("service=redlock&storage=fencing");
         let (storage, service) = (StorageCheckKind::Fencing, ServiceKind::Redlock);
         assert_eq!(notices, [Notice::UnsupportedPolicy { storage, service }]);
@@ -371,7 +378,7 @@ mod tests {
     }
 
     #[test]
-    fn a_query_that_is_too_long_is_not_read() {
+    fn rejects_query_over_64_kib() {
         let long = "a".repeat(MAX_QUERY_LEN + 1);
         assert_eq!(Query::parse(&long), (ResolvedQuery::default(), vec![Notice::TooLong]));
     }

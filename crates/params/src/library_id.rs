@@ -1,12 +1,13 @@
-//! The identifiers of the client libraries. They are separate from the catalog in
-//! [`library`](crate::library), which depends on the parameters and the schema that use them.
+//! The client library identifiers. They are separate from the catalog in
+//! [`library`](crate::library) to avoid a dependency cycle: the catalog depends on the parameters
+//! and the schema, which use these identifiers.
 
 use crate::{Keyword, keyword_enum};
 
 keyword_enum! {
     /// A client library in the catalog. Its keyword is the value of the URL key `library`.
     LibraryId {
-        /// The leader election of Kubernetes' client-go.
+        /// Leader election in Kubernetes' client-go.
         ClientGo = "client-go",
         /// The `concurrency` package of etcd's Go client.
         Etcd = "etcd",
@@ -34,7 +35,7 @@ pub(crate) const NONE_KEYWORD: &str = "none";
 
 /// All values of the key `library`.
 pub(crate) static KEYWORDS: [&str; LibraryId::KEYWORDS.len() + 1] = {
-    let mut words = [NONE_KEYWORD; LibraryId::KEYWORDS.len() + 1];
-    words.split_at_mut(1).1.copy_from_slice(LibraryId::KEYWORDS);
-    words
+    let mut keywords = [NONE_KEYWORD; LibraryId::KEYWORDS.len() + 1];
+    keywords.split_at_mut(1).1.copy_from_slice(LibraryId::KEYWORDS);
+    keywords
 };

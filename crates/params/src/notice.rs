@@ -1,4 +1,4 @@
-//! The messages about mistakes in a link.
+//! Messages about problems in a query string.
 
 use std::fmt;
 
@@ -9,36 +9,36 @@ use super::schema::{COMPARE, STORAGE};
 use super::validation::Conflict;
 use crate::Keyword;
 
-/// How many characters of a wrong key or value a notice repeats.
+/// The maximum number of characters of an invalid key or value that a notice quotes.
 const MAX_QUOTED_CHARS: usize = 40;
 
-/// A part of a query that is not taken as it is.
+/// A report that part of a query was ignored or replaced.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notice {
-    /// There is no such key.
+    /// The key does not exist.
     UnknownKey {
-        /// The key, shortened.
+        /// The key, truncated if it is long.
         key: String,
     },
-    /// A key does not take this value.
+    /// The value is malformed or out of range for its key.
     InvalidValue {
         /// The key.
         key: &'static str,
-        /// The value, shortened.
+        /// The value, truncated if it is long.
         value: String,
-        /// Which values the key takes, in words.
+        /// A description of the allowed values.
         allowed: String,
-        /// What is used instead; empty, if nothing is.
+        /// The value that is used instead, or an empty string if there is none.
         fallback: String,
     },
-    /// An entry of the list of faults makes no sense.
+    /// An entry in the fault list is malformed, out of range or over the list's capacity.
     InvalidFault {
-        /// Its place in the list, from 1.
+        /// The entry's 1-based position in the list.
         position: usize,
-        /// The entry, shortened.
+        /// The entry, truncated if it is long.
         entry: String,
     },
-    /// An entry of the list of faults needs a client or a server that does not take part.
+    /// An entry in the fault list targets a client or server that is not part of the run.
     MissingFaultTarget {
         /// The entry.
         entry: String,
@@ -50,34 +50,34 @@ pub enum Notice {
     },
     /// Both `storage` and its alias `fencing` were given.
     FencingAliasIgnored,
-    /// The storage should check something that locks of this service do not have.
+    /// The storage check requires something that the lock service does not provide.
     UnsupportedPolicy {
-        /// What it should check.
+        /// The requested storage check.
         storage: StorageCheckKind,
-        /// The service.
+        /// The lock service.
         service: ServiceKind,
     },
-    /// A setting makes no sense with the others.
+    /// A setting conflicts with the other settings.
     ConflictingValue {
-        /// Which, and why.
+        /// The conflicting setting.
         conflict: Conflict,
-        /// Its value.
+        /// The requested value.
         value: String,
-        /// What is used instead.
+        /// The value that is used instead.
         fallback: String,
     },
-    /// The link asks for the map of two settings, which the page does not have any more.
+    /// The URL requests the map of two settings, a feature that has been removed.
     MapRemoved,
-    /// A mistake in the settings of the second run, in `compare`.
+    /// A problem in the value of `compare`, which describes the second run.
     InCompare(Box<Notice>),
-    /// How many more mistakes there are.
+    /// The number of further notices that were omitted.
     Omitted(usize),
-    /// The query is longer than [`LONGEST`](super::LONGEST), so it was not read.
+    /// The query is longer than [`MAX_QUERY_LEN`](super::MAX_QUERY_LEN), so it was ignored.
     TooLong,
 }
 
 impl Notice {
-    /// Returns the notice for a key that does not exist. A long key is shortened.
+    /// Returns the notice for an unknown key. A long key is truncated.
     pub fn unknown_key(key: &str) -> Notice {
         Notice::UnknownKey { key: truncate(key) }
     }
@@ -86,7 +86,8 @@ impl Notice {
         Notice::InvalidFault { position, entry: truncate(entry) }
     }
 
-    /// Returns the notice for an invalid value. `used` is the replacement, or empty if there is none.
+    /// Returns the notice for an invalid value. `fallback` is the replacement value, or an empty
+    /// string if there is none.
     pub fn invalid_value(
         key: &'static str,
         value: &str,
@@ -105,12 +106,13 @@ fn truncate(text: &str) -> String {
 }
 
 impl Notice {
-    /// Whether the author of the link has made a mistake. An old link that once worked has none.
+    /// Returns whether the notice reports a mistake in the URL. Using a removed feature is not a
+    /// mistake, because the URL used to work.
     pub fn is_error(&self) -> bool {
         *self != Notice::MapRemoved
     }
 
-    /// The key whose value is wrong, if the notice is about one.
+    /// Returns the key whose value was rejected, if the notice is about one.
     pub fn key(&self) -> Option<&'static str> {
         match self {
             Notice::InvalidValue { key, .. } => Some(key),
@@ -128,89 +130,90 @@ impl Notice {
         }
     }
 
-    /// What is wrong, and what is allowed.
+    /// Describes the problem and what is allowed, without the fallback.
     pub fn message(&self) -> String {
         match self {
-            Notice::UnknownKey { key } => format!("There is no key {key}."),
+            Notice::UnknownKey { key } => format!("Unknown key: {key}."),
             Notice::InvalidValue { key, value, allowed, .. } => {
-                format!("{key}={value} is not possible: it takes {allowed}.")
+                let value = if value.is_empty() { "(empty)" } else { value.as_str() };
+                format!("Invalid value for {key}: {value}. Expected {allowed}.")
             }
             Notice::InvalidFault { position, entry } => format!(
-                "Entry {position} of faults, {entry}, is not possible: entries are {}.",
+                "Invalid entry {position} in faults: {entry}. Expected {}.",
                 faults::describe_syntax()
             ),
-            Notice::MissingFaultTarget { entry } => format!(
-                "{entry} in faults needs a client or a server that does not take part in this run."
-            ),
-            Notice::DuplicateKey { key } => format!("{key} is given more than once."),
-            Notice::FencingAliasIgnored => "Both storage and fencing are given.".into(),
+            Notice::MissingFaultTarget { entry } => {
+                format!("The fault {entry} targets a client or server that is not in this run.")
+            }
+            Notice::DuplicateKey { key } => format!("Duplicate key: {key}."),
+            Notice::FencingAliasIgnored => "Both storage and fencing are set.".into(),
             Notice::UnsupportedPolicy { storage, service } => {
-                let lacks = match storage {
+                let reason = match storage {
                     StorageCheckKind::Transaction => "whose lock is not in an SQL database",
                     StorageCheckKind::LockValue => "whose clients have no lock value",
                     StorageCheckKind::Unchecked
                     | StorageCheckKind::Fencing
                     | StorageCheckKind::Conditional
-                    | StorageCheckKind::IdempotencyKey => "which hands out no fencing token",
+                    | StorageCheckKind::IdempotencyKey => "which issues no fencing tokens",
                 };
                 let (storage, service) = (storage.keyword(), service.keyword());
-                format!("storage={storage} is not possible with service={service}, {lacks}.")
+                format!("Cannot use storage={storage} with service={service}, {reason}.")
             }
             Notice::ConflictingValue { conflict, value, .. } => {
-                let why = match conflict {
-                    Conflict::Lease => "every lock of this service expires. It needs service=redis",
+                let reason = match conflict {
+                    Conflict::Lease => {
+                        "this service’s locks always expire. It requires service=redis"
+                    }
                     Conflict::Storage if value == StorageCheckKind::IdempotencyKey.keyword() => {
-                        "only a scheduled job has an idempotency key. It needs workload=cron"
+                        "only a scheduled job has an idempotency key. It requires workload=cron"
                     }
                     Conflict::Storage => {
-                        "a scheduled job reads nothing. It takes any, fencing or idempotent"
+                        "a scheduled job does not read before it writes. Expected any, fencing or idempotent"
                     }
-                    Conflict::Every => "only a scheduled job has a period. It needs workload=cron",
+                    Conflict::Every => {
+                        "only a scheduled job has a period. It requires workload=cron"
+                    }
                     Conflict::Unlock => {
-                        "a leader keeps its lock, and so does storage=transaction. It takes confirmed"
+                        "a leader or a transaction holds its lock until it ends. Expected confirmed"
                     }
-                    Conflict::Hold => "a leader keeps its lock. It needs workload=update or cron",
-                    Conflict::Renew => "a leader always renews. It takes auto or on",
+                    Conflict::Hold => {
+                        "a leader holds its lock indefinitely. It requires workload=update or cron"
+                    }
+                    Conflict::Renew => "a leader always renews its lease. Expected auto or on",
                     Conflict::Interval | Conflict::Deadline => {
-                        "no holder renews. It needs a lease and renew=on"
+                        "no client renews its lease. It requires a lease and renew=on"
                     }
                 };
-                format!("{}={value} is not possible here: {why}.", conflict.keyword())
+                format!("Cannot use {}={value} because {reason}.", conflict.keyword())
             }
             Notice::MapRemoved => {
-                "ask=map: the map was removed. Check my lock shows the limits of a lock.".into()
+                "ask=map: the map was removed. Use “Check my lock” to see a lock’s limits.".into()
             }
             Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.message()),
-            Notice::Omitted(1) => "One more part of the link was not taken as it is.".into(),
-            Notice::Omitted(count) => {
-                format!("{count} more parts of the link were not taken as they are.")
-            }
+            Notice::Omitted(1) => "The URL has one more problem.".into(),
+            Notice::Omitted(count) => format!("The URL has {count} more problems."),
             Notice::TooLong => {
-                format!(
-                    "The link is longer than {} KiB and was not read.",
-                    super::MAX_QUERY_LEN / 1024
-                )
+                format!("The URL exceeds {} KiB and was ignored.", super::MAX_QUERY_LEN / 1024)
             }
         }
     }
 
-    /// What the page does instead.
+    /// Describes what the page does instead.
     fn fallback_message(&self) -> Option<String> {
         match self {
             Notice::UnknownKey { .. }
             | Notice::InvalidFault { .. }
-            | Notice::MissingFaultTarget { .. } => Some("It is left out.".into()),
-            Notice::InvalidValue { fallback: used, .. }
-            | Notice::ConflictingValue { fallback: used, .. } => {
-                (!used.is_empty()).then(|| format!("{used} is used."))
+            | Notice::MissingFaultTarget { .. } => Some("Ignoring it.".into()),
+            Notice::InvalidValue { fallback, .. } | Notice::ConflictingValue { fallback, .. } => {
+                (!fallback.is_empty()).then(|| format!("Using {fallback}."))
             }
-            Notice::DuplicateKey { .. } => Some("The last one counts.".into()),
-            Notice::FencingAliasIgnored => Some("storage counts.".into()),
-            Notice::UnsupportedPolicy { .. } => Some("The storage accepts every write.".into()),
+            Notice::DuplicateKey { .. } => Some("Using the last value.".into()),
+            Notice::FencingAliasIgnored => Some("Ignoring fencing.".into()),
+            Notice::UnsupportedPolicy { .. } => Some("Storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback_message(),
-            Notice::MapRemoved => Some("The run is shown without it.".into()),
+            Notice::MapRemoved => Some("Showing the run without the map.".into()),
             Notice::Omitted(_) => None,
-            Notice::TooLong => Some("This is the default run.".into()),
+            Notice::TooLong => Some("Showing the default run.".into()),
         }
     }
 }

@@ -1,8 +1,8 @@
-//! The settings that have no place of their own in the sentence above a picture.
+//! The options: settings that are not part of the sentence above the diagram.
 
 use super::{KEYS, Key, Query, Resolved, schema};
 
-/// What the sentence has a control for.
+/// The keys that have a control in the sentence above the diagram.
 static SENTENCE_KEYS: [&Key; 9] = [
     &schema::SERVICE,
     &schema::WORKLOAD,
@@ -15,13 +15,13 @@ static SENTENCE_KEYS: [&Key; 9] = [
     &schema::FAULTS,
 ];
 
-/// The settings that have a control outside of the sentence.
+/// Returns the keys that have a control outside the sentence.
 pub fn options() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.has_control() && !SENTENCE_KEYS.contains(key))
 }
 
-/// The options that matter for a run and do not have their default, with its library and the times
-/// at which its clients start.
+/// Returns the options that are relevant to a run and differ from their defaults. The keys
+/// `library` and `starts` count as options here.
 pub fn changed_options(run: &Resolved) -> impl Iterator<Item = &'static Key> + use<> {
     let query = Query::from(*run.params());
     let keys = [&schema::LIBRARY].into_iter().chain(options()).chain([&schema::STARTS]);

@@ -1,4 +1,4 @@
-//! The parameters of a link that make its run, one field for each key.
+//! The URL parameters that define a run, with one field per key.
 
 use locksim_model::{
     Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageMode, PollingPolicy, Postgres,
@@ -13,104 +13,105 @@ use super::choices::{
 use super::start_times::StartTimes;
 use crate::library_id::LibraryId;
 
-/// What a link can set, each value on its own. A value that makes no difference now is kept, since
-/// it may after another choice. [`Params::resolve`] makes a run of them.
+/// The unvalidated parameters of a run. A value that currently has no effect is kept, because a
+/// later change may make it relevant. [`Params::resolve`] validates the parameters and builds the
+/// run.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Params {
-    /// The library of the clients. It counts only with its own service: see [`Params::library`].
+    /// The client library. It applies only if `service` matches; see [`Params::library`].
     pub library: Option<LibraryId>,
     /// The lock service.
     pub service: ServiceKind,
-    /// What happens in the run.
+    /// The scenario, which determines the faults.
     pub scenario: Scenario,
-    /// What the storage asks of a write.
+    /// The check that storage applies to each write.
     pub storage: StorageCheckKind,
-    /// Whether fencing tokens go along with reads too.
+    /// Whether clients also send their fencing token with reads.
     pub fence_reads: bool,
-    /// The lease that clients ask for. With [`Duration::FOREVER`], the lock never expires.
+    /// The lease duration that clients request. With [`Duration::FOREVER`], the lock never expires.
     pub lease: Duration,
-    /// How long the scenario's fault lasts.
+    /// The duration of the scenario's fault; see [`Params::pause_meaning`].
     pub pause: Duration,
-    /// The form of the outage in [`Scenario::Outage`].
+    /// How the service fails in [`Scenario::Outage`].
     pub outage_mode: OutageMode,
     /// Whether a holder renews its lease.
     pub renew: RenewalChoice,
-    /// Whether a client looks at its lease right before it writes.
+    /// Whether a client checks its lease immediately before it writes.
     pub check: bool,
-    /// Whether a client stops working as soon as it learns that its lease is over.
+    /// Whether a client aborts its work as soon as it learns that its lease has expired.
     pub abort_on_lease_loss: bool,
-    /// Whether a client begins again if it ends without a confirmed write.
+    /// Whether a client retries if it finishes without a confirmed write.
     pub retry_work: bool,
-    /// How long the work between reading and writing takes.
+    /// The duration of the work between the read and the write.
     pub work: Duration,
-    /// How many clients want the lock.
+    /// The number of clients that contend for the lock.
     pub clients: u8,
-    /// How long a message is on its way, at the least.
+    /// The minimum one-way message latency.
     pub latency: Duration,
-    /// How much longer it may be, at random.
+    /// The maximum random delay that is added to the latency.
     pub jitter: Duration,
-    /// The seed of all random values.
+    /// The seed for all random values.
     pub seed: u32,
     /// The faults of [`Scenario::Custom`].
     pub faults: FaultList,
-    /// How the job of client A differs in [`Scenario::Custom`].
+    /// How client A differs from the other clients in [`Scenario::Custom`].
     pub client_a: ClientABehavior,
-    /// When each client asks for the lock.
+    /// The time at which each client first requests the lock.
     pub starts: StartTimes,
-    /// ZooKeeper's tick.
+    /// ZooKeeper's `tickTime`.
     pub tick: Duration,
-    /// The longest session that ZooKeeper grants. `None`: 20 ticks.
+    /// The maximum session timeout that ZooKeeper grants. `None` means 20 ticks.
     pub max_session: Option<Duration>,
-    /// How long a lock is held back after its holder has failed. `None`: the default of the service.
+    /// How long a lock stays unavailable after its holder fails. `None` uses the service's default.
     pub lock_delay: Option<Duration>,
-    /// How many servers Redlock has: 1, 3, 5 or 7.
+    /// The number of Redlock servers: 1, 3, 5 or 7.
     pub nodes: u8,
-    /// How long a client of Redis or Redlock waits before it asks again, at the least.
+    /// The minimum delay between a polling client's attempts (Redis, Redlock and ShedLock).
     pub retry: Duration,
-    /// After how many tries such a client gives up. `None`: never.
+    /// The maximum number of attempts that a polling client makes. `None` means unlimited.
     pub tries: Option<u32>,
-    /// Whether Redis grants the lock only once in each period of a job.
+    /// Whether Redis grants the lock only once per period of a scheduled job.
     pub once: bool,
-    /// Where a single Redis gets a fencing token from.
+    /// The source of fencing tokens on a single Redis server.
     pub token: TokenSource,
-    /// How a client of a single Redis deletes the key.
+    /// Whether a release checks ownership (Redis, ShedLock and Kubernetes).
     pub release: ReleaseMode,
-    /// How a client of a single Redis gives the key more time.
+    /// How a client renews its key on a single Redis server.
     pub extend: RenewMode,
-    /// Whether a waiter of etcd whose turn has come looks for its own key first.
+    /// Whether an etcd waiter verifies that its own key still exists before it takes over.
     pub recheck: bool,
-    /// How a clock is set.
+    /// Whether clocks are stepped or slewed.
     pub clock: ClockAdjustment,
-    /// How much too fast a clock runs while it is slewed.
+    /// The rate at which a clock gains time while it is slewed.
     pub slew: Ppm,
-    /// How far the replica of a single Redis is behind.
+    /// The replication lag of Redis or of ShedLock's database.
     pub lag: Duration,
-    /// What the storage compares a sequencer of Chubby with.
+    /// How storage validates a Chubby sequencer.
     pub sequencer: SequencerCheck,
-    /// When a server of Redlock that has lost its memory takes part again.
+    /// When a Redis or Redlock server rejoins after losing its data.
     pub restart: RestartMode,
     /// What clients do with the lock.
     pub workload: WorkloadKind,
     /// The period of a scheduled job.
     pub every: Duration,
-    /// How long a client keeps the lock at the least, if it gets to its write.
+    /// The minimum time for which a client holds the lock, provided that it reaches its write.
     pub hold: Duration,
-    /// The time between two renewals. `None`: as the usual library of the service does.
+    /// The renewal interval. `None` uses the default of the service's standard client library.
     pub interval: Option<Duration>,
-    /// How long a holder tries to renew before it gives up, from the start of the first renewal
-    /// that fails. `None`: as the usual library of the service does.
+    /// How long a holder keeps trying to renew before it aborts, measured from the start of the
+    /// first failed renewal. `None` uses the default of the service's standard client library.
     pub deadline: Option<Duration>,
     /// When a client releases the lock.
     pub unlock: ReleaseTiming,
-    /// What becomes of the lock of a client that is shut down.
+    /// Whether a client releases its lock when it is shut down.
     pub shutdown: ShutdownMode,
-    /// Whether ShedLock goes by the clock of the database, and not by those of its clients.
+    /// Whether ShedLock uses the database's clock instead of each client's clock.
     pub db_time: bool,
-    /// How the connections to PostgreSQL are pooled.
+    /// The pooling mode for PostgreSQL connections.
     pub pool: PoolMode,
-    /// How long PostgreSQL keeps the connection of a host that does not answer.
+    /// How long PostgreSQL keeps the connection to an unresponsive host open.
     pub keepalive: Duration,
-    /// Whether a waiter that polls draws the waits that delay its takeover most.
+    /// Whether a polling waiter uses the random backoff delays that postpone its takeover the most.
     pub worst_backoff: bool,
 }
 
@@ -169,7 +170,7 @@ impl Default for Params {
 }
 
 impl Params {
-    /// The lock service with those options that it knows.
+    /// Returns the lock service, configured with the parameters that apply to it.
     pub(super) fn lock_service(&self) -> Service {
         let Params { lease, release, lock_delay, .. } = *self;
         let polling = PollingPolicy {
@@ -177,7 +178,7 @@ impl Params {
             max_attempts: self.tries,
             worst_case_backoff: self.worst_backoff,
         };
-        // A transaction keeps its connection, and needs a replica that is never behind.
+        // A transaction pins its connection, and the model assumes no replication lag for it.
         let is_transaction = self.storage == StorageCheckKind::Transaction;
         match self.service {
             ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: self.recheck }),
@@ -217,7 +218,7 @@ impl Params {
         }
     }
 
-    /// Whether a key that only some services know makes a difference to this one.
+    /// Returns whether a service-specific key applies to the selected service.
     pub fn has_option(&self, option: ServiceOption) -> bool {
         use ServiceOption::*;
         let options: &[ServiceOption] = match self.service {
@@ -236,17 +237,17 @@ impl Params {
         options.contains(&option)
     }
 
-    /// The rules of the lock service.
+    /// Returns the profile of the lock service.
     pub fn profile(&self) -> ServiceProfile {
         self.lock_service().profile()
     }
 
-    /// How the job of client A differs from the others'.
+    /// Returns how client A differs from the other clients in this scenario.
     pub(crate) fn client_a_behavior(&self) -> ClientABehavior {
         match self.scenario {
             Scenario::CheckPause => ClientABehavior::ChecksLease,
             Scenario::Overrun => ClientABehavior::LongWork,
-            // One update would be over before the cut could matter.
+            // A single short update would finish before the partition had any effect.
             Scenario::Partition if !self.workload.repeats() => ClientABehavior::LongWorkWithRenewal,
             Scenario::Custom => self.client_a,
             Scenario::Normal
@@ -264,9 +265,10 @@ impl Params {
         }
     }
 
-    /// How holders renew their lease, unless A's job says otherwise. Never [`Renewal::Auto`].
+    /// Returns how holders renew their lease, unless client A's behavior overrides it. The result
+    /// is never [`RenewalChoice::Auto`].
     pub fn renewal(&self) -> RenewalChoice {
-        // In place of a renewal, a leader checks the connection that has its lock.
+        // On a service without leases, a leader checks its connection instead of renewing.
         if !self.profile().expires()
             && (self.profile().has_lease() || self.workload != WorkloadKind::Leader)
         {
@@ -283,17 +285,18 @@ impl Params {
         }
     }
 
-    /// Whether any holder renews its lease.
+    /// Returns whether any client renews its lease.
     pub(crate) fn has_renewals(&self) -> bool {
         self.renewal() != RenewalChoice::Off
             || self.client_a_behavior() == ClientABehavior::LongWorkWithRenewal
                 && self.profile().expires()
     }
 
-    /// How far the replica is behind. The scenario `failover` strikes as soon as A knows of its
-    /// lock, and there the replica is far enough behind not to know of it.
+    /// Returns the effective replication lag. The `failover` scenario injects its fault as soon as
+    /// A learns that it holds the lock, so the lag is raised until the replica has not yet seen the
+    /// lock.
     fn replica_lag(&self) -> Duration {
-        let unaware = self.latency + self.jitter + Duration::from_millis(1);
-        if self.scenario == Scenario::Failover { self.lag.max(unaware) } else { self.lag }
+        let min_lag = self.latency + self.jitter + Duration::from_millis(1);
+        if self.scenario == Scenario::Failover { self.lag.max(min_lag) } else { self.lag }
     }
 }

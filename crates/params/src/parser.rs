@@ -1,4 +1,4 @@
-//! Reads a link key by key and collects its mistakes.
+//! Parses a query key by key and collects notices about its problems.
 
 use super::choices::Scenario;
 use super::notice::Notice;
@@ -9,34 +9,33 @@ use super::validation::{Conflict, ValidationIssue};
 use super::{Query, faults};
 use crate::Keyword;
 
-/// A question that older links ask.
+/// The value of `ask` that selected the map, a feature that has been removed.
 const LEGACY_MAP_KEYWORD: &str = "map";
 
-/// A query that is being read.
+/// An incremental parser for the keys of a query.
 pub struct QueryParser {
-    /// The query whose value a key keeps if the link gives it a wrong one.
+    /// The query that provides the fallback for a key with an invalid value.
     base: Query,
-    /// What has been read.
+    /// The query parsed so far.
     pub query: Query,
-    /// The keys that were given.
+    /// The keys parsed so far.
     seen_keys: Vec<&'static str>,
-    /// The mistakes so far.
+    /// The problems found so far.
     pub notices: Vec<Notice>,
 }
 
 impl QueryParser {
-    /// A reader that starts from a query and changes only the keys that it reads.
+    /// Creates a parser that starts from `base` and changes only the keys that it parses.
     pub fn new(base: Query) -> QueryParser {
         QueryParser { base, query: base, seen_keys: Vec::new(), notices: Vec::new() }
     }
 
-    /// Whether a key was given.
+    /// Returns whether the query contains `key`.
     pub fn has_seen(&self, key: &str) -> bool {
         self.seen_keys.contains(&key)
     }
 
-    /// Notes that a key was given. If it was given before, there is a notice, and the last value
-    /// counts.
+    /// Records that the query contains `key`, and adds a notice if it is a duplicate.
     pub fn mark_seen(&mut self, key: &'static str) {
         if self.has_seen(key) {
             self.notices.push(Notice::DuplicateKey { key });
@@ -45,7 +44,7 @@ impl QueryParser {
         }
     }
 
-    /// Reads the value of a key.
+    /// Parses and stores the value of a key. For a duplicate key, the last value wins.
     pub fn parse_key(&mut self, key: &'static Key, text: &str) {
         self.mark_seen(key.name);
         if matches!(key.kind, ValueKind::Analysis)
@@ -54,36 +53,38 @@ impl QueryParser {
             return self.notices.push(Notice::MapRemoved);
         }
         if let ValueKind::Faults = key.kind {
-            let (list, wrong) = faults::parse(text);
+            let (list, invalid) = faults::parse(text);
             (key.set)(&mut self.query, Value::Faults(list));
-            self.notices
-                .extend(wrong.iter().map(|&(place, entry)| Notice::invalid_fault(place, entry)));
+            self.notices.extend(
+                invalid.iter().map(|&(position, entry)| Notice::invalid_fault(position, entry)),
+            );
             return;
         }
         if let ValueKind::Controls = key.kind {
-            let (controls, wrong) = Controls::parse(text);
+            let (controls, invalid) = Controls::parse(text);
             (key.set)(&mut self.query, Value::Controls(controls));
             let notice = |entry: &&str| {
                 Notice::invalid_value(key.name, entry, key.kind.describe_allowed(), String::new())
             };
-            self.notices.extend(wrong.iter().map(notice));
+            self.notices.extend(invalid.iter().map(notice));
             return;
         }
-        let stays = (key.get)(&self.base);
+        let base_value = (key.get)(&self.base);
         let value = key.kind.parse(text);
-        (key.set)(&mut self.query, value.unwrap_or(stays));
+        (key.set)(&mut self.query, value.unwrap_or(base_value));
         if value.is_none() {
-            let used = key.kind.print(stays);
+            let fallback = key.kind.print(base_value);
             self.notices.push(Notice::invalid_value(
                 key.name,
                 text,
                 key.kind.describe_allowed(),
-                used,
+                fallback,
             ));
         }
     }
 
-    /// Reads the value of a key that no run has. A wrong one gets a notice.
+    /// Parses the value of a key that is not in the schema. An invalid value adds a notice and
+    /// returns `None`.
     pub fn parse_extra_key(
         &mut self,
         key: &'static str,
@@ -103,37 +104,39 @@ impl QueryParser {
         value
     }
 
-    /// Checks whether the values go together. Call it once all of them are read.
+    /// Checks that the values are consistent with each other. Call this after parsing all keys.
     pub fn validate(&mut self) {
         let given = self.query;
-        let (mut used, problems) = given.params.validate();
-        for problem in problems {
-            self.notices.extend(match problem {
-                // A value outside its range was not read.
+        let (mut validated, issues) = given.params.validate();
+        for issue in issues {
+            self.notices.extend(match issue {
+                // `parse_key` has already rejected and reported out-of-range values.
                 ValidationIssue::OutOfRange => None,
-                // Faults taken over from the first run matter only if this run uses them.
+                // Faults inherited from the first run of a comparison matter only if this run uses
+                // them.
                 ValidationIssue::MissingFaultTarget(fault) => (self.seen_keys.contains(&"faults")
-                    || used.scenario == Scenario::Custom)
+                    || validated.scenario == Scenario::Custom)
                     .then(|| Notice::MissingFaultTarget { entry: faults::print_fault(&fault) }),
-                // The second run of a comparison may inherit a setting that it has no use for.
+                // The second run of a comparison may inherit a setting that does not apply to it.
                 ValidationIssue::Conflict(conflict) => {
                     let is_given = |key: &&&Key| {
                         key.name == conflict.keyword() && self.seen_keys.contains(&key.name)
                     };
                     KEYS.iter().find(is_given).map(|key| {
-                        // A library's other defaults fit only its own lease.
+                        // Fall back to the library's lease, because its other defaults depend on
+                        // it.
                         if conflict == Conflict::Lease
-                            && let Some(usual) = self.base.params.lease.finite()
+                            && let Some(base_lease) = self.base.params.lease.finite()
                         {
-                            (self.query.params.lease, used.lease) = (usual, usual);
+                            (self.query.params.lease, validated.lease) = (base_lease, base_lease);
                         }
                         let [value, fallback] =
-                            [given, used.into()].map(|it| key.kind.print((key.get)(&it)));
+                            [given, validated.into()].map(|it| key.kind.print((key.get)(&it)));
                         Notice::ConflictingValue { conflict, value, fallback }
                     })
                 }
                 ValidationIssue::UnsupportedPolicy(storage) => {
-                    Some(Notice::UnsupportedPolicy { storage, service: used.service })
+                    Some(Notice::UnsupportedPolicy { storage, service: validated.service })
                 }
             });
         }

@@ -1,25 +1,25 @@
-//! The quiz: a question about one moment of a run.
+//! The quiz: a question about the state of a run at a given time.
 
 use locksim_model::Duration;
 
 use crate::keyword_enum;
 
 keyword_enum! {
-    /// What is asked.
+    /// The subject of a quiz question.
     QuizSubject {
-        /// Whose value the storage has.
+        /// Which client's value is in storage.
         Stored = "stored",
-        /// Who holds the lock, according to the service.
+        /// Which client holds the lock, according to the service.
         Holder = "holder",
     }
 }
 
-/// A question, as a link has it.
+/// A quiz question, as specified in a URL.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Quiz {
-    /// What is asked.
+    /// The subject of the question.
     pub subject: QuizSubject,
-    /// The moment that it is about, counted from the start of the run. `None`: the page chooses
-    /// one.
+    /// The time that the question refers to, as an offset from the start of the run. With `None`,
+    /// the page chooses a time.
     pub at: Option<Duration>,
 }

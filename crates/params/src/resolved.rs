@@ -1,4 +1,4 @@
-//! Parameters that have been validated, together with the setup that they stand for.
+//! Validated parameters and the setup that they describe.
 
 use locksim_model::Setup;
 
@@ -7,8 +7,8 @@ use crate::validation::ValidationIssue;
 
 /// Valid parameters and their [`Setup`]. Only [`Params::resolve`] creates one.
 ///
-/// Read the [`setup`](Self::setup) to learn anything about the run. Read the
-/// [`params`](Self::params) only to show or to edit a URL key.
+/// Use the [`setup`](Self::setup) for any information about the run. Use the
+/// [`params`](Self::params) only to display or edit a URL key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Resolved {
     params: Params,
@@ -18,17 +18,17 @@ pub struct Resolved {
 impl Params {
     /// Validates the parameters and expands their scenario.
     ///
-    /// This cannot fail: a value outside its range is replaced by the nearest allowed one, and a value
-    /// that conflicts with the others by its default.
+    /// This cannot fail: an out-of-range value is clamped, and a conflicting value is reset to its
+    /// default.
     pub fn resolve(&self) -> Resolved {
         Resolved::of(self.validate().0)
     }
 
-    /// Resolves the parameters, unless validation would turn them into a different run than was meant.
-    /// Dropping a setting that has nothing to act on does not count as that.
+    /// Resolves the parameters, or returns `None` if validation would change the intended run.
+    /// Dropping a setting that has no effect does not count as a change.
     pub fn try_resolve(&self) -> Option<Resolved> {
-        let (params, problems) = self.validate();
-        problems.iter().all(ValidationIssue::is_ignorable).then(|| Resolved::of(params))
+        let (params, issues) = self.validate();
+        issues.iter().all(ValidationIssue::is_ignorable).then(|| Resolved::of(params))
     }
 }
 
@@ -48,12 +48,12 @@ impl Resolved {
         &self.params
     }
 
-    /// Returns the run that the parameters stand for.
+    /// Returns the setup that the parameters describe.
     pub fn setup(&self) -> &Setup {
         &self.setup
     }
 
-    /// Returns the result of changing some parameters, validated again.
+    /// Applies `change` to a copy of the parameters and validates the result.
     #[must_use]
     pub fn edit(&self, change: impl FnOnce(&mut Params)) -> Resolved {
         let mut params = self.params;
@@ -61,7 +61,8 @@ impl Resolved {
         params.resolve()
     }
 
-    /// Returns the same run as the scenario `custom`, whose faults can be edited one by one.
+    /// Converts the run to an equivalent `custom` scenario, whose faults can be edited
+    /// individually.
     #[must_use]
     pub fn to_custom(&self) -> Resolved {
         Resolved { params: self.params.to_custom_scenario(&self.setup), setup: self.setup }

@@ -7,8 +7,8 @@ use crate::resolved::Resolved;
 
 /// A [`Query`] together with its validated runs.
 ///
-/// It dereferences to the query as it was entered, which keeps values that have no effect now, because
-/// they may have one after the reader's next choice.
+/// It dereferences to the query as it was entered, including values that currently have no effect,
+/// because the user's next change may make them relevant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ResolvedQuery {
     entered: Query,
@@ -17,7 +17,7 @@ pub struct ResolvedQuery {
 }
 
 impl Query {
-    /// Validates the query's run, and the run with which it is compared.
+    /// Validates the query's run and, in a comparison, the second run.
     pub fn resolve(&self) -> ResolvedQuery {
         let compared = self.compared_query().map(|other| other.params.resolve());
         ResolvedQuery { entered: *self, run: self.params.resolve(), compared }
@@ -25,7 +25,7 @@ impl Query {
 }
 
 impl ResolvedQuery {
-    /// Returns the run.
+    /// Returns the primary run.
     pub fn run(&self) -> &Resolved {
         &self.run
     }
@@ -35,7 +35,7 @@ impl ResolvedQuery {
         self.compared.as_ref()
     }
 
-    /// Returns the result of changing the query, validated again.
+    /// Applies `change` to a copy of the query and validates the result.
     #[must_use]
     pub fn edit(&self, change: impl FnOnce(&mut Query)) -> ResolvedQuery {
         let mut query = self.entered;

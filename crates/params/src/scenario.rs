@@ -1,4 +1,4 @@
-//! Turns the parameters of a link into a [`Setup`]. This is the only place that expands a scenario.
+//! Converts URL parameters into a [`Setup`]. This is the only place where scenarios are expanded.
 
 use locksim_model::{
     AbortPolicy, Anchor, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
@@ -14,24 +14,24 @@ use super::choices::{
 use super::params::Params;
 use super::ranges;
 
-/// How far into A's work its fault starts, if the work is long enough.
+/// The offset into A's work at which its fault starts, capped at half of the work.
 const WORK_FAULT_OFFSET: Duration = Duration::from_millis(250);
 
-/// How long a server of Redlock takes to come back, if nothing holds it up.
+/// The time that a Redlock server takes to restart, without any restart delay.
 const MIN_RESTART_TIME: Duration = Duration::from_millis(100);
 
-/// How long a leader has led when its fault starts.
+/// The offset into a leader's term at which its fault starts.
 const TERM_FAULT_OFFSET: Duration = Duration::from_secs(2);
 
-/// The shortest work of a leader. Without it, a leader could write endlessly in no time.
+/// The minimum duration of a leader's work, which prevents an infinite loop of writes in zero time.
 const MIN_LEADER_WORK: Duration = Duration::from_millis(100);
 
-/// What the key `pause` is the duration of. That depends on the scenario.
+/// What the key `pause` measures, which depends on the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PauseMeaning {
     /// A process pause of client A.
     Pause,
-    /// The work of client A.
+    /// Client A's work.
     Work,
     /// The delay of A's write.
     Delay,
@@ -44,7 +44,7 @@ pub enum PauseMeaning {
 }
 
 impl Params {
-    /// Whether a client that is shut down releases its lock.
+    /// Returns whether a client releases its lock when it is shut down.
     fn releases_at_shutdown(&self) -> bool {
         match self.shutdown {
             ShutdownMode::Auto => self.profile().library_releases_at_shutdown,
@@ -53,7 +53,7 @@ impl Params {
         }
     }
 
-    /// When a client first asks for the lock.
+    /// Returns the time at which a client first requests the lock.
     fn start_time(&self, client: ClientId) -> Time {
         match self.scenario == Scenario::SchedulerSkew && client == ClientId::B {
             true => {
@@ -74,7 +74,7 @@ impl Params {
         }
     }
 
-    /// Returns what the key `pause` is the duration of, or `None` if the scenario does not use it.
+    /// Returns what the key `pause` measures, or `None` if the scenario does not use it.
     pub fn pause_meaning(&self) -> Option<PauseMeaning> {
         match self.scenario {
             Scenario::Pause | Scenario::CheckPause => Some(PauseMeaning::Pause),
@@ -99,7 +99,7 @@ impl Params {
         }
     }
 
-    /// Returns the run that these validated parameters stand for.
+    /// Builds the setup. The parameters must already be validated.
     pub(crate) fn to_setup(&self) -> Setup {
         let Params {
             interval, deadline, latency, jitter, seed, every, retry_work: retries, ..
@@ -149,19 +149,20 @@ impl Params {
     }
 
     fn client_setup(&self, id: ClientId) -> ClientSetup {
-        let job =
+        let behavior =
             if id == ClientId::A { self.client_a_behavior() } else { ClientABehavior::Normal };
-        let work = match job {
+        let work = match behavior {
             ClientABehavior::Normal | ClientABehavior::ChecksLease => self.work,
             ClientABehavior::LongWork | ClientABehavior::LongWorkWithRenewal => self.pause,
         };
-        let leads = self.workload.is_leader();
+        let is_leader = self.workload.is_leader();
         ClientSetup {
             start: self.start_time(id),
-            work: if leads { work.max(MIN_LEADER_WORK) } else { work },
+            work: if is_leader { work.max(MIN_LEADER_WORK) } else { work },
             renewal: match self.renewal() {
                 RenewalChoice::Off
-                    if job == ClientABehavior::LongWorkWithRenewal && self.profile().expires() =>
+                    if behavior == ClientABehavior::LongWorkWithRenewal
+                        && self.profile().expires() =>
                 {
                     RenewalPolicy::Always
                 }
@@ -169,10 +170,10 @@ impl Params {
                 RenewalChoice::DuringWork => RenewalPolicy::UntilWrite,
                 RenewalChoice::On | RenewalChoice::Auto => RenewalPolicy::Always,
             },
-            checks_lease: self.check || job == ClientABehavior::ChecksLease,
+            checks_lease: self.check || behavior == ClientABehavior::ChecksLease,
             abort: if self.abort_on_lease_loss {
                 AbortPolicy::OnLocalExpiry
-            } else if leads {
+            } else if is_leader {
                 AbortPolicy::OnLockLost
             } else {
                 AbortPolicy::Never
@@ -180,7 +181,8 @@ impl Params {
         }
     }
 
-    /// Returns the parameters of the scenario `custom` that expand to `setup`, as these do.
+    /// Returns the parameters of a `custom` scenario that expands to `setup`, which must be the
+    /// setup of these parameters.
     pub(crate) fn to_custom_scenario(&self, setup: &Setup) -> Params {
         let mut params = *self;
         params.client_a = params.client_a_behavior();
@@ -206,35 +208,37 @@ impl Params {
             WorkloadKind::Update | WorkloadKind::Cron => {
                 WORK_FAULT_OFFSET.min(setup.clients[a].work / 2)
             }
-            // With its usual values, client-go renews at `TERM_FAULT_OFFSET`. The fault comes after that.
+            // By default, client-go renews at exactly `TERM_FAULT_OFFSET`, so start the fault after
+            // that renewal.
             WorkloadKind::Leader if profile.is_timed_by_waiters() => {
                 TERM_FAULT_OFFSET + WORK_FAULT_OFFSET
             }
             WorkloadKind::Leader => TERM_FAULT_OFFSET,
         };
-        let only = |fault: Fault, start| [fault.with_start(start)].into();
-        let in_work = |fault| only(fault, Start::After { client: a, anchor: Anchor::Work, offset });
-        let for_good = |kind| in_work(Fault::new(kind, Target::Client(a), Extent::Forever));
-        let (length, lasting) = (self.pause, Extent::For(self.pause));
+        let single = |fault: Fault, start| [fault.with_start(start)].into();
+        let during_work =
+            |fault| single(fault, Start::After { client: a, anchor: Anchor::Work, offset });
+        let permanent = |kind| during_work(Fault::new(kind, Target::Client(a), Extent::Forever));
+        let (duration, extent) = (self.pause, Extent::For(self.pause));
         let step = Extent::By(profile.finite_lease() + Duration::from_secs(1));
         match self.scenario {
             Scenario::Normal | Scenario::Overrun | Scenario::SchedulerSkew => FaultList::default(),
-            Scenario::Pause => in_work(Fault::pause(a, length)),
+            Scenario::Pause => during_work(Fault::pause(a, duration)),
             Scenario::CheckPause => {
-                only(Fault::pause(a, length), Start::at_anchor(a, Anchor::Checked))
+                single(Fault::pause(a, duration), Start::at_anchor(a, Anchor::Checked))
             }
             Scenario::Delay => {
-                let delay = Fault::new(Delay, Target::Message(a, Route::ToStorage), lasting);
-                only(delay, Start::at_anchor(a, Anchor::Write))
+                let delay = Fault::new(Delay, Target::Message(a, Route::ToStorage), extent);
+                single(delay, Start::at_anchor(a, Anchor::Write))
             }
-            Scenario::Crash => in_work(Fault::crash(a)),
+            Scenario::Crash => during_work(Fault::crash(a)),
             Scenario::Partition => {
-                in_work(Fault::new(Partition, Target::Connection(a, None), lasting))
+                during_work(Fault::new(Partition, Target::Connection(a, None), extent))
             }
-            Scenario::Outage => in_work(self.outage_mode.to_fault(length)),
-            Scenario::Hang => for_good(Hang),
-            Scenario::Stop => for_good(Shutdown),
-            Scenario::Revoke => for_good(Revoke),
+            Scenario::Outage => during_work(self.outage_mode.to_fault(duration)),
+            Scenario::Hang => permanent(Hang),
+            Scenario::Stop => permanent(Shutdown),
+            Scenario::Revoke => permanent(Revoke),
             Scenario::ClockJump if profile.uses_client_clocks() => {
                 [Fault::new(ClockJump, Target::Client(ClientId::B), step)].into()
             }
@@ -252,16 +256,16 @@ impl Params {
     }
 }
 
-/// A can reach only a bare majority of the servers. Once it has the lock, a fault hits the last
-/// one of them.
+/// Returns faults that partition client A from all but a bare majority of the servers. Once A
+/// acquires the lock, `fault` is applied to the last server of that majority.
 fn bare_majority_faults(profile: &ServiceProfile, fault: impl Fn(Target) -> Fault) -> FaultList {
-    let (a, reached) = (ClientId::A, profile.majority());
-    let cut = |server| {
+    let (a, majority) = (ClientId::A, profile.majority());
+    let partition = |server| {
         Fault::new(FaultKind::Partition, Target::Connection(a, Some(server)), Extent::Forever)
     };
-    let cuts = ServerId::first(profile.servers).skip(reached.into()).map(cut);
-    let last = Target::Server(ServerId::first(reached).last().unwrap_or(ServerId::FIRST));
-    // There are fewer servers than places in the list.
-    FaultList::of(cuts.chain([fault(last).with_start(Start::at_anchor(a, Anchor::Acquired))]))
+    let partitions = ServerId::first(profile.servers).skip(majority.into()).map(partition);
+    let last = Target::Server(ServerId::first(majority).last().unwrap_or(ServerId::FIRST));
+    // The list cannot overflow, because its capacity exceeds the maximum number of servers.
+    FaultList::of(partitions.chain([fault(last).with_start(Start::at_anchor(a, Anchor::Acquired))]))
         .unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! The fault search for a URL's run, and the text form of its bounds.
+//! The fault search for a resolved run, and the text form of the search bounds.
 
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{FaultKind, Property, Setup};
@@ -14,8 +14,8 @@ use crate::resolved::Resolved;
 const NONE_KEYWORD: &str = "none";
 
 impl Resolved {
-    /// Returns the run to which a search adds faults. It keeps the faults of the scenario `custom`, but
-    /// not those of any other scenario.
+    /// Returns the setup to which a search adds faults. It keeps the faults of a `custom` scenario,
+    /// but not those of any other scenario.
     pub fn search_base(&self) -> Setup {
         match self.params().scenario == Scenario::Custom {
             true => *self.setup(),
@@ -23,8 +23,8 @@ impl Resolved {
         }
     }
 
-    /// Returns the schedules that a search of this run tries. They include faults as long as those of
-    /// the scenario, and only faults that a URL can express.
+    /// Returns the fault schedules to search for this run. They include faults that last as long as
+    /// the scenario's, and are limited to faults that a URL can express.
     pub fn search_space(&self, bounds: Bounds) -> SearchSpace {
         let longest = self.setup().faults.iter().map(|fault| fault.duration()).max();
         SearchSpace::new(self.search_base(), bounds)
@@ -33,24 +33,24 @@ impl Resolved {
     }
 }
 
-/// Parses the keywords of fault kinds with `separator` between them, or `none`.
+/// Parses a list of fault kind keywords separated by `separator`, or `none`.
 ///
 /// # Errors
 ///
-/// Names the word that is not a fault kind, and lists those that are.
+/// Returns a message that names the unknown keyword and lists the allowed ones.
 pub fn parse_kinds(text: &str, separator: char) -> Result<FaultKinds, String> {
     let mut kinds = FaultKinds::NONE;
     if text == NONE_KEYWORD {
         return Ok(kinds);
     }
-    for word in text.split(separator) {
-        let kind = FaultKind::from_keyword(Scope::Fault.canonical(word)).ok_or_else(|| {
+    for keyword in text.split(separator) {
+        let kind = FaultKind::from_keyword(Scope::Fault.canonical(keyword)).ok_or_else(|| {
             let allowed = FaultKind::KEYWORDS.join(&separator.to_string());
-            let what = match word {
-                "" => "needs a value".into(),
-                _ => format!("{word} is no kind of fault"),
+            let problem = match keyword {
+                "" => "Missing fault kind".into(),
+                _ => format!("Unknown fault kind: {keyword}"),
             };
-            format!("{what}: it takes some of {allowed}, or {NONE_KEYWORD}.")
+            format!("{problem}. Expected any of {allowed}, or {NONE_KEYWORD}.")
         })?;
         kinds = kinds.with(kind, true);
     }
@@ -61,11 +61,11 @@ pub fn parse_kinds(text: &str, separator: char) -> Result<FaultKinds, String> {
 ///
 /// # Errors
 ///
-/// Names the word, and lists those that are allowed.
-pub fn parse_property(word: &str) -> Result<Property, String> {
-    Property::SEARCHABLE.iter().copied().find(|it| it.keyword() == word).ok_or_else(|| {
-        let words: Vec<&str> = Property::SEARCHABLE.iter().map(|it| it.keyword()).collect();
-        format!("{word} is not possible: it takes one of {}.", words.join(", "))
+/// Returns a message that names the keyword and lists the allowed ones.
+pub fn parse_property(keyword: &str) -> Result<Property, String> {
+    Property::SEARCHABLE.iter().copied().find(|it| it.keyword() == keyword).ok_or_else(|| {
+        let allowed: Vec<&str> = Property::SEARCHABLE.iter().map(|it| it.keyword()).collect();
+        format!("Invalid property: {keyword}. Expected one of {}.", allowed.join(", "))
     })
 }
 
@@ -73,33 +73,31 @@ pub fn parse_property(word: &str) -> Result<Property, String> {
 ///
 /// # Errors
 ///
-/// Names the text and the allowed range.
+/// Returns a message that quotes the text and gives the allowed range.
 pub fn parse_max_faults(text: &str) -> Result<u8, String> {
     const MAX: u8 = Bounds::MAX_FAULTS;
     let number = text.parse().ok().filter(|number| *number <= MAX);
-    number.ok_or_else(|| {
-        format!("{text} is not possible: it takes a number of faults from 0 to {MAX}.")
-    })
+    number.ok_or_else(|| format!("Invalid number of faults: {text}. Expected 0 to {MAX}."))
 }
 
-/// The text form is `overwritten:2:pause.delay`. Parts that are missing at the end have their defaults.
+/// The text form is `overwritten:2:pause.delay`. Omitted trailing parts take their defaults.
 impl AnalysisOptions for Bounds {
     const KIND: AnalysisKind = AnalysisKind::Search;
 
     fn parse(text: &str) -> Result<Bounds, String> {
         let mut bounds = Bounds::default();
         let mut parts = text.split(':').filter(|part| !part.is_empty());
-        if let Some(word) = parts.next() {
-            bounds = Bounds::new(parse_property(word)?);
+        if let Some(property) = parts.next() {
+            bounds = Bounds::new(parse_property(property)?);
         }
         if let Some(number) = parts.next() {
             bounds.max_faults = parse_max_faults(number)?;
         }
-        if let Some(words) = parts.next() {
-            bounds.kinds = parse_kinds(words, '.')?;
+        if let Some(kinds) = parts.next() {
+            bounds.kinds = parse_kinds(kinds, '.')?;
         }
         match parts.next() {
-            Some(part) => Err(format!("{part} is one part too many.")),
+            Some(part) => Err(format!("Unexpected extra option: {part}.")),
             None => Ok(bounds),
         }
     }

@@ -1,4 +1,4 @@
-//! The one place that decides which parameters go together, and what is used where they do not.
+//! Decides which parameter combinations are valid, and which values replace the invalid ones.
 
 use locksim_model::{Duration, Fault, ReleaseTiming, StorageCheckKind, WorkloadKind};
 
@@ -8,49 +8,50 @@ use super::ranges;
 use crate::keyword_enum;
 
 keyword_enum! {
-    /// A setting that makes no sense with the others. Its word is its key in links.
+    /// A setting that conflicts with the other settings. Its keyword is the setting's URL key.
     Conflict {
-        /// The service has no locks without expiry.
+        /// The service does not support locks without an expiry.
         Lease = "lease",
-        /// The writes of the workload do not carry what the storage is to check.
+        /// The workload's writes do not carry what the storage check needs.
         Storage = "storage",
         /// Only a scheduled job has a period.
         Every = "every",
-        /// A leader keeps its lock anyway.
+        /// A leader holds its lock indefinitely, so a minimum hold does not apply.
         Hold = "hold",
-        /// A leader does not release after a write, and a transaction keeps the lock to its end.
+        /// A leader does not release after a write, and a transaction holds the lock until it ends.
         Unlock = "unlock",
         /// A leader always renews.
         Renew = "renew",
-        /// Nobody renews.
+        /// A renewal interval is set, but no client renews.
         Interval = "interval",
-        /// Nobody renews.
+        /// A renewal deadline is set, but no client renews.
         Deadline = "deadline",
     }
 }
 
-/// A parameter that cannot be used as it is.
+/// A parameter that validation had to change.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ValidationIssue {
-    /// A number lies outside its range. The nearest one is used.
+    /// A number is out of range, and is clamped.
     OutOfRange,
-    /// A fault needs a client or a server that does not take part. It is left out.
+    /// A fault targets a client or server that is not part of the run, and is dropped.
     MissingFaultTarget(Fault),
-    /// A setting makes no sense with the others. It gets its default.
+    /// A setting conflicts with the other settings, and is reset to its default.
     Conflict(Conflict),
-    /// The storage was to check something that the service does not provide. It checks nothing.
+    /// The storage check needs something that the service does not provide, and is disabled.
     UnsupportedPolicy(StorageCheckKind),
 }
 
 impl ValidationIssue {
-    /// Returns whether the run is still the one that was meant, because the setting that is dropped has
-    /// nothing to act on.
+    /// Returns whether the run is still the intended one, because the dropped setting would have
+    /// had no effect.
     pub(crate) fn is_ignorable(&self) -> bool {
         matches!(self, ValidationIssue::Conflict(it) if ![Conflict::Lease, Conflict::Storage].contains(it))
     }
 }
 
-/// What a storage can check of the writes of a workload. The sender of an e-mail has read nothing.
+/// Returns the storage checks that a workload supports. A scheduled job supports fewer because it
+/// sends an email without reading anything first.
 pub fn storage_policies(workload: WorkloadKind) -> &'static [StorageCheckKind] {
     use StorageCheckKind::*;
     match workload {
@@ -62,11 +63,11 @@ pub fn storage_policies(workload: WorkloadKind) -> &'static [StorageCheckKind] {
 }
 
 impl Params {
-    /// The parameters that a run really uses, and why any of them differs from these.
+    /// Returns the parameters that a run actually uses, and the reasons for any changes.
     pub(crate) fn validate(&self) -> (Params, Vec<ValidationIssue>) {
         let mut params = self.clamped();
-        let mut problems = Vec::from_iter((params != *self).then_some(ValidationIssue::OutOfRange));
-        problems.extend(
+        let mut issues = Vec::from_iter((params != *self).then_some(ValidationIssue::OutOfRange));
+        issues.extend(
             params
                 .faults
                 .iter()
@@ -76,23 +77,23 @@ impl Params {
         params.library = params.library().map(|it| it.id);
         params.faults =
             params.faults.filter_map(|_, it| params.has_fault_target(&it).then_some(it));
-        problems.extend(params.resolve_conflicts().into_iter().map(ValidationIssue::Conflict));
+        issues.extend(params.resolve_conflicts().into_iter().map(ValidationIssue::Conflict));
         if !params.supports_policy(params.storage) {
-            problems.push(ValidationIssue::UnsupportedPolicy(std::mem::replace(
+            issues.push(ValidationIssue::UnsupportedPolicy(std::mem::replace(
                 &mut params.storage,
                 StorageCheckKind::Unchecked,
             )));
         }
-        (params, problems)
+        (params, issues)
     }
 
-    /// The parameters that a run really uses.
+    /// Returns the parameters that a run actually uses.
     #[must_use]
     pub(crate) fn normalized(&self) -> Params {
         self.validate().0
     }
 
-    /// Whether the service and the workload provide what the storage needs for a policy.
+    /// Returns whether the service and the workload provide what a storage check needs.
     pub fn supports_policy(&self, policy: StorageCheckKind) -> bool {
         storage_policies(self.workload).contains(&policy)
             && match policy {
@@ -105,12 +106,13 @@ impl Params {
             }
     }
 
-    /// Whether the clients and servers that a fault needs take part.
+    /// Returns whether the clients and servers that a fault targets are part of the run.
     pub(crate) fn has_fault_target(&self, fault: &Fault) -> bool {
         fault.is_possible(&self.profile(), self.clients)
     }
 
-    /// A link has no number outside its range, but a calculation can come to one.
+    /// Clamps every number to its range. Parsed values are always in range, but computed ones may
+    /// not be.
     fn clamped(&self) -> Params {
         fn clamp_to<T: Ord + Copy>(value: T, range: std::ops::RangeInclusive<T>) -> T {
             value.clamp(*range.start(), *range.end())
@@ -141,21 +143,21 @@ impl Params {
         }
     }
 
-    /// Gives each setting that conflicts with the others its default, and returns the conflicts.
+    /// Resets each conflicting setting to its default, and returns the conflicts.
     pub fn resolve_conflicts(&mut self) -> Vec<Conflict> {
         Conflict::ALL.iter().copied().filter(|conflict| self.resolve_conflict(*conflict)).collect()
     }
 
     fn resolve_conflict(&mut self, conflict: Conflict) -> bool {
-        fn reset_if<T: PartialEq + Copy>(is_senseless: bool, setting: &mut T, usual: T) -> bool {
-            is_senseless && std::mem::replace(setting, usual) != usual
+        fn reset_if<T: PartialEq + Copy>(conflicts: bool, setting: &mut T, default: T) -> bool {
+            conflicts && std::mem::replace(setting, default) != default
         }
-        let (usual, workload) = (Params::default(), self.workload);
-        let leads = workload == WorkloadKind::Leader;
+        let (defaults, workload) = (Params::default(), self.workload);
+        let is_leader = workload == WorkloadKind::Leader;
         match conflict {
             Conflict::Lease => {
                 let must_expire = self.lease.finite().is_none() && !self.profile().can_omit_expiry;
-                reset_if(must_expire, &mut self.lease, usual.lease)
+                reset_if(must_expire, &mut self.lease, defaults.lease)
             }
             Conflict::Storage => reset_if(
                 !storage_policies(workload).contains(&self.storage),
@@ -163,18 +165,18 @@ impl Params {
                 StorageCheckKind::Unchecked,
             ),
             Conflict::Every => {
-                reset_if(workload != WorkloadKind::Cron, &mut self.every, usual.every)
+                reset_if(workload != WorkloadKind::Cron, &mut self.every, defaults.every)
             }
-            Conflict::Hold => reset_if(leads, &mut self.hold, usual.hold),
+            Conflict::Hold => reset_if(is_leader, &mut self.hold, defaults.hold),
             Conflict::Unlock => reset_if(
-                leads
+                is_leader
                     || self.storage == StorageCheckKind::Transaction
                         && self.supports_policy(self.storage),
                 &mut self.unlock,
                 ReleaseTiming::AfterWriteConfirmed,
             ),
             Conflict::Renew => reset_if(
-                leads && self.renew != RenewalChoice::On,
+                is_leader && self.renew != RenewalChoice::On,
                 &mut self.renew,
                 RenewalChoice::Auto,
             ),

@@ -1,4 +1,4 @@
-//! Converts a setup that the model has found back into URL parameters.
+//! Converts a witness found by the model back into URL parameters.
 
 use locksim_model::{AbortPolicy, ClientId, PollingPolicy, Protocol, RenewalPolicy, Setup, Time};
 
@@ -10,12 +10,12 @@ use crate::start_times::StartTimes;
 use crate::{Query, default_query};
 
 impl Resolved {
-    /// Returns minimal parameters that resolve to exactly `witness`, which the search or the limits
-    /// have derived from this run.
+    /// Returns minimal parameters that resolve to exactly `witness`, a setup that the search or the
+    /// limit computation has derived from this run.
     ///
-    /// The result is a `custom` scenario with the same service and library. No other key can be
-    /// removed from it without changing the run. Returns `None` if no URL can express the witness,
-    /// because one of its values is outside the range of its key.
+    /// The result is a `custom` scenario with the same service and library, from which no other key
+    /// can be removed without changing the run. Returns `None` if no URL can express the witness
+    /// because one of its values is out of range.
     pub fn reproduce(&self, witness: &Setup) -> Option<Resolved> {
         let base = with_values_of(*self.to_custom().params(), witness);
         let renewal = match witness.clients[ClientId::B].renewal {
@@ -23,10 +23,10 @@ impl Resolved {
             RenewalPolicy::UntilWrite => RenewalChoice::DuringWork,
             RenewalPolicy::Always => RenewalChoice::On,
         };
-        let mut jobs = ClientABehavior::ALL
+        let mut candidates = ClientABehavior::ALL
             .iter()
             .map(|&client_a| Params { client_a, renew: renewal, ..base }.resolve());
-        jobs.find(|it| it.setup() == witness).map(minimized)
+        candidates.find(|it| it.setup() == witness).map(minimized)
     }
 
     /// Returns the query string that [reproduces](Self::reproduce) `witness`, if there is one.
@@ -34,8 +34,9 @@ impl Resolved {
         self.reproduce(witness).as_ref().map(Resolved::print_minimal)
     }
 
-    /// Returns the query string of [`print`](Self::print) without the keys that validation would restore,
-    /// such as the period of a library that is usually a scheduled job, in a run that is not one.
+    /// Returns the query string of [`print`](Self::print) without the keys that validation would
+    /// restore anyway. An example is `every` if the library defaults to a scheduled job but the run
+    /// is not one.
     pub fn print_minimal(&self) -> String {
         let printed = self.print();
         let mut pairs: Vec<&str> = printed.split('&').collect();
@@ -54,7 +55,8 @@ impl Resolved {
     }
 }
 
-/// Copies every value that the search and the limits can change.
+/// Returns `base` with every value that the search or the limit computation can change copied from
+/// `witness`.
 fn with_values_of(base: Params, witness: &Setup) -> Params {
     let (a, b) = (witness.clients[ClientId::A], witness.clients[ClientId::B]);
     let starts = witness.client_ids().fold(StartTimes::default(), |starts, id| {

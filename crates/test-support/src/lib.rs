@@ -19,12 +19,12 @@ pub use random::{
     workload_setups,
 };
 
-/// The client that the fault of every scenario happens to.
+/// The client that every scenario injects its fault into.
 pub const A: ClientId = ClientId::A;
-/// The client that asks second.
+/// The second client to request the lock.
 pub const B: ClientId = ClientId::B;
 
-/// A trace, and the parameters that made it.
+/// A trace together with the parameters that produced it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct SimulatedRun {
     /// The validated parameters and their setup.
@@ -53,47 +53,47 @@ impl std::ops::Deref for SimulatedRun {
     }
 }
 
-/// Runs what the test describes.
+/// Simulates a run with `params`, which must be valid.
 pub fn run(params: Params) -> SimulatedRun {
-    SimulatedRun::of(&params.try_resolve().expect("the test's parameters are possible"))
+    SimulatedRun::of(&params.try_resolve().expect("test parameters should be valid"))
 }
 
-/// Runs what a link says.
-pub fn run_query(link: &str) -> SimulatedRun {
-    run(parse_query(link).params)
+/// Simulates the run that a query string describes.
+pub fn run_query(query: &str) -> SimulatedRun {
+    run(parse_query(query).params)
 }
 
 /// Parses a query string that must not produce any notice.
-pub fn parse_query(link: &str) -> ResolvedQuery {
-    let (query, notices) = Query::parse(link);
-    assert_eq!(notices, [], "{link}");
+pub fn parse_query(text: &str) -> ResolvedQuery {
+    let (query, notices) = Query::parse(text);
+    assert_eq!(notices, [], "{text}");
     query
 }
 
-/// Returns the run of a query string that must not produce any notice.
-pub fn resolve_query(link: &str) -> Resolved {
-    *parse_query(link).run()
+/// Returns the validated parameters of a query string that must not produce any notice.
+pub fn resolve_query(query: &str) -> Resolved {
+    *parse_query(query).run()
 }
 
-/// The link of a setup.
+/// Returns the query string for `params`.
 pub fn query_string(params: &Params) -> String {
     Query::from(*params).print()
 }
 
-fn services_where(are: fn(&ServiceProfile) -> bool) -> Vec<ServiceKind> {
-    let are = |service: &ServiceKind| are(&Service::new(*service, seconds(5)).profile());
-    ServiceKind::ALL.iter().copied().filter(are).collect()
+fn services_where(predicate: fn(&ServiceProfile) -> bool) -> Vec<ServiceKind> {
+    let matches = |service: &ServiceKind| predicate(&Service::new(*service, seconds(5)).profile());
+    ServiceKind::ALL.iter().copied().filter(matches).collect()
 }
 
-/// The services that hand out fencing tokens.
+/// Returns the services that issue fencing tokens.
 pub fn services_with_tokens() -> &'static [ServiceKind] {
     static SERVICES: LazyLock<Vec<ServiceKind>> =
         LazyLock::new(|| services_where(|it| it.has_tokens));
     &SERVICES
 }
 
-/// The services that end a lease of 5 s by themselves, in time for the default freeze of 8 s.
-/// `crates/model/tests/it/everyday_locks.rs` has the examples for the others.
+/// The services that expire a 5 s lease on their own before the default 8 s pause ends.
+/// `crates/model/tests/it/everyday_locks.rs` covers the other services.
 pub const FAST_EXPIRY_SERVICES: &[ServiceKind] = &[
     ServiceKind::Etcd,
     ServiceKind::ZooKeeper,
@@ -102,43 +102,43 @@ pub const FAST_EXPIRY_SERVICES: &[ServiceKind] = &[
     ServiceKind::Redlock,
     ServiceKind::ShedLock,
 ];
-/// Those of them that keep a queue of sessions.
+/// The session-based subset of [`FAST_EXPIRY_SERVICES`].
 pub const FAST_EXPIRY_SESSION_SERVICES: &[ServiceKind] = FAST_EXPIRY_SERVICES.split_at(3).0;
 
-/// The services whose clients hold the lock under a random value.
+/// Returns the services whose clients identify their lock by a random value.
 pub fn services_with_lock_values() -> &'static [ServiceKind] {
     static SERVICES: LazyLock<Vec<ServiceKind>> =
         LazyLock::new(|| services_where(|it| it.has_lock_values));
     &SERVICES
 }
 
-/// A length in seconds.
+/// Returns a duration of `seconds` seconds.
 pub fn seconds(seconds: u64) -> Duration {
     Duration::from_secs(seconds)
 }
 
-/// A length in milliseconds.
+/// Returns a duration of `millis` milliseconds.
 pub fn millis(millis: u64) -> Duration {
     Duration::from_millis(millis)
 }
 
-/// An instant in milliseconds.
+/// Returns the instant `millis` milliseconds after the start of a run.
 pub fn at_millis(millis: u64) -> Time {
     Time::ZERO + Duration::from_millis(millis)
 }
 
-/// The moment of the first event of a kind.
-pub fn first_event_time(trace: &Trace, is: impl Fn(&Event) -> bool) -> Time {
-    let event = trace.events.iter().find(|event| is(event));
+/// Returns the time of the first event that matches `predicate`. Panics if there is none.
+pub fn first_event_time(trace: &Trace, predicate: impl Fn(&Event) -> bool) -> Time {
+    let event = trace.events.iter().find(|event| predicate(event));
     event.unwrap_or_else(|| panic!("no such event in {:#?}", trace.events)).at
 }
 
-/// Whether there is an event of a kind.
-pub fn has_event(trace: &Trace, is: impl Fn(EventKind) -> bool) -> bool {
-    trace.events.iter().any(|event| is(event.kind))
+/// Returns whether the kind of any event matches `predicate`.
+pub fn has_event(trace: &Trace, predicate: impl Fn(EventKind) -> bool) -> bool {
+    trace.events.iter().any(|event| predicate(event.kind))
 }
 
-/// Returns when the lock of a client first ends for the given reason.
+/// Returns when a client's lock first ends for the given reason.
 pub fn lock_end_time(trace: &Trace, me: ClientId, reason: LockEndReason) -> Time {
     first_event_time(trace, |event| event.kind == EventKind::LockEnded { client: me, reason })
 }
@@ -151,52 +151,52 @@ pub fn first_acquisition(trace: &Trace, me: ClientId) -> (Time, Option<Token>, T
         }
         _ => None,
     });
-    found.unwrap_or_else(|| panic!("{me} never got the lock in {:#?}", trace.events))
+    found.unwrap_or_else(|| panic!("{me} never acquired the lock in {:#?}", trace.events))
 }
 
-/// The writes as they came to the storage, with whether it took them.
+/// Returns the writes in order of arrival, each with whether storage accepted it.
 pub fn writes(trace: &Trace) -> Vec<(Write, bool)> {
-    let verdict = |event: &Event| match event.kind {
+    let to_result = |event: &Event| match event.kind {
         EventKind::WriteAccepted { write, .. } => Some((write, true)),
         EventKind::WriteRejected { write, .. } => Some((write, false)),
         _ => None,
     };
-    trace.events.iter().filter_map(verdict).collect()
+    trace.events.iter().filter_map(to_result).collect()
 }
 
-/// Who wrote, in order, and whether the storage took it.
+/// Returns the client of each write in order of arrival, and whether storage accepted the write.
 pub fn write_results(trace: &Trace) -> Vec<(ClientId, bool)> {
-    writes(trace).iter().map(|(write, taken)| (write.client, *taken)).collect()
+    writes(trace).iter().map(|(write, accepted)| (write.client, *accepted)).collect()
 }
 
-/// Who is stored in the end, and the headline.
+/// Returns the client whose write is stored at the end of the run, and the outcome class.
 pub fn final_outcome(trace: &Trace) -> (Option<ClientId>, OutcomeClass) {
     (trace.outcome.stored, trace.outcome.class())
 }
 
-/// The stretches of time of a kind.
+/// Returns all spans of the given kind.
 pub fn spans_of(trace: &Trace, kind: SpanKind) -> Vec<Span> {
     trace.spans().into_iter().filter(|span| span.kind == kind).collect()
 }
 
-/// Two spans of different clients that have more than an instant in common.
+/// Returns two spans of different clients that overlap for more than an instant, if any.
 pub fn find_overlap(spans: &[Span]) -> Option<(Span, Span)> {
-    spans.iter().enumerate().find_map(|(index, one)| {
-        let meets = |other: &&Span| {
-            one.client != other.client && one.from.max(other.from) < one.to.min(other.to)
+    spans.iter().enumerate().find_map(|(index, span)| {
+        let overlaps = |other: &&Span| {
+            span.client != other.client && span.from.max(other.from) < span.to.min(other.to)
         };
-        spans[..index].iter().find(meets).map(|other| (*one, *other))
+        spans[..index].iter().find(overlaps).map(|other| (*span, *other))
     })
 }
 
-/// Returns the search that the page and the command line start for a run.
+/// Returns the same search that the web app and the CLI start for `run`.
 pub fn start_search(run: &Resolved, bounds: Bounds) -> Search {
     Search::from_space(run.search_space(bounds))
 }
 
 /// Parses search bounds that must be valid.
 pub fn parse_bounds(text: &str) -> Bounds {
-    Bounds::parse(text).expect("the test's bounds are possible")
+    Bounds::parse(text).expect("test bounds should be valid")
 }
 
 /// A query in which a scheduled job outlasts its lock.
@@ -205,17 +205,17 @@ pub const OVERRUN_QUERY: &str = "library=shedlock&every=1m&lease=5m&work=10m&sce
 /// A query in which a network partition causes a split brain.
 pub const SPLIT_BRAIN_QUERY: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=partition:A-service:2:100";
 
-/// Returns whether two clients work at the same time, judging by the spans and not by the outcome.
-/// A client that ever hangs is ignored.
+/// Returns whether two clients work at the same time, based on the spans rather than the outcome.
+/// Clients that hang at any point are ignored.
 fn has_concurrent_work(trace: &Trace) -> bool {
     let (beliefs, pauses) = (spans_of(trace, SpanKind::Belief), spans_of(trace, SpanKind::Pause));
     let has_hung =
         |id| trace.events.iter().any(|it| it.client() == Some(id) && it.kind == EventKind::Hung);
     trace.events.iter().any(|event| {
         let covers = |span: &&Span| span.from <= event.at && event.at < span.to;
-        let is_awake =
+        let is_running =
             |id| !has_hung(id) && !pauses.iter().filter(covers).any(|it| it.client == id);
-        beliefs.iter().filter(covers).filter(|it| is_awake(it.client)).count() > 1
+        beliefs.iter().filter(covers).filter(|it| is_running(it.client)).count() > 1
     })
 }
 
@@ -234,5 +234,8 @@ pub fn runs_with_concurrent_work() -> impl Iterator<Item = SimulatedRun> {
 pub fn pooled_run(class: OutcomeClass) -> SimulatedRun {
     let with_seed =
         |seed| run_query(&format!("service=postgres&scenario=normal&pool=transaction&seed={seed}"));
-    (0..20).map(with_seed).find(|it| it.outcome.class() == class).expect("a seed shows it")
+    (0..20)
+        .map(with_seed)
+        .find(|it| it.outcome.class() == class)
+        .expect("one of the seeds should produce the class")
 }

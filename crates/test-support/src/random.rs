@@ -1,4 +1,4 @@
-//! Random setups.
+//! Proptest strategies that generate random setups.
 
 use std::ops::RangeInclusive;
 
@@ -16,49 +16,51 @@ use proptest::sample::Index;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::TestRunner;
 
-/// Hours take many steps, so only [`long_setups`] has them.
+/// The default range for pauses and work. Runs that last hours take many steps, so only
+/// [`long_setups`] generates them.
 const UP_TO_FIVE_MINUTES: RangeInclusive<Duration> =
     RangeInclusive::new(Duration::ZERO, Duration::from_secs(300));
 
-/// A length within a range: its ends, something near them, or anything between.
+/// Generates durations in `range`, biased toward its bounds and toward values near its minimum.
 fn durations(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
-    let (least, most) = (range.start().as_micros(), range.end().as_micros());
-    let near = (most - least).min(2_000_000);
+    let (min, max) = (range.start().as_micros(), range.end().as_micros());
+    let near = (max - min).min(2_000_000);
     prop_oneof![
-        1 => Just(least),
-        1 => Just(most),
-        3 => least..=least + near,
-        3 => (least / 1_000..=most / 1_000).prop_map(move |millis| (millis * 1_000).max(least)),
-        2 => least..=most,
+        1 => Just(min),
+        1 => Just(max),
+        3 => min..=min + near,
+        3 => (min / 1_000..=max / 1_000).prop_map(move |millis| (millis * 1_000).max(min)),
+        2 => min..=max,
     ]
     .prop_map(Duration::from_micros)
 }
 
-/// Mostly the usual value, or else another.
+/// Generates `default` three times out of four, and otherwise a duration in `range`.
 fn mostly_default(
-    usual: Duration,
+    default: Duration,
     range: RangeInclusive<Duration>,
 ) -> impl Strategy<Value = Duration> {
-    prop_oneof![3 => Just(usual), 1 => durations(range)]
+    prop_oneof![3 => Just(default), 1 => durations(range)]
 }
 
 fn one_of<T: Copy + std::fmt::Debug + 'static>(all: &'static [T]) -> impl Strategy<Value = T> {
     proptest::sample::select(all)
 }
 
-/// A length up to `most`: mostly in quarters of a second, else in milliseconds or microseconds.
-fn durations_up_to(most: Duration) -> impl Strategy<Value = Duration> {
-    let most = most.as_micros();
+/// Generates durations up to `max`, mostly in multiples of 250 ms and otherwise with millisecond or
+/// microsecond precision.
+fn durations_up_to(max: Duration) -> impl Strategy<Value = Duration> {
+    let max = max.as_micros();
     prop_oneof![
-        3 => (0..=most / 250_000).prop_map(|quarters| quarters * 250_000),
-        1 => (0..=most / 1_000).prop_map(|millis| millis * 1_000),
-        1 => 0..=most,
+        3 => (0..=max / 250_000).prop_map(|quarters| quarters * 250_000),
+        1 => (0..=max / 1_000).prop_map(|millis| millis * 1_000),
+        1 => 0..=max,
     ]
     .prop_map(Duration::from_micros)
 }
 
-/// The kinds of faults that leave a lock's promises intact. An endless hang or a forced unlock does
-/// not. Freezes and late messages come twice, since they do most.
+/// The fault kinds under which a lock's guarantees still apply, which excludes a permanent hang and
+/// a forced unlock. Pauses and message delays are listed twice because they have the most effect.
 const LOCK_FAULT_KINDS: &[FaultKind] = {
     use FaultKind::*;
     &[
@@ -77,7 +79,7 @@ const LOCK_FAULT_KINDS: &[FaultKind] = {
     ]
 };
 
-/// A fault. It starts early and is short, so that several of them affect one run.
+/// Generates faults that start early and are short, so that several of them can affect one run.
 fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
     let start = prop_oneof![
         2 => durations_up_to(Duration::from_secs(12)).prop_map(|after| (None, after)),
@@ -91,13 +93,12 @@ fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
         durations_up_to(Duration::from_secs(20)),
         start,
     );
-    parts.prop_map(|(kind, [group, target, extent], has_several, amount, (anchor, offset))| {
+    parts.prop_map(|(kind, [group, target, extent], is_multi_server, amount, (anchor, offset))| {
         let rules = kind.rules();
-        // Most services have one server, and a fault of another one would be left out.
-        let servers = if has_several { 5 } else { 1 };
+        // Most services have a single server, so a fault on any other server would be dropped.
+        let servers = if is_multi_server { 5 } else { 1 };
         let target = *target.get(&group.get(rules.targets).targets(ClientId::MAX as u8, servers));
-        // A start that is tied to a job means the job of the client that the fault happens to, as
-        // in links.
+        // As in URLs, an anchored start refers to the progress of the fault's target client.
         let client = target.client().unwrap_or(ClientId::A);
         let start = match anchor {
             Some(anchor) => Start::After { client, anchor, offset },
@@ -112,44 +113,45 @@ fn fault_lists() -> impl Strategy<Value = FaultList> {
         6 => proptest::collection::vec(faults(LOCK_FAULT_KINDS), 0..5),
         1 => proptest::collection::vec(faults(LOCK_FAULT_KINDS), 5..=FaultList::MAX),
     ]
-    .prop_map(|faults| FaultList::of(faults).expect("there is room"))
+    .prop_map(|faults| FaultList::of(faults).expect("fault list should have room"))
 }
 
 prop_compose! {
     fn random_options()(
-        [mark, check, obey, db_time] in any::<[bool; 4]>(),
+        [fence_reads, check, abort_on_lease_loss, db_time] in any::<[bool; 4]>(),
         renew in one_of(RenewalChoice::ALL),
-        // These mistakes are rare in practice. Here, each of them is in a quarter of the runs.
-        [release, extend, recheck, again, pool, seldom] in [0..4_u8, 0..4, 0..4, 0..4, 0..4, 0..4],
+        // These misconfigurations are rare in practice, but each occurs in a quarter of the runs
+        // here.
+        [release, extend, recheck, retry_work, pool, delay_draw] in [0..4_u8, 0..4, 0..4, 0..4, 0..4, 0..4],
         token in one_of(TokenSource::ALL),
         clock in one_of(ClockAdjustment::ALL),
         sequencer in one_of(SequencerCheck::ALL),
         restart in one_of(RestartMode::ALL),
         slew in prop_oneof![Just(500), Just(ranges::SLEW.end().get())].prop_map(Ppm::new),
         lag in mostly_default(Params::default().lag, ranges::LAG),
-        lockdelay in mostly_default(Duration::ZERO, ranges::LOCK_DELAY),
+        lock_delay in mostly_default(Duration::ZERO, ranges::LOCK_DELAY),
     ) -> Params {
-        let care = |rare| if rare == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
+        let release_mode = |draw| if draw == 0 { ReleaseMode::Naive } else { ReleaseMode::Safe };
         Params {
-            fence_reads: mark,
+            fence_reads,
             renew,
             check,
-            abort_on_lease_loss: obey,
-            release: care(release),
+            abort_on_lease_loss,
+            release: release_mode(release),
             extend: match extend {
                 0 => RenewMode::Naive,
                 1 => RenewMode::Blind,
                 _ => RenewMode::Safe,
             },
             recheck: recheck != 0,
-            retry_work: again == 0,
+            retry_work: retry_work == 0,
             token,
             clock,
             sequencer,
             restart,
             slew,
             lag,
-            lock_delay: (seldom != 0).then_some(lockdelay),
+            lock_delay: (delay_draw != 0).then_some(lock_delay),
             pool: if pool == 0 { PoolMode::Transaction } else { PoolMode::Session },
             db_time,
             ..Params::default()
@@ -188,7 +190,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    /// One update, with any scenario of its own.
+    /// Generates setups of the update workload, with any scenario that the workload supports.
     pub fn update_setups()(
         numbers in random_numbers(),
         service in one_of(ServiceKind::ALL),
@@ -201,8 +203,8 @@ prop_compose! {
 }
 
 prop_compose! {
-    /// Custom runs on one of these services. Most lengths are the usual ones, so that the faults
-    /// make the difference.
+    /// Generates setups with custom faults on one of `services`. Most durations keep their
+    /// defaults, so that the faults determine the outcome.
     pub fn custom_setups(services: &'static [ServiceKind])(
         options in random_options(),
         service in one_of(services),
@@ -213,7 +215,7 @@ prop_compose! {
         work in prop_oneof![2 => Just(500_u64), 1 => 0..12_000_u64],
         latency in prop_oneof![2 => Just(20_u64), 1 => 0..300_u64],
         jitter in prop_oneof![3 => Just(0_u64), 1 => 0..300_u64],
-        lockdelay in prop_oneof![2 => Just(0_u64), 1 => 1..12_u64],
+        lock_delay in prop_oneof![2 => Just(0_u64), 1 => 1..12_u64],
         seed in any::<u32>(),
     ) -> Params {
         *Params {
@@ -226,29 +228,30 @@ prop_compose! {
             work: Duration::from_millis(work),
             latency: Duration::from_millis(latency),
             jitter: Duration::from_millis(jitter),
-            lock_delay: Some(Duration::from_secs(lockdelay)),
+            lock_delay: Some(Duration::from_secs(lock_delay)),
             seed,
             ..options
         }.resolve().params()
     }
 }
 
-/// A value for a key, by its kind alone. Lengths are short, so that a run has few steps.
+/// Generates a value for `key` based only on its kind. Durations are short, so that a run has few
+/// steps.
 fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     let short = |range: &RangeInclusive<Duration>, millis| {
-        let least = *range.start();
+        let min = *range.start();
         durations_up_to(Duration::from_millis(millis))
-            .prop_map(move |more| Value::Duration(least + more))
+            .prop_map(move |extra| Value::Duration(min + extra))
             .boxed()
     };
     let or_default = |other| prop_oneof![2 => Just(key.default_value()), 1 => other].boxed();
     match &key.kind {
-        ValueKind::Choice(words) => one_of(words).prop_map(Value::Keyword).boxed(),
+        ValueKind::Choice(keywords) => one_of(keywords).prop_map(Value::Keyword).boxed(),
         ValueKind::Switch => any::<bool>().prop_map(Value::Switch).boxed(),
         ValueKind::Seconds(range) => short(range, 3_000),
-        ValueKind::SecondsOr(range, word) => {
-            let words = if key.default_value() == Value::Keyword(word) { 12 } else { 1 };
-            prop_oneof![8 => short(range, 3_000), words => Just(Value::Keyword(word))].boxed()
+        ValueKind::SecondsOr(range, keyword) => {
+            let weight = if key.default_value() == Value::Keyword(keyword) { 12 } else { 1 };
+            prop_oneof![8 => short(range, 3_000), weight => Just(Value::Keyword(keyword))].boxed()
         }
         ValueKind::Millis(range) => or_default(short(range, 300)),
         ValueKind::Integer(range) => or_default(range.clone().prop_map(Value::Number).boxed()),
@@ -256,7 +259,9 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
             or_default((*range.start()..40).prop_map(Value::Number).boxed())
         }
         ValueKind::Faults => proptest::collection::vec(faults(FaultKind::ALL), 0..4)
-            .prop_map(|list| Value::Faults(FaultList::of(list).expect("there is room")))
+            .prop_map(|list| {
+                Value::Faults(FaultList::of(list).expect("fault list should have room"))
+            })
             .boxed(),
         ValueKind::Starts => or_default(
             durations_up_to(Duration::from_secs(2))
@@ -269,17 +274,20 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     }
 }
 
-/// The keys that get a draw. The veil is no part of a run, and a draw for it would shift every sample.
+/// Returns the keys to generate values for. `client-view` is excluded because it does not affect a
+/// run, and drawing a value for it would shift every sample.
 fn sampled_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.name != "client-view")
 }
 
-/// Short runs with every key of the schema, so a new key is covered by itself. Half are custom.
+/// Generates short runs that vary every key of the schema, so new keys are covered automatically.
+/// Half of the runs use the custom scenario.
 fn small_setups() -> impl Strategy<Value = Params> {
     small_setups_with(|_| true)
 }
 
-/// The same, but only some keys are drawn. The others have their defaults.
+/// Generates short runs that vary only the keys for which `is_drawn` returns true. All other keys
+/// keep their defaults.
 pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Params> {
     let value = |key: &'static Key| {
         if is_drawn(key) { small_value(key) } else { Just(key.default_value()).boxed() }
@@ -293,7 +301,7 @@ pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Pa
     })
 }
 
-/// Setups of all kinds but the long ones.
+/// Generates setups of every kind except [`long_setups`].
 pub fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![
         update_setups(),
@@ -305,14 +313,15 @@ pub fn any_setups() -> impl Strategy<Value = Params> {
 }
 
 prop_compose! {
-    /// Every workload with every scenario and fault, and otherwise mostly usual values.
+    /// Generates setups that cover every workload, scenario and fault, with mostly default values
+    /// for the other keys.
     pub fn workload_setups()(
         small in small_setups(),
         options in proptest::collection::vec(0..4_u8, sampled_keys().count()),
     ) -> Params {
         let mut query = Query::from(small);
-        let stays = ["service", "workload", "scenario", "faults", "storage"];
-        for (key, _) in sampled_keys().zip(options).filter(|(key, lot)| *lot > 0 && !stays.contains(&key.name)) {
+        let kept = ["service", "workload", "scenario", "faults", "storage"];
+        for (key, _) in sampled_keys().zip(options).filter(|(key, draw)| *draw > 0 && !kept.contains(&key.name)) {
             (key.set)(&mut query, key.default_value());
         }
         *query.params.resolve().params()
@@ -320,7 +329,7 @@ prop_compose! {
 }
 
 prop_compose! {
-    /// The same with lengths of up to 48 hours.
+    /// Generates [`workload_setups`] with durations of up to 48 hours.
     pub fn long_setups()(
         params in workload_setups(),
         lease in durations(ranges::LEASE),
@@ -332,29 +341,30 @@ prop_compose! {
     }
 }
 
-/// Endless values of a strategy, the same ones every time.
+/// Returns an infinite, deterministic sequence of values from `strategy`.
 pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> {
     let mut runner = TestRunner::deterministic();
     std::iter::repeat_with(move || {
-        strategy.new_tree(&mut runner).expect("there is a value").current()
+        strategy.new_tree(&mut runner).expect("strategy should produce a value").current()
     })
 }
 
 prop_compose! {
-    /// The clients of every library, with their own defaults but a short lease, in any trouble.
+    /// Generates setups for every client library, with the library's defaults, a short lease, and
+    /// any scenario or faults.
     fn library_setups()(
         library in one_of(LibraryId::ALL),
         other in workload_setups(),
         [keeps_workload, renews] in any::<[bool; 2]>(),
     ) -> Params {
         let Params { scenario, faults, pause, outage_mode, work, every, clients, seed, shutdown, .. } = other;
-        let own = library.default_params();
+        let defaults = library.default_params();
         *Params {
-            workload: if keeps_workload { own.workload } else { other.workload },
-            renew: if renews { RenewalChoice::On } else { own.renew },
-            lease: own.lease.min(Duration::from_secs(if own.deadline.is_some() { 30 } else { 6 })),
+            workload: if keeps_workload { defaults.workload } else { other.workload },
+            renew: if renews { RenewalChoice::On } else { defaults.renew },
+            lease: defaults.lease.min(Duration::from_secs(if defaults.deadline.is_some() { 30 } else { 6 })),
             scenario, faults, pause, outage_mode, work, every, clients, seed, shutdown,
-            ..own
+            ..defaults
         }.resolve().params()
     }
 }

@@ -1,5 +1,5 @@
-//! A sweep tries a claim on many inputs. `cargo test` takes a sample of them. `cargo xtask test` takes
-//! all, as `.cargo/sweeps.toml` tells it to.
+//! Sizing for sweeps, which are tests that check a property on many inputs. `cargo test` runs a
+//! sample of the inputs, while `cargo xtask test` runs all of them (see `.cargo/sweeps.toml`).
 
 use std::env;
 
@@ -7,18 +7,18 @@ fn is_full_sweep() -> bool {
     env::var("LOCK_SIMULATOR_SWEEPS").is_ok_and(|it| it == "all")
 }
 
-/// So many random inputs, or in a sample the first tenth of them.
+/// Returns how many random inputs to test: `all` in a full sweep, and a tenth of `all` otherwise.
 pub fn input_count(all: usize) -> usize {
     if is_full_sweep() { all } else { all.div_ceil(10) }
 }
 
-/// How often a sweep has to meet what it is about. A sample depends more on chance, so it needs only
-/// half of its share.
+/// Returns how many inputs must exercise the case under test, given that a full sweep requires
+/// `all`. A sample has more variance, so it requires only half of its proportional share.
 pub fn min_hits(all: usize) -> usize {
     if is_full_sweep() { all } else { all / 20 }
 }
 
-/// A list of slow inputs, or in a sample every fourth.
+/// Returns all of the slow inputs in a full sweep, and every fourth input otherwise.
 pub fn subsample<T>(all: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     all.into_iter().step_by(if is_full_sweep() { 1 } else { 4 })
 }

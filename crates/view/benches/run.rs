@@ -8,7 +8,7 @@ use locksim_analysis::Run;
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::{Scene, Theme, svg_file};
 
-/// The width of the picture, in pixels.
+/// The diagram width, in pixels.
 const WIDTH: f64 = 960.0;
 
 fn main() {
@@ -16,40 +16,40 @@ fn main() {
 }
 
 #[divan::bench]
-fn traced_and_told(bencher: Bencher) {
+fn simulate_and_narrate(bencher: Bencher) {
     let run = Resolved::default();
     let narrate = || locksim_view::text::step_log(&Run::of(black_box(&run)));
     bencher.counter(ItemsCount::new(1_u32)).bench(narrate);
 }
 
-/// What is drawn: the default run, runs with as much in them as a reader is likely to set, and one
-/// in which five clients get in each other's way for ten minutes.
-const DRAWN: [&str; 4] = [
+/// The runs to draw: the default run, the busiest runs that a user is likely to configure, and one
+/// in which five clients contend for ten minutes.
+const DIAGRAM_QUERIES: [&str; 4] = [
     "",
     "service=redlock&clients=5&scenario=partition",
     "service=redlock&clients=5&lease=120&pause=300",
     "service=redlock&clients=5&jitter=400&seed=3",
 ];
 
-fn scene(link: &str) -> Scene {
-    Scene::new(*Query::parse(link).0.run())
+fn scene(query: &str) -> Scene {
+    Scene::new(*Query::parse(query).0.run())
 }
 
-/// The picture as the page lays it out, without painting it.
-#[divan::bench(args = DRAWN)]
-fn laid_out(bencher: Bencher, link: &str) {
-    let scene = scene(link);
+/// Lays out the diagram as the page does, without painting it.
+#[divan::bench(args = DIAGRAM_QUERIES)]
+fn layout(bencher: Bencher, query: &str) {
+    let scene = scene(query);
     bencher.bench(|| black_box(&scene).static_diagram(WIDTH));
 }
 
-#[divan::bench(args = DRAWN)]
-fn painted_as_svg(bencher: Bencher, link: &str) {
-    let picture = scene(link).static_diagram(WIDTH);
-    bencher.bench(|| svg_file(black_box(&picture), Theme::Light));
+#[divan::bench(args = DIAGRAM_QUERIES)]
+fn render_svg(bencher: Bencher, query: &str) {
+    let diagram = scene(query).static_diagram(WIDTH);
+    bencher.bench(|| svg_file(black_box(&diagram), Theme::Light));
 }
 
-/// Cases from public reports, with runs of up to a day.
-const REPORTED: [&str; 8] = [
+/// Cases from public incident reports, with runs of up to a day.
+const INCIDENT_QUERIES: [&str; 8] = [
     "service=redis&workload=cron&scenario=normal&starts=0,2&lease=30",
     "service=redis&workload=cron&scenario=normal&starts=0,6&work=7",
     "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2",
@@ -60,8 +60,8 @@ const REPORTED: [&str; 8] = [
     "work=20&lease=60&scenario=custom&faults=revoke:A:5",
 ];
 
-/// All that the page does for a link: the run, its diagnosis, a remedy, the story and the picture.
-#[divan::bench(args = REPORTED, sample_count = 20)]
-fn simulated_and_drawn(link: &str) -> String {
-    svg_file(&scene(link).static_diagram(WIDTH), Theme::Light)
+/// Does all the work that the page does for a query: simulation, diagnosis, story and diagram.
+#[divan::bench(args = INCIDENT_QUERIES, sample_count = 20)]
+fn simulate_and_render(query: &str) -> String {
+    svg_file(&scene(query).static_diagram(WIDTH), Theme::Light)
 }

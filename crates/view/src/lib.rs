@@ -1,4 +1,4 @@
-//! Everything that a reader sees of a run, as pure functions that need no browser.
+//! The presentation of a run, as pure functions that do not depend on a browser.
 //!
 //! | module | content |
 //! | --- | --- |

@@ -1,15 +1,15 @@
-//! The kind of resource that a lock protects, which decides how a diagram labels the storage.
+//! The kind of resource that a lock protects, which determines how diagrams label storage.
 
 use locksim_params::keyword_enum;
 
 keyword_enum! {
-    /// What a lock protects, and so what goes wrong if two clients work at the same time.
+    /// The resource that a lock protects, which determines the consequence of concurrent work.
     Resource {
-        /// Data, which is overwritten.
+        /// Data that can be overwritten.
         Data = "data",
-        /// An irreversible side effect such as a payment, which happens twice.
+        /// An irreversible side effect, such as a payment, that can be duplicated.
         Effect = "effect",
-        /// Only work, which is wasted.
+        /// Work whose duplication only wastes resources.
         Work = "work",
     }
 }

@@ -51,6 +51,6 @@ pub fn paint(
     let _ = context.scale(scale, scale);
     if let Some(mut backend) = CanvasBackend::with_canvas_object(canvas.clone()) {
         // If painting fails, the canvas stays empty, and the caption still describes the run.
-        let _ = diagram::paint(shapes, &|ink| ink.color(theme), &mut backend);
+        let _ = diagram::paint(shapes, &|role| role.color(theme), &mut backend);
     }
 }

@@ -7,7 +7,7 @@ use web_sys::js_sys::Reflect;
 
 /// The status message if the clipboard is unavailable.
 const COPY_DENIED_TEXT: &str =
-    "The browser does not let the page copy. Select the text, and copy it.";
+    "The browser blocked clipboard access. Select the text and copy it manually.";
 
 /// Copies `text` to the clipboard, and reports the outcome in `status`.
 pub fn copy(text: String, status: RwSignal<String>) {

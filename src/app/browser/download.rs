@@ -12,7 +12,7 @@ use web_sys::{
 use super::canvas;
 
 /// The fallback error message.
-pub const EXPORT_FAILED_TEXT: &str = "The browser could not make this file.";
+pub const EXPORT_FAILED_TEXT: &str = "The browser could not create this file.";
 
 /// How long an object URL stays valid, so that its download can start.
 const URL_LIFETIME: std::time::Duration = std::time::Duration::from_secs(60);
@@ -22,14 +22,14 @@ pub fn download(name: &str, file: &Blob) -> String {
     let created =
         Url::create_object_url_with_blob(file).ok().zip(document().create_element("a").ok());
     let Some((url, anchor)) = created else {
-        return "The browser does not let the page save files.".into();
+        return "The browser blocked the download.".into();
     };
     let anchor: HtmlAnchorElement = anchor.unchecked_into();
     anchor.set_href(&url);
     anchor.set_download(name);
     anchor.click();
     set_timeout(move || drop(Url::revoke_object_url(&url)), URL_LIFETIME);
-    format!("{name} is being saved.")
+    format!("Downloading {name}.")
 }
 
 /// Wraps bytes in a blob of the given media type.
@@ -56,7 +56,7 @@ pub fn rasterize(
     match rgba.starts_with(&[255; 16]) {
         true => Ok((canvas, rgba)),
         false => Err(
-            "Your browser hides what is on a canvas, so the picture would be stripes. Take the SVG.",
+            "Your browser blocks canvas access, so the image would be garbled. Download the SVG instead.",
         ),
     }
 }

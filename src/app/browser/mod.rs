@@ -96,7 +96,7 @@ pub fn find(selector: &str) -> Option<Element> {
 
 /// Returns the container of the timeline.
 pub fn timeline_container() -> Option<Element> {
-    find(".stage")
+    find(".diagram")
 }
 
 /// Scrolls an element into view, if it is not visible.
@@ -128,7 +128,7 @@ pub fn reveal_panel() {
     /// The minimum visible height of a panel, in pixels.
     const MIN_VISIBLE: f64 = 200.0;
     let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or_default();
-    if let Some(toolbar) = find(".quiet")
+    if let Some(toolbar) = find(".toolbar")
         && toolbar.get_bounding_client_rect().bottom() + MIN_VISIBLE > height
         && let Some(stage) = timeline_container()
     {

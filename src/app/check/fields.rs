@@ -1,4 +1,4 @@
-//! The form of the check.
+//! The checker's input form.
 
 use gloo_timers::callback::Timeout;
 use leptos::either::Either;
@@ -8,10 +8,10 @@ use locksim_check::text::form::{CheckForm, FormField, MissingInput, SelectOption
 use super::CheckState;
 use crate::app::browser;
 
-/// For how long a text that is not possible may be only half typed, in milliseconds.
+/// How long to wait after a keystroke before showing a validation error, in milliseconds.
 const ERROR_DELAY_MS: u32 = 900;
 
-/// All fields, in their groups.
+/// All form fields, grouped into fieldsets.
 #[component]
 pub fn Fields(check: CheckState) -> impl IntoView {
     let form = Memo::new(move |_| CheckForm::of(&check.query.read()));
@@ -21,27 +21,27 @@ pub fn Fields(check: CheckState) -> impl IntoView {
         };
         view! { <For each=move || inputs(form.get()) key let:input><Field check input /></For> }
     };
-    // A setting that makes a difference must not be out of sight.
-    let has_more = move || {
+    // Expand the advanced settings if any of them is changed or invalid.
+    let shows_advanced = move || {
         check.load_count.track();
-        let (query, problems) = (check.query.get_untracked(), check.field_errors.get_untracked());
+        let (query, errors) = (check.query.get_untracked(), check.field_errors.get_untracked());
         CheckForm::of(&query)
             .advanced
             .iter()
-            .any(|it| it.is_changed(&query) || problems.contains_key(it.key()))
+            .any(|it| it.is_changed(&query) || errors.contains_key(it.key()))
     };
     view! {
         <fieldset>
             <legend>"My lock"</legend>
             {group(|it| it.lock)}
-            <details open=has_more><summary>"More settings"</summary>{group(|it| it.advanced)}</details>
+            <details open=shows_advanced><summary>"More settings"</summary>{group(|it| it.advanced)}</details>
         </fieldset>
-        <fieldset><legend>"What it guards"</legend>{group(|it| it.protection)}</fieldset>
-        <fieldset><legend>"What it has to survive"</legend>{group(|it| it.requirements)}</fieldset>
+        <fieldset><legend>"What it protects"</legend>{group(|it| it.protection)}</fieldset>
+        <fieldset><legend>"Requirements"</legend>{group(|it| it.requirements)}</fieldset>
     }
 }
 
-/// One field, with its label and with what is wrong with it.
+/// A form field with its label and validation error.
 #[component]
 fn Field(check: CheckState, input: FormField) -> impl IntoView {
     let (id, is_typing) = (["field-", input.key()].concat(), RwSignal::new(false));
@@ -49,12 +49,12 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
     let missing = move || {
         MissingInput::of(&check.query.read()).filter(|it| input == FormField::Requirement(it.key))
     };
-    let problem = move || check.field_errors.read().get(input.key()).cloned();
-    let message = move || match problem() {
-        Some(problem) => (!is_typing.get()).then_some(problem),
+    let error = move || check.field_errors.read().get(input.key()).cloned();
+    let message = move || match error() {
+        Some(error) => (!is_typing.get()).then_some(error),
         None => missing().map(|it| it.prompt.into()),
     };
-    // A field that is gone cannot be corrected.
+    // Clear the error of a removed field, because the user can no longer correct it.
     on_cleanup(move || drop(check.field_errors.try_update(|it| it.remove(input.key()))));
     let control = match input.choices(&check.query.get_untracked()).is_empty() {
         true => Either::Left(view! { <TextInput check input id=id.clone() is_typing /> }),
@@ -67,12 +67,12 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
                 " " <small>{move || input.hint(&check.query.read())}</small>
             </label>
             {control}
-            <p class="problem" class:asks=move || problem().is_none() id=id + "-problem" aria-live="polite">{message}</p>
+            <p class="problem" class:prompt=move || error().is_none() id=id + "-problem" aria-live="polite">{message}</p>
         </div>
     }
 }
 
-/// Takes what was entered in a field, or says what is wrong with it.
+/// Applies a field's text to the query, or records a validation error.
 fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) {
     match input.apply_input(text, &check.query.get_untracked()) {
         Ok(query) if input == FormField::Lock => check.open(&query.print()),
@@ -80,22 +80,22 @@ fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) 
             check.field_errors.write().remove(input.key());
             check.update_query(query, is_typed.then_some(input.key()));
         }
-        Err(problem) => drop(check.field_errors.write().insert(input.key(), problem)),
+        Err(error) => drop(check.field_errors.write().insert(input.key(), error)),
     }
 }
 
 #[component]
 fn SelectInput(check: CheckState, input: FormField, id: String) -> impl IntoView {
     let value = move || input.value(&check.query.read());
-    // After a wrong value in the address nothing is chosen, so that every choice is a change.
-    let is_wrong = move || check.field_errors.read().contains_key(input.key());
+    // If the URL had an invalid value, select nothing, so that any choice fires a change event.
+    let is_invalid = move || check.field_errors.read().contains_key(input.key());
     let choices = Memo::new(move |_| input.choices(&check.query.read()));
-    let option = move |SelectOption { value: word, label }| {
-        view! { <option value=word.clone() prop:selected=move || !is_wrong() && value() == word>{label}</option> }
+    let option = move |SelectOption { value: keyword, label }| {
+        view! { <option value=keyword.clone() prop:selected=move || !is_invalid() && value() == keyword>{label}</option> }
     };
     view! {
         <select aria-describedby=id.clone() + "-problem" id=id on:change:target=move |event| apply_input(check, input, &event.target().value(), false)>
-            <Show when=is_wrong><option disabled selected>"Choose …"</option></Show>
+            <Show when=is_invalid><option disabled selected>"Choose …"</option></Show>
             <For each=move || choices.get() key=|it| it.value.clone() children=option />
         </select>
     }
@@ -108,7 +108,7 @@ fn TextInput(
     id: String,
     is_typing: RwSignal<bool>,
 ) -> impl IntoView {
-    // What the reader has typed stays as it is, until it is valid and complete.
+    // The user's text, which is displayed verbatim until it is valid and committed.
     let draft = RwSignal::new(None::<String>);
     Effect::watch(move || check.load_count.track(), move |(), _, _| draft.set(None), false);
     let is_invalid = move || check.field_errors.read().contains_key(input.key());
@@ -121,7 +121,7 @@ fn TextInput(
     };
     let finish = move || {
         is_typing.set(false);
-        // After a wrong value in the address, the field has the default. Enter accepts that.
+        // If the URL had an invalid value, the field shows the default, which Enter accepts.
         if draft.read_untracked().is_none() {
             check.field_errors.write().remove(input.key());
         } else if !untrack(is_invalid) {

@@ -1,4 +1,4 @@
-//! The canvases of an answer.
+//! The timelines and plots in the checker's report.
 
 use leptos::html::{Canvas, Figure};
 use leptos::prelude::*;
@@ -17,14 +17,14 @@ use crate::app::browser;
 use crate::app::browser::canvas::{paint, use_theme};
 use crate::app::tasks::worker::WorkerResource;
 
-/// What a canvas shows.
+/// The shapes to paint on a canvas.
 struct CanvasContent {
-    /// In pixels.
+    /// The canvas height in pixels.
     height: f64,
     shapes: Vec<Shape>,
 }
 
-/// A canvas that is drawn for the width that it has.
+/// A canvas that is redrawn to fit its width.
 #[component]
 fn ResponsiveCanvas(
     label: String,
@@ -58,17 +58,18 @@ fn ResponsiveCanvas(
     view! { <figure node_ref=figure>{children.map(|it| it())}<canvas node_ref=canvas role="img" aria-label=label></canvas></figure> }
 }
 
-/// The same events with the present and the proposed settings, on one time scale.
+/// The timelines of the same faults under the current and proposed settings, on a shared time
+/// scale.
 #[component]
-pub fn Figures(shown: Vec<LinkedText>, caption: String, guards: Resource) -> impl IntoView {
+pub fn Figures(figures: Vec<LinkedText>, caption: String, resource: Resource) -> impl IntoView {
     let run =
         |it: &LinkedText| Run::of(Query::parse(it.query.as_deref().unwrap_or_default()).0.run());
-    let runs = StoredValue::new(shown.iter().map(run).collect::<Vec<Run>>());
-    let figure = |(place, LinkedText { text, query }): (usize, LinkedText)| {
+    let runs = StoredValue::new(figures.iter().map(run).collect::<Vec<Run>>());
+    let figure = |(index, LinkedText { text, query }): (usize, LinkedText)| {
         let draw = move |width| {
-            let picture =
-                draw_timelines(&runs.read_value(), guards, width).into_iter().nth(place)?;
-            Some(CanvasContent { height: picture.height, shapes: picture.shapes })
+            let diagram =
+                draw_timelines(&runs.read_value(), resource, width).into_iter().nth(index)?;
+            Some(CanvasContent { height: diagram.height, shapes: diagram.shapes })
         };
         view! {
             <ResponsiveCanvas label=format!("Timeline: {text}. {caption}") draw>
@@ -77,32 +78,32 @@ pub fn Figures(shown: Vec<LinkedText>, caption: String, guards: Resource) -> imp
         }
     };
     view! {
-        <div class="figures" class:stacked=runs.read_value().iter().any(|it| it.workload().is_scheduled())>{shown.into_iter().enumerate().map(figure).collect_view()}</div>
+        <div class="figures" class:stacked=runs.read_value().iter().any(|it| it.workload().is_scheduled())>{figures.into_iter().enumerate().map(figure).collect_view()}</div>
         <p class="small">{caption.clone()}</p>
     }
 }
 
-/// What other leases would achieve. It is worked out when it is opened.
+/// Plots of pause tolerance and failover time against lease duration, computed when first expanded.
 #[component]
 pub fn Plots(query: CheckQuery) -> impl IntoView {
     let is_open = RwSignal::new(false);
     let replies =
         WorkerResource::new(Memo::new(move |_| is_open.get().then_some(PlotRequest(query))));
-    let figure = move |of: RequirementKey| {
+    let figure = move |key: RequirementKey| {
         let draw = move |width| {
             Some(CanvasContent {
                 height: PLOT_HEIGHT,
-                shapes: draw_plot(&replies.latest()?.reply, of, &query, width),
+                shapes: draw_plot(&replies.latest()?.reply, key, &query, width),
             })
         };
-        view! { <ResponsiveCanvas label=format!("{}: it grows with the lease.", plot_labels(of).title) draw /> }
+        view! { <ResponsiveCanvas label=format!("{}, which increases with the lease duration.", plot_labels(key).title) draw /> }
     };
     view! {
         <details on:toggle:target=move |event| is_open.set(event.target().open())>
-            <summary>"Other leases, as a plot"</summary>
+            <summary>"Plot other lease durations"</summary>
             <Show when=move || replies.latest().is_some() fallback=move || view! { <p>{move || replies.status(PENDING_TEXT)}</p> }>
                 <div class="figures">{[RequirementKey::Pause, RequirementKey::FailoverTime].map(figure)}</div>
-                <p class="small">"The dot is the lease that we propose or keep. A deadline grows with the lease."</p>
+                <p class="small">"The dot marks the recommended lease. Any renewal deadline is scaled with the lease."</p>
             </Show>
         </details>
     }

@@ -1,4 +1,4 @@
-//! The page "Check my lock". Its state is its link, and what is wrong in its fields.
+//! The "Check my lock" page. Its state consists of the URL query and the fields' validation errors.
 
 mod fields;
 mod figures;
@@ -19,26 +19,28 @@ use requests::ReportRequest;
 use crate::app::browser;
 use crate::app::tasks::worker::WorkerResource;
 
-/// What stands in the place of an answer until it has come.
+/// The placeholder for a report that is still being computed.
 const PENDING_TEXT: &str = "Checking …";
 
 /// The signals that all components of the page share.
 #[derive(Clone, Copy)]
 struct CheckState {
-    /// What the address says.
+    /// The query in the URL.
     query: RwSignal<CheckQuery>,
-    /// What is wrong with the value of a field, by its key. There is no answer meanwhile.
+    /// The validation errors by field key. No report is displayed while there are any.
     field_errors: RwSignal<BTreeMap<&'static str, String>>,
-    /// What else is wrong with the address.
+    /// The warnings about the URL that do not belong to a field.
     notices: RwSignal<Vec<String>>,
-    /// Counts the times that all fields got new values, from the address or with another lock.
+    /// The number of times that all fields were reloaded, from the URL or by selecting another
+    /// lock.
     load_count: RwSignal<u32>,
-    /// The field in which the reader has typed last. More typing there is no new step of the history.
+    /// The key of the field that the user typed in last. Further typing there reuses the history
+    /// entry.
     last_typed_key: StoredValue<Option<&'static str>>,
 }
 
 impl CheckState {
-    fn new(link: &str) -> CheckState {
+    fn new(query_string: &str) -> CheckState {
         let check = CheckState {
             query: RwSignal::new(CheckQuery::parse("").0),
             field_errors: RwSignal::default(),
@@ -46,34 +48,34 @@ impl CheckState {
             load_count: RwSignal::new(0),
             last_typed_key: StoredValue::new(None),
         };
-        check.load(link);
+        check.load(query_string);
         check
     }
 
-    /// Shows what a link says. The history stays as it is.
-    fn load(self, link: &str) {
-        let (query, notices) = CheckQuery::parse(link);
-        let (form, mut problems, mut others) = (CheckForm::of(&query), BTreeMap::new(), Vec::new());
+    /// Loads a query string without changing the history.
+    fn load(self, query_string: &str) {
+        let (query, notices) = CheckQuery::parse(query_string);
+        let (form, mut errors, mut others) = (CheckForm::of(&query), BTreeMap::new(), Vec::new());
         for notice in notices {
             match notice.key().and_then(|key| form.find(key)) {
-                Some(input) => drop(problems.insert(input.key(), notice.message())),
+                Some(input) => drop(errors.insert(input.key(), notice.message())),
                 None => others.push(notice.to_string()),
             }
         }
         self.query.set(query);
-        self.field_errors.set(problems);
+        self.field_errors.set(errors);
         self.notices.set(others);
         self.last_typed_key.set_value(None);
         self.load_count.update(|it| *it += 1);
     }
 
-    /// Goes to another check, as a step of the history.
-    fn open(self, link: &str) {
-        browser::set_query_string(link, true);
-        self.load(link);
+    /// Navigates to another query, adding a history entry.
+    fn open(self, query_string: &str) {
+        browser::set_query_string(query_string, true);
+        self.load(query_string);
     }
 
-    /// Takes the value of one field.
+    /// Sets the query after a field edit. `typed` is the field's key if the user typed the value.
     fn update_query(self, query: CheckQuery, typed: Option<&'static str>) {
         if query != self.query.get_untracked() {
             browser::set_query_string(
@@ -85,24 +87,24 @@ impl CheckState {
         }
     }
 
-    /// The query, if it is complete and all fields are in order.
+    /// Returns the query if it is complete and every field is valid.
     fn valid_query(self) -> Option<CheckQuery> {
         Some(self.query.get())
             .filter(|it| MissingInput::of(it).is_none() && self.field_errors.read().is_empty())
     }
 }
 
-/// The form, and its answer.
+/// The form and its report.
 #[component]
 pub fn CheckPage() -> impl IntoView {
     let check = CheckState::new(&browser::query_string());
-    let moved =
+    let listener =
         window_event_listener(leptos::ev::popstate, move |_| check.load(&browser::query_string()));
-    on_cleanup(move || moved.remove());
+    on_cleanup(move || listener.remove());
     Effect::new(move || browser::set_theme(check.query.read().theme));
-    let asked = Memo::new(move |_| check.valid_query().map(ReportRequest));
-    let answers = WorkerResource::new(asked);
-    let current = Signal::derive(move || answers.current());
+    let request = Memo::new(move |_| check.valid_query().map(ReportRequest));
+    let reports = WorkerResource::new(request);
+    let current = Signal::derive(move || reports.current());
     let headline = move || current.get().map(|it| it.reply.headline.clone());
     let notice = |text: String| view! { <p class="notice">{text}</p> };
     view! {
@@ -111,13 +113,13 @@ pub fn CheckPage() -> impl IntoView {
         <div class="columns">
             <form on:submit=|event| event.prevent_default()>
                 <Fields check />
-                {move || headline().map(|text| view! { <button type="button" class="peek txt line" on:click=|_| scroll_to_report()>{text} " ↓"</button> })}
+                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt line" on:click=|_| scroll_to_report()>{text} " ↓"</button> })}
             </form>
-            <section id="answer" tabindex="-1" aria-label="The answer">
+            <section id="answer" tabindex="-1" aria-label="Result">
                 <p class="hidden" role="status">{headline}</p>
                 <Causes check current />
-                <Show when=move || asked.read().is_some() fallback=move || view! { <ReportPlaceholder check /> }>
-                    <LatestReport check answers />
+                <Show when=move || request.read().is_some() fallback=move || view! { <ReportPlaceholder check /> }>
+                    <LatestReport check reports />
                 </Show>
             </section>
         </div>
@@ -131,31 +133,31 @@ fn scroll_to_report() {
     }
 }
 
-/// The last answer that has come. One for an earlier input is greyed out, and cannot be used.
+/// The most recent report, which is grayed out and inert if the input has changed since.
 #[component]
-fn LatestReport(check: CheckState, answers: WorkerResource<ReportRequest>) -> impl IntoView {
-    let is_stale = Signal::derive(move || answers.current().is_none());
+fn LatestReport(check: CheckState, reports: WorkerResource<ReportRequest>) -> impl IntoView {
+    let is_stale = Signal::derive(move || reports.current().is_none());
     view! {
-        <p class="progress" hidden=move || !is_stale.get()>{move || answers.status(PENDING_TEXT)}</p>
+        <p class="progress" hidden=move || !is_stale.get()>{move || reports.status(PENDING_TEXT)}</p>
         <div aria-busy=move || is_stale.get().to_string() inert=is_stale>
-            {move || answers.latest().map(|answer| view! { <ReportView check answer /> })}
+            {move || reports.latest().map(|response| view! { <ReportView check response /> })}
         </div>
     }
 }
 
-/// Stands in the place of the answer, while the form lacks something.
+/// The placeholder that replaces the report while the form is incomplete or invalid.
 #[component]
 fn ReportPlaceholder(check: CheckState) -> impl IntoView {
-    let has_problem = move || !check.field_errors.read().is_empty();
-    let missing = move || MissingInput::of(&check.query.read()).filter(|_| !has_problem());
+    let has_error = move || !check.field_errors.read().is_empty();
+    let missing = move || MissingInput::of(&check.query.read()).filter(|_| !has_error());
     view! {
-        <h2>{move || missing().map_or("One value is not possible.", |it| it.question)}</h2>
+        <h2>{move || missing().map_or("A value is invalid.", |it| it.question)}</h2>
         <p class="lead">
-            {move || match has_problem() {
-                true => "Its field says what is allowed. Your other values stay.",
-                false => "Enter the settings of your lock, and what it has to survive. We try each fault at its worst moment, and say what to change.",
+            {move || match has_error() {
+                true => "The message at the field shows what is allowed. Your other values are unchanged.",
+                false => "Enter your lock’s settings and your requirements. We inject each fault at the worst possible time and recommend what to change.",
             }}
         </p>
-        <p class="small">"It all runs in your browser. The address of the page has your values, but never the text that you paste."</p>
+        <p class="small">"Everything runs in your browser. The URL contains your values, but never any text you paste."</p>
     }
 }

@@ -1,4 +1,4 @@
-//! The answer of the check.
+//! The checker's report.
 
 use std::sync::Arc;
 
@@ -16,17 +16,18 @@ use crate::app::browser;
 use crate::app::browser::clipboard::copy;
 use crate::app::tasks::worker::Response;
 
-/// The causes of the reader's symptom. Once there is an answer, it tells them apart.
+/// The possible causes of the user's symptom, each rated by likelihood once the report is
+/// available.
 #[component]
 pub fn Causes(
     check: CheckState,
     current: Signal<Option<Arc<Response<ReportRequest>>>>,
 ) -> impl IntoView {
     let symptom = Memo::new(move |_| check.query.read().symptom);
-    let cause = move |(place, cause): (usize, &'static Cause)| {
-        let likelihood = move || current.get().and_then(|it| it.reply.causes.get(place).copied());
+    let cause = move |(index, cause): (usize, &'static Cause)| {
+        let likelihood = move || current.get().and_then(|it| it.reply.causes.get(index).copied());
         view! {
-            <li class:fits=move || likelihood() == Some(Likelihood::Likely)>
+            <li class:likely=move || likelihood() == Some(Likelihood::Likely)>
                 {cause.text} " " <small>{move || likelihood().map(Likelihood::label)}</small>
             </li>
         }
@@ -35,7 +36,7 @@ pub fn Causes(
         symptom.get().map(|id| {
             view! {
                 <div class="causes">
-                    <p><a href=format!("incidents.html#{}", id.keyword())>"Your symptom"</a> " has these causes, the commonest first:"</p>
+                    <p><a href=format!("incidents.html#{}", id.keyword())>"Your symptom"</a> " has these possible causes, most common first:"</p>
                     <ol>{symptom_info(id).causes.iter().enumerate().map(cause).collect_view()}</ol>
                 </div>
             }
@@ -43,9 +44,9 @@ pub fn Causes(
     }
 }
 
-/// One answer, from its headline to its assumptions.
+/// A complete report, from its headline to its assumptions.
 #[component]
-pub fn ReportView(check: CheckState, answer: Arc<Response<ReportRequest>>) -> impl IntoView {
+pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
     let Report {
         headline,
         explanation,
@@ -61,42 +62,42 @@ pub fn ReportView(check: CheckState, answer: Arc<Response<ReportRequest>>) -> im
         example_code,
         assumptions,
         ..
-    } = answer.reply.clone();
-    let advised = proposed.as_deref().map_or(answer.request.0, |it| CheckQuery::parse(it).0);
-    let columns = if proposed.is_some() { &["now", "proposed"][..] } else { &["now"] };
-    let way = move |LinkedText { text, query }| {
+    } = response.reply.clone();
+    let advised = proposed.as_deref().map_or(response.request.0, |it| CheckQuery::parse(it).0);
+    let columns = if proposed.is_some() { &["current", "proposed"][..] } else { &["current"] };
+    let relaxation = move |LinkedText { text, query }| {
         query.map(|query| view! { <CheckLink check query class="btn" text /> })
     };
-    let risk = |LinkedText { text, query }| view! { <li>{text} " " {query.map(|it| view! { <a href=format!("./?{it}")>"See it"</a> })}</li> };
-    let program = example_code.map(|it| CodeSnippet {
+    let risk = |LinkedText { text, query }| view! { <li>{text} " " {query.map(|it| view! { <a href=format!("./?{it}")>"View run"</a> })}</li> };
+    let example = example_code.map(|it| CodeSnippet {
         label: it.provenance,
         old: Vec::new(),
         new: it.text.lines().map(String::from).collect(),
     });
     view! {
-        <h2 class:no=is_failure>{headline}</h2>
+        <h2 class:failing=is_failure>{headline}</h2>
         <p>{explanation}</p>
-        {(!relaxations.is_empty()).then(|| view! { <div class="ways"><h3>"Choose a way out"</h3>{relaxations.into_iter().map(way).collect_view()}</div> })}
-        {(!figures.is_empty()).then(|| view! { <Figures shown=figures caption guards=answer.request.0.protected_resource() /> })}
+        {(!relaxations.is_empty()).then(|| view! { <div class="alternatives"><h3>"Choose an alternative"</h3>{relaxations.into_iter().map(relaxation).collect_view()}</div> })}
+        {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=response.request.0.protected_resource() /> })}
         {(!recommendations.is_empty()).then(|| view! { <ol class="changes">{recommendations.into_iter().map(|step| view! { <RecommendationItem step /> }).collect_view()}</ol> })}
         <RequirementsTable rows columns />
         <p class="small">
-            "Each number opens its run. "
+            "Each number links to its run. "
             {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
         </p>
-        {(!tradeoffs.is_empty()).then(|| view! { <h3>"The price"</h3><p>{tradeoffs.join(" ")}</p> })}
-        {(!risks.is_empty()).then(|| view! { <h3>"What can still happen"</h3><ul>{risks.into_iter().map(risk).collect_view()}</ul> })}
-        {program.map(|code| view! { <details><summary>"The whole program"</summary><Snippet code /></details> })}
+        {(!tradeoffs.is_empty()).then(|| view! { <h3>"Trade-offs"</h3><p>{tradeoffs.join(" ")}</p> })}
+        {(!risks.is_empty()).then(|| view! { <h3>"Remaining risks"</h3><ul>{risks.into_iter().map(risk).collect_view()}</ul> })}
+        {example.map(|code| view! { <details><summary>"Complete example"</summary><Snippet code /></details> })}
         {advised.lock.profile().expires().then(|| view! { <Plots query=advised /> })}
         <details>
-            <summary>"What we assume"</summary>
+            <summary>"Assumptions"</summary>
             <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
             <p><a href="conformance.html#clients">"How the model compares with real runs"</a></p>
         </details>
     }
 }
 
-/// A link to another check, which opens without loading the page anew.
+/// A link to another checker query, which opens without reloading the page.
 #[component]
 fn CheckLink(check: CheckState, query: String, class: &'static str, text: String) -> impl IntoView {
     let href = format!("?{query}");
@@ -123,10 +124,11 @@ fn RecommendationItem(step: Recommendation) -> impl IntoView {
     }
 }
 
-/// Some lines, as a diff if they replace others. The button copies the new ones.
+/// A code snippet, displayed as a diff if it replaces existing lines. The button copies the new
+/// lines.
 #[component]
 fn Snippet(code: CodeSnippet) -> impl IntoView {
-    let (says, copied) = (RwSignal::new(String::new()), code.new.join("\n"));
+    let (status, copied) = (RwSignal::new(String::new()), code.new.join("\n"));
     let lines = match code.old.is_empty() {
         true => Either::Left(copied.clone()),
         false => Either::Right((
@@ -137,8 +139,8 @@ fn Snippet(code: CodeSnippet) -> impl IntoView {
     view! {
         <div class="snippet">
             <div>
-                <span>{code.label} " " <b role="status">{says}</b></span>
-                <button class="txt line" on:click=move |_| copy(copied.clone(), says)>"Copy"</button>
+                <span>{code.label} " " <b role="status">{status}</b></span>
+                <button class="txt line" on:click=move |_| copy(copied.clone(), status)>"Copy"</button>
             </div>
             <pre class="code" tabindex="0">{lines}</pre>
         </div>
@@ -149,8 +151,8 @@ fn Snippet(code: CodeSnippet) -> impl IntoView {
 fn RequirementsTable(rows: Vec<Row>, columns: &'static [&'static str]) -> impl IntoView {
     let span = columns.len() + 2;
     let cell = |Cell { text, is_met, run }| {
-        let (mark, says) = if is_met { ("✓\u{a0}", "met:") } else { ("✕\u{a0}", "not met:") };
-        view! { <td><a href=run.map(|it| format!("./?{it}")) class:no=!is_met><span role="img" aria-label=says>{mark}</span>{text}</a></td> }
+        let (mark, label) = if is_met { ("✓\u{a0}", "met:") } else { ("✕\u{a0}", "not met:") };
+        view! { <td><a href=run.map(|it| format!("./?{it}")) class:failing=!is_met><span role="img" aria-label=label>{mark}</span>{text}</a></td> }
     };
     let row = |Row { name, required, cells, note }| {
         view! {
@@ -159,8 +161,8 @@ fn RequirementsTable(rows: Vec<Row>, columns: &'static [&'static str]) -> impl I
         }
     };
     view! {
-        <table class="needs">
-            <thead><tr><td></td><th scope="col">"you need"</th>{columns.iter().map(|&it| view! { <th scope="col">{it}</th> }).collect_view()}</tr></thead>
+        <table class="requirements">
+            <thead><tr><td></td><th scope="col">"required"</th>{columns.iter().map(|&it| view! { <th scope="col">{it}</th> }).collect_view()}</tr></thead>
             <tbody>{rows.into_iter().map(row).collect_view()}</tbody>
         </table>
     }

@@ -1,4 +1,4 @@
-//! What the page of the check asks a worker.
+//! The worker requests of the checker page.
 
 use locksim_check::adviser::{LeaseTradeoff, advise, lease_tradeoffs};
 use locksim_check::query::CheckQuery;
@@ -6,10 +6,10 @@ use locksim_check::text::Report;
 
 use crate::app::tasks::worker::Request;
 
-/// A reader who types a number is not asked about each of its digits.
+/// The delay that avoids sending a request for every digit that the user types.
 const TYPING_DEBOUNCE_MS: u32 = 200;
 
-/// Asks for the answer.
+/// Requests the report.
 #[derive(Clone, Copy, PartialEq)]
 pub struct ReportRequest(pub CheckQuery);
 
@@ -22,12 +22,12 @@ impl Request for ReportRequest {
         self.0.print()
     }
 
-    fn reply(link: &str) -> Report {
-        Report::of(&advise(&CheckQuery::parse(link).0))
+    fn reply(query_string: &str) -> Report {
+        Report::of(&advise(&CheckQuery::parse(query_string).0))
     }
 }
 
-/// Asks for the points of the plot.
+/// Requests the data points of the lease plots.
 #[derive(Clone, Copy, PartialEq)]
 pub struct PlotRequest(pub CheckQuery);
 
@@ -40,7 +40,7 @@ impl Request for PlotRequest {
         self.0.print()
     }
 
-    fn reply(link: &str) -> Vec<LeaseTradeoff> {
-        lease_tradeoffs(&CheckQuery::parse(link).0)
+    fn reply(query_string: &str) -> Vec<LeaseTradeoff> {
+        lease_tradeoffs(&CheckQuery::parse(query_string).0)
     }
 }

@@ -36,7 +36,7 @@ pub fn Caption() -> impl IntoView {
     let class = move || if shows_violation(run, player, timeline) { "strip bad" } else { "strip" };
     let feedback =
         move || quiz.answered().map(|(question, answer)| feedback(&question.puzzle, answer));
-    let why = move || match feedback() {
+    let explanation = move || match feedback() {
         _ if run.is_pending() => String::new(),
         Some(feedback) => feedback,
         None if shows_whole_run() && question().is_none() => verdict(run, player).reason,
@@ -45,16 +45,16 @@ pub fn Caption() -> impl IntoView {
             intro_caption(url.run().setup().workload.kind()).into()
         }
         None if shows_whole_run() && url.place() == Placement::Page && !lesson.is_presenting() => {
-            "To ask somebody else, send them the address of this page.".into()
+            "To quiz someone else, send them a link to this page.".into()
         }
         None => String::new(),
     };
     view! {
         <div class=class>
             <PlayButton />
-            <div class="say" aria-live="polite">
+            <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
-                <p class="why" class:feedback=move || feedback().is_some()>{why}</p>
+                <p class="explanation" class:feedback=move || feedback().is_some()>{explanation}</p>
             </div>
             <NextButton />
             {move || question().map(|question| view! { <Answers question /> })}
@@ -113,7 +113,7 @@ fn SimulatorLink() -> impl IntoView {
         [SIMULATOR_URL, &query.print()].concat()
     };
     view! {
-        <a class="whole" data-id="whole" href=href target="_blank" rel="noopener" title="Open this run in the full simulator">
+        <a class="open-simulator" data-id="open-simulator" href=href target="_blank" rel="noopener" title="Open this run in the full simulator">
             <svg viewBox="0 0 20 20" role="img" aria-label="Open this run in the full simulator">
                 <path d="M8 4H4v12h12v-4M11 3h6v6M17 3l-8 8"></path>
             </svg>
@@ -142,9 +142,9 @@ pub fn PlayButton() -> impl IntoView {
         if progress.is_playing {
             ("Pause", PAUSE_ICON)
         } else if progress.elapsed.is_none() && progress.has_played {
-            ("Play again", REPLAY_ICON)
+            ("Replay", REPLAY_ICON)
         } else {
-            ("Play the story", PLAY_ICON)
+            ("Play", PLAY_ICON)
         }
     };
     let on_click = move |_| {
@@ -152,7 +152,7 @@ pub fn PlayButton() -> impl IntoView {
         // A short viewport cannot fit both the timeline and this button. An embedded figure must
         // not scroll its host page.
         if url.place() == Placement::Page && player.progress_untracked().is_playing {
-            browser::scroll_into_view(".stage");
+            browser::scroll_into_view(".diagram");
         }
     };
     view! {

@@ -22,10 +22,10 @@ pub fn ChapterHeading() -> impl IntoView {
     };
     view! {
         <div class="chapter">
-            <a data-id="back" hidden=move || back().is_none() href=move || back().map(step_url) aria-label="Back in the lesson" title="Back in the lesson">"←"</a>
+            <a data-id="back" hidden=move || back().is_none() href=move || back().map(step_url) aria-label="Previous lesson step" title="Previous lesson step">"←"</a>
             <button data-id="chapters" popovertarget="chapters" title="All chapters">{number_label}</button>
             " "
-            <h2>{move || lesson.step().map_or("Your own run", |it| it.chapter().title)}</h2>
+            <h2>{move || lesson.step().map_or("Custom run", |it| it.chapter().title)}</h2>
         </div>
         <ChapterList />
     }
@@ -39,7 +39,7 @@ fn ChapterList() -> impl IntoView {
         let is_current =
             move || lesson.step().is_some_and(|it| it.chapter().id == first.chapter().id);
         view! {
-            <li class:further=first.chapter_number().is_none()>
+            <li class:extra-chapter=first.chapter_number().is_none()>
                 <a href=step_url(first) aria-current=move || is_current().then_some("step")>{first.chapter().title}</a>
             </li>
         }
@@ -65,10 +65,11 @@ pub fn Takeaway() -> impl IntoView {
 #[component]
 pub fn Summary() -> impl IntoView {
     let player = use_player();
-    let takeaways = TAKEAWAYS.map(|(claim, why)| view! { <li><b>{claim}</b> " " {why}</li> });
+    let takeaways =
+        TAKEAWAYS.map(|(claim, explanation)| view! { <li><b>{claim}</b> " " {explanation}</li> });
     let chapter_link = |first: LessonPosition| {
         let [title, hint] = first.step().button_label;
-        view! { <a class="act" href=step_url(first)>{title} " " <small>{hint}</small></a> }
+        view! { <a class="next-btn" href=step_url(first)>{title} " " <small>{hint}</small></a> }
     };
     view! {
         <section class="summary">
@@ -79,7 +80,7 @@ pub fn Summary() -> impl IntoView {
                 <button class="txt line" on:click=move |_| player.show_whole_run()>"Back to the run"</button>
                 <a href="exercises.html">"Try the exercises"</a>
                 <a href="check.html">"Check your own lock"</a>
-                <a href="?">"Begin again"</a>
+                <a href="?">"Restart the lesson"</a>
             </p>
         </section>
     }

@@ -15,25 +15,23 @@ pub fn NextButton() -> impl IntoView {
         _ if !shows_whole_run.get() => ButtonLabel::new("Skip to the end", ""),
         Some(step) => {
             let [title, hint] =
-                step.next().map_or(["What to remember", ""], |it| it.step().button_label);
+                step.next().map_or(["Key takeaways", ""], |it| it.step().button_label);
             ButtonLabel::new(title, hint)
         }
-        None if url.is_client_view() => {
-            ButtonLabel::new("Lift the veil", "see what really happened")
-        }
+        None if url.is_client_view() => ButtonLabel::new("Show what really happened", ""),
         None => match run.follow_ups().recent() {
             Some(follow_up) => follow_up.reply.button.clone(),
             None if run.follow_ups().has_failed() => {
-                ButtonLabel::new("What next?", "press to try again")
+                ButtonLabel::new("What next?", "click to retry")
             }
-            None => ButtonLabel::new("What next?", "working it out …"),
+            None => ButtonLabel::new("What next?", "computing …"),
         },
     });
     Effect::new(move || next_step.replay_deferred());
     view! {
         <button
             data-id="next"
-            class=move || if shows_whole_run.get() { "act" } else { "act skip" }
+            class=move || if shows_whole_run.get() { "next-btn" } else { "next-btn skip" }
             hidden=move || shows_whole_run.get() && (quiz.open_question().is_some() || url.is_read_only())
             on:click=move |_| next_step.advance()
         >

@@ -14,8 +14,8 @@ use crate::app::context;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
 
 /// Provides the state for a query string, and connects it to the browser history and the keyboard.
-pub fn init_page(query_string: &str, place: Placement) {
-    context::provide(query_string, place);
+pub fn init_page(query_string: &str, placement: Placement) {
+    context::provide(query_string, placement);
     use_navigator().start();
     shortcuts::listen();
 }
@@ -35,11 +35,11 @@ pub fn RunView() -> impl IntoView {
     };
     view! {
         <Notices />
-        <div class=class data-asking=is_asking data-veiled=move || url.is_client_view() hidden=move || player.progress().shows_summary>
+        <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view() hidden=move || player.progress().shows_summary>
             {(url.place() == Placement::Page).then(|| view! { <ChapterHeading /> <Premise /> })}
             <Sentence />
             <Timeline />
-            <div class="along">
+            <div class="progress-row">
                 <Keyframes />
                 {(url.place() == Placement::Page).then(|| view! { <Takeaway /> })}
             </div>
@@ -57,7 +57,7 @@ pub fn Notices() -> impl IntoView {
         view! {
             <div class="notice">
                 <p>{text}</p>
-                <button class="txt" aria-label="Close this notice" on:click=close>"Close"</button>
+                <button class="txt" aria-label="Dismiss this notice" on:click=close>"Close"</button>
             </div>
         }
     };
@@ -71,6 +71,6 @@ fn LibraryRejection() -> impl IntoView {
     let url = use_url();
     let rule = Memo::new(move |_| validation_error(&url.run()).filter(|_| !url.is_client_view()));
     move || {
-        rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The run keeps your values."</p> })
+        rule.get().map(|rule| view! { <p class="notice" role="alert">{rule} " The simulation uses your values anyway."</p> })
     }
 }

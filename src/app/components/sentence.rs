@@ -8,10 +8,9 @@ use locksim_params::{
     Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, schema, storage_policies,
 };
 use locksim_view::text::{
-    compares_with_lease, describe_non_defaults, duration_preposition, extra_faults_suffix,
-    granted_lease_suffix, policy_name, premise, receiver_name, scenario_option_label,
-    scenario_suffix, service_name, short_scenario_suffix, unsupported_reason, workload_clause,
-    workload_name,
+    describe_non_defaults, duration_preposition, extra_faults_suffix, granted_lease_suffix,
+    policy_name, premise, receiver_name, scenario_option_label, scenario_suffix, service_name,
+    short_scenario_suffix, unsupported_reason, workload_clause, workload_name,
 };
 
 use crate::app::browser;
@@ -27,7 +26,7 @@ pub fn Sentence() -> impl IntoView {
     let is_full = [&schema::SERVICE, &schema::SCENARIO, &schema::STORAGE];
     let is_full = is_full.iter().any(|key| url.offers(key.name));
     move || match url.is_client_view() {
-        true => EitherOf3::A(view! { <p class="tale">{move || run.sentence()}</p> }),
+        true => EitherOf3::A(view! { <p class="sentence">{move || run.sentence()}</p> }),
         false if is_full => EitherOf3::B(view! { <FullSentence /> }),
         false => EitherOf3::C(view! { <ShortSentence /> }),
     }
@@ -39,7 +38,7 @@ pub fn Premise() -> impl IntoView {
     let url = use_url();
     view! {
         <p class="intro">
-            <InlineSelect key=&schema::WORKLOAD label="What the lock is for" words=workload_options />
+            <InlineSelect key=&schema::WORKLOAD label="Workload" options=workload_options />
             " "
             {move || premise(url.run().setup())}
         </p>
@@ -58,18 +57,18 @@ fn OtherSettings() -> impl IntoView {
 fn ShortSentence() -> impl IntoView {
     let url = use_url();
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
-    let then = move || {
+    let suffix = move || {
         let run = url.run();
         short_scenario_suffix(run.params().scenario, &run)
     };
     view! {
-        <p class="tale">
-            <span class="roomy">"Client "</span>
-            {move || if url.run().setup().profile().has_lease() { "A has a lease of " } else { "A has the lock" }}
-            <span class="w" hidden=move || !url.run().setup().profile().has_lease()><DurationInput key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
-            {then}
+        <p class="sentence">
+            <span class="wide-only">"Client "</span>
+            {move || if url.run().setup().profile().has_lease() { "A has a lease of " } else { "A holds the lock" }}
+            <span class="w" hidden=move || !url.run().setup().profile().has_lease()><DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
+            {suffix}
             <span class="w" hidden=move || !has_duration()>
-                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
+                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
             </span>
             {move || extra_faults_suffix(&url.run()) + "."}
             <OtherSettings />
@@ -88,20 +87,16 @@ fn FullSentence() -> impl IntoView {
     };
     let workload = Memo::new(move |_| url.run().setup().workload.kind());
     // A line can break after a `<select>`, so the period has to share its span.
-    let is_on_lease = Memo::new(move |_| compares_with_lease(&url.run()));
     let ends_with_scenario = move || !has_duration() && scenario_suffix(&url.run()).is_empty();
-    let before_lease = move || match is_on_lease.get() {
-        true => " on a ",
-        false if ends_with_scenario() => " The ",
-        false => ". The ",
-    };
+    let before_lease =
+        move || if ends_with_scenario() { " The lease is " } else { ". The lease is " };
     let after_lease = move || {
         let setup = *url.run().setup();
         let has_period = ends_with_scenario() && !setup.profile().has_lease();
         format!(
             "{}{} The {} ",
             if setup.profile().has_lease() && !setup.profile().expires() {
-                " (it never ends)".into()
+                " (it never expires)".into()
             } else {
                 granted_lease_suffix(&setup)
             },
@@ -110,27 +105,26 @@ fn FullSentence() -> impl IntoView {
         )
     };
     view! {
-        <p class="tale">
+        <p class="sentence">
             "With "
-            <span class="w"><InlineSelect key=&schema::SERVICE label="Lock service" words=service_options />","</span>
+            <span class="w"><InlineSelect key=&schema::SERVICE label="Lock service" options=service_options />","</span>
             " "
             {move || workload_clause_view(workload.get())}
-            <span class:w=ends_with_scenario><InlineSelect key=&schema::SCENARIO label="What happens" words=scenario_options />{move || ends_with_scenario().then_some(".")}</span>
+            <span class:w=ends_with_scenario><InlineSelect key=&schema::SCENARIO label="Scenario" options=scenario_options />{move || ends_with_scenario().then_some(".")}</span>
             <span class="w" hidden=move || !has_duration()>
-                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="For how long, in seconds" />
+                {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
             </span>
             {move || scenario_suffix(&url.run())}
             <span hidden=move || !url.run().setup().profile().has_lease()>
                 {before_lease}
-                {move || if is_on_lease.get() { "lease of " } else { "lease is " }}
-                <span class="w"><DurationInput key=&schema::LEASE label="How long the lease lasts, in seconds" /></span>
+                <span class="w"><DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
             </span>
             {after_lease}
             <span class="w">
-                "checks " <InlineSelect key=&schema::STORAGE label="What the storage checks" words=policy_options /> "."
+                "checks " <InlineSelect key=&schema::STORAGE label="Storage check" options=policy_options /> "."
             </span>
             <span hidden=move || !fences_reads()>
-                " Clients send their token " <InlineSelect key=&schema::FENCE_READS label="When clients send their token" words=fence_reads_options /> "."
+                " Clients send their token " <InlineSelect key=&schema::FENCE_READS label="When clients send their token" options=fence_reads_options /> "."
             </span>
             <OtherSettings />
         </p>
@@ -163,7 +157,7 @@ fn workload_clause_view(workload: WorkloadKind) -> impl IntoView {
     Some(match workload.is_scheduled() {
         true => Either::Left(view! {
             {clause}
-            <span class="w"><DurationInput key=&schema::EVERY label="How often the job is due, in seconds" />","</span>
+            <span class="w"><DurationInput key=&schema::EVERY label="Job interval in seconds" />","</span>
             " and "
         }),
         false => Either::Right(format!("{clause}, and ")),
@@ -195,34 +189,36 @@ type SelectOptions = Vec<(&'static str, String, bool)>;
 fn InlineSelect(
     key: &'static Key,
     label: &'static str,
-    words: fn(&Resolved) -> SelectOptions,
+    options: fn(&Resolved) -> SelectOptions,
 ) -> impl IntoView {
     let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
     let chosen = move || key.kind.print(url.run().params().get(key)).to_string();
-    let choose = move |word: String| {
-        let pick = match key.name {
-            schema::name::SERVICE => ServiceKind::from_keyword(&word).map(UserChoice::Service),
-            schema::name::WORKLOAD => WorkloadKind::from_keyword(&word).map(UserChoice::Workload),
-            schema::name::SCENARIO => Scenario::from_keyword(&word).map(UserChoice::Scenario),
-            _ => key.kind.parse(&word).map(|value| UserChoice::Value(key, value)),
+    let choose = move |keyword: String| {
+        let choice = match key.name {
+            schema::name::SERVICE => ServiceKind::from_keyword(&keyword).map(UserChoice::Service),
+            schema::name::WORKLOAD => {
+                WorkloadKind::from_keyword(&keyword).map(UserChoice::Workload)
+            }
+            schema::name::SCENARIO => Scenario::from_keyword(&keyword).map(UserChoice::Scenario),
+            _ => key.kind.parse(&keyword).map(|value| UserChoice::Value(key, value)),
         };
-        if let Some(pick) = pick {
-            navigator.pick(Change::Step, pick);
+        if let Some(choice) = choice {
+            navigator.pick(Change::Step, choice);
         }
     };
-    let option = move |(word, name, is_possible): (&'static str, String, bool)| {
+    let option = move |(keyword, name, is_possible): (&'static str, String, bool)| {
         view! {
-            <option value=word disabled=!is_possible selected=move || chosen() == word prop:selected=move || chosen() == word>{name}</option>
+            <option value=keyword disabled=!is_possible selected=move || chosen() == keyword prop:selected=move || chosen() == keyword>{name}</option>
         }
     };
-    let words = move || words(&url.run()).into_iter();
+    let options = move || options(&url.run()).into_iter();
     if !url.offers(key.name) {
-        let name = move || words().find(|word| chosen() == word.0).map(|word| word.1);
+        let name = move || options().find(|it| chosen() == it.0).map(|it| it.1);
         return Either::Left(view! { <b>{name}</b> });
     }
     Either::Right(view! {
         <select disabled=move || quiz.open_question().is_some() data-id=label aria-label=label prop:value=chosen on:change:target=move |event| choose(event.target().value())>
-            {move || words().map(option).collect_view()}
+            {move || options().map(option).collect_view()}
         </select>
     })
 }
@@ -292,11 +288,13 @@ impl FieldError {
         let FieldError { message, url, navigator } = self;
         let current = || key.kind.display_text((key.get)(&url.query_untracked()));
         let params = url.query_untracked().params;
-        let typed =
-            key.kind.parse_user_input(&input.value()).map_err(|why| format!("{}: {why}", key.name));
+        let typed = key
+            .kind
+            .parse_user_input(&input.value())
+            .map_err(|error| format!("{}: {error}", key.name));
         match typed.and_then(|value| conflict_message(&params, key, value).map_or(Ok(value), Err)) {
             Ok(value) => navigator.pick(Change::Step, UserChoice::Value(key, value)),
-            Err(why) => message.set(Some(format!("{why} It stays at {}.", current()))),
+            Err(error) => message.set(Some(format!("{error} Using {}.", current()))),
         }
         input.set_value(&current());
     }
@@ -324,8 +322,8 @@ fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> 
 }
 
 /// Sets a key from its text in a query string, ignoring invalid values.
-pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, word: &str) {
-    if let Some(value) = key.kind.parse(word) {
+pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, text: &str) {
+    if let Some(value) = key.kind.parse(text) {
         navigator.pick(change, UserChoice::Value(key, value));
     }
 }

@@ -28,7 +28,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
         let matches = |selector| {
             target.as_ref().is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()))
         };
-        let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .pips"));
+        let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .progress-bar"));
         let has_ctrl = event.ctrl_key() || event.meta_key();
         let is_presenting = untrack(|| lesson.is_presenting());
         let is_figure = url.place() == Placement::Embedded;
@@ -46,7 +46,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
             "pageup" if is_presenting => presenter.back(),
             "arrowright" | "arrowdown" if navigates_slides => presenter.forward(),
             "arrowleft" | "arrowup" if navigates_slides => presenter.back(),
-            " " if is_presenting && (!is_in_control || matches(".play, .act, .quiet")) => {
+            " " if is_presenting && (!is_in_control || matches(".play, .next-btn, .toolbar")) => {
                 presenter.forward()
             }
             " " if !is_in_control => playback.toggle(),

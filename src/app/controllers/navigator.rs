@@ -1,4 +1,4 @@
-//! Changes of the query, and their effects on playback, dragging, the quiz and the panels.
+//! Applies query changes and their effects on playback, dragging, the quiz and the panels.
 
 use leptos::prelude::*;
 use locksim_analysis::quiz::Answer;
@@ -119,8 +119,8 @@ impl Navigator {
     }
 
     /// Applies a selection, along with the preset values that it implies.
-    pub fn pick(self, change: Change, pick: UserChoice) {
-        self.edit(change, |params| self.url.apply_pick(params, pick));
+    pub fn pick(self, change: Change, choice: UserChoice) {
+        self.edit(change, |params| self.url.apply_pick(params, choice));
     }
 
     /// Navigates to the current run with other display options.

@@ -73,7 +73,8 @@ impl Playback {
         });
     }
 
-    /// Moves by a number of keyframes. After the last one comes the whole run, or the question.
+    /// Moves by a number of keyframes. Stepping past the last keyframe displays the whole run or
+    /// the quiz question.
     pub fn step(self, keyframes: isize) {
         self.run.when_ready(move || {
             let scene = self.run.scene_untracked();

@@ -100,7 +100,8 @@ impl Presenter {
         });
     }
 
-    /// Undoes the last [`Presenter::forward`]. Before the first slide comes the previous lesson step.
+    /// Undoes the last [`Presenter::forward`]. On the first slide, goes to the previous lesson
+    /// step.
     pub fn back(self) {
         if self.player.progress_untracked().shows_summary {
             return self.player.show_whole_run();

@@ -76,7 +76,7 @@ impl Resizer {
         if duration_of(&self.url.query_untracked().params, kind) == duration {
             return;
         }
-        self.drag.update(|held| held.duration = duration);
+        self.drag.update(|drag| drag.duration = duration);
         let key = match kind {
             HandleKind::Lease => &schema::LEASE,
             HandleKind::Pause => &schema::PAUSE,
@@ -87,36 +87,36 @@ impl Resizer {
 
     /// Zooms out until the dragged handle is visible.
     pub fn zoom_to_fit(self) {
-        self.drag.update(|held| {
-            while held.axis.x(held.handle.from + held.duration) > held.axis.width() - 20.0 {
-                held.axis = held.axis.zoomed_out(1.2);
+        self.drag.update(|drag| {
+            while drag.axis.x(drag.handle.from + drag.duration) > drag.axis.width() - 20.0 {
+                drag.axis = drag.axis.zoomed_out(1.2);
             }
         });
     }
 
     /// Moves the dragged handle.
     pub fn drag_to(self, x: f64) {
-        if let Some(held) = self.drag.handle_untracked() {
+        if let Some(drag) = self.drag.handle_untracked() {
             let left = self.timeline.frame_untracked().diagram.axis_left;
-            let at = held.axis.time((x - left).min(held.axis.width()));
-            self.set(held.handle.kind, at.since(held.handle.from));
+            let at = drag.axis.time((x - left).min(drag.axis.width()));
+            self.set(drag.handle.kind, at.since(drag.handle.from));
         }
     }
 
     /// Returns the drag with an extended axis, if `x` is far enough right to need one.
     pub fn extended_drag(self, x: f64) -> Option<HandleDrag> {
-        let held = self.drag.handle_untracked()?;
+        let drag = self.drag.handle_untracked()?;
         let axis =
-            held.axis.extended_for_drag(x - self.timeline.frame_untracked().diagram.axis_left)?;
-        Some(HandleDrag { axis, ..held })
+            drag.axis.extended_for_drag(x - self.timeline.frame_untracked().diagram.axis_left)?;
+        Some(HandleDrag { axis, ..drag })
     }
 
     /// Extends the axis on every animation frame while the pointer stays past its right edge.
     pub fn auto_extend(self, pointer_x: impl Fn() -> Option<f64> + 'static) {
         if let Some(x) = pointer_x()
-            && let Some(held) = self.extended_drag(x)
+            && let Some(drag) = self.extended_drag(x)
         {
-            self.drag.grab(held);
+            self.drag.grab(drag);
             self.drag_to(x);
             request_animation_frame(move || self.auto_extend(pointer_x));
         }

@@ -1,4 +1,4 @@
-//! The exercises. The address holds the number of the exercise and the student's answer.
+//! The exercises. The URL holds the exercise number and the student's answer.
 
 mod result;
 mod solutions;
@@ -20,38 +20,38 @@ use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
 use crate::app::state::url::{Change, UrlState};
 
-/// The exercise that the address names, or else the first one that is not solved.
+/// The exercise selected by the URL, or the first unsolved exercise by default.
 #[component]
 pub fn Course() -> impl IntoView {
     let (url, run) = (use_url(), use_run());
     let (quiz, panels) = (use_quiz(), use_panels());
     let solutions = Solutions::load();
-    // Links and the browser's history can leave out the number or the run.
+    // Fill in the exercise number and the run, which a link or history entry may omit.
     let complete = move || {
-        let link = *url.query();
-        let mut number = link.view.exercise;
-        if let Err(mistake) = Exercise::by_number(number) {
+        let query = *url.query();
+        let mut number = query.view.exercise;
+        if let Err(error) = Exercise::by_number(number) {
             if number > 0 {
-                url.update_notices(|notices| notices.push(mistake));
+                url.update_notices(|notices| notices.push(error));
             }
             number =
                 untrack(|| exercise_numbers().find(|&it| solutions.get(it).is_none())).unwrap_or(1);
         }
-        let whole = answer_query(url, number, link);
-        if whole != link {
-            url.replace(whole);
+        let completed = answer_query(url, number, query);
+        if completed != query {
+            url.replace(completed);
             quiz.clear();
         }
     };
     untrack(complete);
     Effect::new(complete);
-    // The picture then has handles for faults, and none for the lease.
+    // With the fault panel open, the diagram has handles for faults instead of the lease.
     panels.open(Panel::Faults);
 
     let grader = Grader::new(url, run);
     let opened = url.query_untracked();
     Effect::new(move || {
-        // Opening somebody's solution does not solve the exercise.
+        // Opening someone else's solution does not count as solving the exercise.
         if grader.is_solved() && url.query() != opened {
             solutions.add(&url.query());
         }
@@ -75,17 +75,17 @@ pub fn Course() -> impl IntoView {
     }
 }
 
-/// A link as an answer to an exercise, in the reader's colours.
-fn answer_query(url: UrlState, exercise: u8, link: Query) -> Query {
-    let (theme, impossible) = (url.query_untracked().view.theme, link.view.impossible);
-    let link = Query {
+/// Converts a query into an answer to an exercise, keeping the user's theme.
+fn answer_query(url: UrlState, exercise: u8, query: Query) -> Query {
+    let (theme, impossible) = (url.query_untracked().view.theme, query.view.impossible);
+    let query = Query {
         view: ViewOptions { exercise, impossible, theme, ..Query::default().view },
-        ..link
+        ..query
     };
-    Exercise::by_number(exercise).map_or(link, |exercise| *exercise.resolve_query(&link))
+    Exercise::by_number(exercise).map_or(query, |exercise| *exercise.resolve_query(&query))
 }
 
-/// Goes to an exercise, with the student's solution if there is one.
+/// Navigates to an exercise, restoring the student's solution if there is one.
 fn open_exercise(url: UrlState, navigator: Navigator, solutions: Solutions, number: u8) {
     navigator.navigate(
         Change::Step,
@@ -94,7 +94,7 @@ fn open_exercise(url: UrlState, navigator: Navigator, solutions: Solutions, numb
     request_animation_frame(|| browser::focus("#task"));
 }
 
-/// A button for each exercise, which shows whether it is solved.
+/// The exercise navigation, in which solved exercises are marked.
 #[component]
 fn Overview(solutions: Solutions) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
@@ -113,7 +113,7 @@ fn Overview(solutions: Solutions) -> impl IntoView {
     view! { <nav aria-label="Exercises">{exercise_numbers().zip(EXERCISES).map(button).collect_view()}</nav> }
 }
 
-/// One exercise: its task, what may be changed, the run, and the result.
+/// One exercise, with its task, controls, timeline and result.
 #[component]
 fn Task(
     number: u8,
@@ -123,26 +123,27 @@ fn Task(
 ) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let has_next = url.place() == Placement::Page && usize::from(number) < EXERCISES.len();
-    // The editor puts its handles into the picture, so it comes once the picture is in the page.
-    let keeps_rules = RwSignal::new(false);
-    Effect::new(move || keeps_rules.set(exercise.rule_violation(&url.run()).is_none()));
+    // The fault editor mounts its handles in the timeline, so an effect delays it until the
+    // timeline is in the DOM.
+    let follows_rules = RwSignal::new(false);
+    Effect::new(move || follows_rules.set(exercise.rule_violation(&url.run()).is_none()));
     view! {
         <h2 id="task" tabindex="-1">{format!("{number}. {}", exercise.title)}</h2>
         <p class="task">{exercise.task}</p>
-        <Show when=move || keeps_rules.get()><Controls exercise /></Show>
+        <Show when=move || follows_rules.get()><Controls exercise /></Show>
         <Timeline />
         <ResultStrip grader>
-            <button class="act" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| open_exercise(url, navigator, solutions, number + 1)>
+            <button class="next-btn" hidden=move || !(has_next && grader.is_solved()) on:click=move |_| open_exercise(url, navigator, solutions, number + 1)>
                 "Next exercise"
             </button>
         </ResultStrip>
-        <Show when=move || grader.is_solved()><p class="learned">{exercise.takeaway}</p></Show>
-        {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"The bounds: "</b>{bounds}</p> })}
+        <Show when=move || grader.is_solved()><p class="takeaway">{exercise.takeaway}</p></Show>
+        {move || grader.grade.get()?.bounds.map(|bounds| view! { <p class="small"><b>"Search bounds: "</b>{bounds}</p> })}
         <Help number exercise />
     }
 }
 
-/// What the student may change.
+/// The controls for the settings and faults that the student may edit.
 #[component]
 fn Controls(exercise: &'static Exercise) -> impl IntoView {
     let url = use_url();
@@ -156,11 +157,11 @@ fn Controls(exercise: &'static Exercise) -> impl IntoView {
     view! { <div class="controls">{exercise.editable_keys.iter().map(setting).collect_view()} {faults}</div> }
 }
 
-/// Hints, one at a time, and the ways out.
+/// The hints, revealed one at a time, and the buttons to restart or declare the task impossible.
 #[component]
 fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
-    let (shown, all) = (RwSignal::new(0), exercise.hints.len());
+    let (shown, count) = (RwSignal::new(0), exercise.hints.len());
     let hints = move || {
         exercise
             .hints
@@ -169,10 +170,10 @@ fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
             .map(|&hint| view! { <li>{hint}</li> })
             .collect_view()
     };
-    let says = move || match shown.get() {
+    let label = move || match shown.get() {
         0 => "Hint",
-        shown if shown < all => "Another hint",
-        _ => "Hide the hints",
+        shown if shown < count => "Another hint",
+        _ => "Hide hints",
     };
     let claim = move |_| navigator.edit_view(|view| view.impossible = true);
     let restart =
@@ -180,9 +181,9 @@ fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
     view! {
         <ol class="hints" aria-live="polite">{hints}</ol>
         <p class="row">
-            <button class="btn" on:click=move |_| shown.update(|shown| *shown = (*shown + 1) % (all + 1))>{says}</button>
-            <button class="btn" hidden=!matches!(exercise.goal, Goal::Break(_)) on:click=claim>"It cannot be done"</button>
-            <button class="txt line" on:click=restart>"Start again"</button>
+            <button class="btn" on:click=move |_| shown.update(|shown| *shown = (*shown + 1) % (count + 1))>{label}</button>
+            <button class="btn" hidden=!matches!(exercise.goal, Goal::Break(_)) on:click=claim>"This is impossible"</button>
+            <button class="txt line" on:click=restart>"Start over"</button>
         </p>
     }
 }

@@ -1,4 +1,4 @@
-//! Grades the answer in the address, and shows the result.
+//! Grades the answer in the URL and displays the result.
 
 use std::time::Duration;
 
@@ -18,18 +18,18 @@ type Answer = (&'static Exercise, ResolvedQuery);
 /// How long an edited answer must stay unchanged before its search starts.
 const DEBOUNCE: Duration = Duration::from_millis(150);
 
-/// What is known of a grade without a search.
+/// The result of grading an answer without running a search.
 #[derive(Clone, PartialEq)]
 enum QuickGrade {
     Ready(Box<Grade>),
-    /// The scene of the answer will tell, and is not there yet.
+    /// The grade depends on the answer's scene, which is still being computed.
     AwaitsScene,
     NeedsSearch,
 }
 
 impl QuickGrade {
-    fn of(run: RunState, (exercise, link): Answer) -> QuickGrade {
-        match Grading::new(exercise, &link) {
+    fn of(run: RunState, (exercise, query): Answer) -> QuickGrade {
+        match Grading::new(exercise, &query) {
             Grading::Done(grade) => QuickGrade::Ready(grade),
             Grading::Attacking(attack) => {
                 let scene = run.scene();
@@ -41,10 +41,10 @@ impl QuickGrade {
     }
 }
 
-/// The grade of the answer in the address.
+/// The reactive grade of the answer in the URL.
 #[derive(Clone, Copy)]
 pub struct Grader {
-    /// `None` while a search or a long run is under way.
+    /// The grade, or `None` while a search or a long run is in progress.
     pub grade: Memo<Option<Grade>>,
     needs_search: Signal<bool>,
     /// The progress of the search, from 0 to 1.
@@ -58,7 +58,7 @@ impl Grader {
             let query = url.query();
             Some((Exercise::by_number(query.view.exercise).ok()?, query))
         });
-        // Most answers need no search. Their grade keeps up with a drag.
+        // Most answers need no search, so their grade updates live during a drag.
         let known = Memo::new(move |_| answer.get().map(|answer| QuickGrade::of(run, answer)));
         let needs_search = Signal::derive(move || *known.read() == Some(QuickGrade::NeedsSearch));
         let (searched, progress) = (RwSignal::new(None::<(Answer, Grade)>), RwSignal::new(0.0));
@@ -98,22 +98,22 @@ impl Grader {
 #[component]
 pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
     let timeline = use_timeline();
-    let says = Memo::new(move |_| match (&timeline.frame().playhead, grader.grade.get()) {
-        (Some(moment), _) => (moment.caption.clone(), String::new()),
+    let text = Memo::new(move |_| match (&timeline.frame().playhead, grader.grade.get()) {
+        (Some(playhead), _) => (playhead.caption.clone(), String::new()),
         (None, Some(grade)) => (grade.title, grade.reason),
         (None, None) if grader.needs_search.get() => {
-            ("The search attacks the lock …".into(), String::new())
+            ("Searching for a counterexample …".into(), String::new())
         }
         (None, None) => (PENDING_TEXT.into(), String::new()),
     });
     view! {
         <div class="strip">
             <PlayButton />
-            <div class="say" aria-live="polite">
-                <p class="cap">{move || says.get().0}</p>
-                <p class="why">{move || says.get().1}</p>
+            <div class="caption-text" aria-live="polite">
+                <p class="cap">{move || text.get().0}</p>
+                <p class="explanation">{move || text.get().1}</p>
                 <Show when=move || grader.grade.read().is_none() && grader.needs_search.get()>
-                    <progress max="1" prop:value=grader.progress aria-label="How much is searched"></progress>
+                    <progress max="1" prop:value=grader.progress aria-label="Search progress"></progress>
                 </Show>
             </div>
             {children()}

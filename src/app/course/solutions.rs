@@ -1,4 +1,4 @@
-//! The solutions that a student has found. The browser keeps them, if it can.
+//! The student's solutions, persisted in local storage if it is available.
 
 use std::collections::BTreeMap;
 
@@ -8,55 +8,56 @@ use locksim_view::course::EXERCISES;
 
 use crate::app::browser;
 
-/// The query of a solution for each solved exercise, by its number.
+/// The query string of each solution, keyed by exercise number.
 #[derive(Clone, Copy)]
 pub struct Solutions(RwSignal<BTreeMap<u8, String>>);
 
-/// The numbers of all exercises.
+/// Returns the numbers of all exercises, starting at 1.
 pub fn exercise_numbers() -> impl Iterator<Item = u8> {
     (1..).take(EXERCISES.len())
 }
 
-/// Sandboxes and some privacy settings deny it.
+/// Returns local storage, unless a sandbox or a privacy setting blocks it.
 fn local_storage() -> Option<web_sys::Storage> {
     window().local_storage().ok()?
 }
 
-/// Each exercise has its own entry, so that two tabs do not lose each other's updates.
+/// Returns an exercise's storage key. Separate keys prevent lost updates between two tabs.
 fn storage_key(number: u8) -> String {
     format!("lock-simulator:exercise:{number}")
 }
 
 impl Solutions {
-    /// Those of earlier visits.
+    /// Loads the solutions saved during earlier visits.
     pub fn load() -> Solutions {
         let stored =
             |number| Some((number, local_storage()?.get_item(&storage_key(number)).ok()??));
         Solutions(RwSignal::new(exercise_numbers().filter_map(stored).collect()))
     }
 
-    /// The solution to an exercise.
+    /// Returns the saved solution to an exercise, if any.
     pub fn get(self, number: u8) -> Option<Query> {
-        self.0.with(|all| all.get(&number).map(|link| *Query::parse(link).0))
+        self.0.with(|all| all.get(&number).map(|query_string| *Query::parse(query_string).0))
     }
 
-    /// Keeps a solution, in place of an earlier one.
+    /// Saves a solution, replacing any earlier solution to the same exercise.
     pub fn add(self, solution: &Query) {
-        let (number, link) = (solution.view.exercise, solution.print());
+        let (number, query_string) = (solution.view.exercise, solution.print());
         if let Some(storage) = local_storage() {
-            let _ = storage.set_item(&storage_key(number), &link);
+            let _ = storage.set_item(&storage_key(number), &query_string);
         }
-        self.0.write().insert(number, link);
+        self.0.write().insert(number, query_string);
     }
 }
 
-/// All solutions as links, for a teacher.
+/// A list of links to all solutions, for submission to a teacher.
 #[component]
 pub fn SolutionLinks(solutions: Solutions) -> impl IntoView {
     let links = move || {
-        let address = browser::url();
-        let page = address.split(['?', '#']).next().unwrap_or_default();
-        // The folders on a student's disk are private, and of no use to a teacher.
+        let url = browser::url();
+        let page = url.split(['?', '#']).next().unwrap_or_default();
+        // A `file:` URL would expose the student's directory names and would not work for a
+        // teacher.
         let page = if page.starts_with("http") { page } else { "exercises.html" };
         solutions
             .0
@@ -67,10 +68,10 @@ pub fn SolutionLinks(solutions: Solutions) -> impl IntoView {
     };
     let count = move || solutions.0.read().len();
     view! {
-        <details class="hand-in" open=move || count() == EXERCISES.len()>
-            <summary>{move || format!("Hand in: {} of {} solved", count(), EXERCISES.len())}</summary>
+        <details class="submission" open=move || count() == EXERCISES.len()>
+            <summary>{move || format!("Submit: {} of {} solved", count(), EXERCISES.len())}</summary>
             <label class="small">
-                "Each solution is a link. Copy them, and send them to your teacher."
+                "Each solution is a link. Copy the links and send them to your teacher."
                 <textarea readonly rows="6" prop:value=links on:focus:target=|event| event.target().select()></textarea>
             </label>
         </details>

@@ -1,4 +1,4 @@
-//! Carries out what the page around a figure asks for. `assets/v1/figure.js` passes it on.
+//! Executes commands from an embedded figure's host page, which `assets/v1/figure.js` forwards.
 
 use leptos::prelude::*;
 use locksim_model::Time;
@@ -84,9 +84,9 @@ impl Commands {
 
     /// Displays another query. A change of theme alone does not interrupt playback.
     fn show(self, query_string: &str) {
-        let ((query, notices), shown) = (Query::parse(query_string), self.url.query_untracked());
+        let ((query, notices), current) = (Query::parse(query_string), self.url.query_untracked());
         let rethemed =
-            Query { view: ViewOptions { theme: query.view.theme, ..shown.view }, ..*shown };
+            Query { view: ViewOptions { theme: query.view.theme, ..current.view }, ..*current };
         if *query == rethemed && notices.is_empty() {
             self.url.update_notices(Vec::clear);
             self.url.set(*query);

@@ -1,4 +1,4 @@
-//! The page of a figure that stands in another page.
+//! The figure: a simulator embedded in a host page.
 
 pub mod commands;
 
@@ -17,13 +17,13 @@ use crate::app::context::{use_quiz, use_run, use_url};
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
 
-/// The follow-up of a static figure, which was worked out with it. So the first touch starts no worker,
-/// and the button stays as it is.
+/// The follow-up that was computed when a figure was prerendered. Reusing it means that the first
+/// interaction neither starts a worker nor changes the label of the next button.
 #[derive(Clone)]
 pub struct PrecomputedFollowUp(Arc<Response<FollowUpRequest>>);
 
 impl PrecomputedFollowUp {
-    /// Works it out.
+    /// Computes the follow-up for a query.
     #[cfg(feature = "ssr")]
     pub fn compute(query: &locksim_params::ResolvedQuery) -> PrecomputedFollowUp {
         use crate::app::tasks::worker::Request as _;
@@ -34,7 +34,7 @@ impl PrecomputedFollowUp {
         )
     }
 
-    /// Reads it from the static figure in the page, if there is one.
+    /// Reads the follow-up from the page's prerendered figure, if there is one.
     pub fn from_page() -> Option<PrecomputedFollowUp> {
         let figure = browser::find("[data-follow-up]")?;
         let request = FollowUpRequest(*Query::parse(&figure.get_attribute("data-shown")?).0.run());
@@ -43,12 +43,12 @@ impl PrecomputedFollowUp {
     }
 }
 
-/// A figure in another page, with the run of a query.
+/// An embedded figure that displays the run of a query.
 #[component]
 pub fn Figure(
-    /// The text after the question mark.
+    /// The query string, without the leading `?`.
     query: String,
-    /// The follow-up of the static figure.
+    /// The follow-up of the prerendered figure, if any.
     prepared: Option<PrecomputedFollowUp>,
 ) -> impl IntoView {
     init_page(&query, Placement::Embedded);
@@ -56,11 +56,11 @@ pub fn Figure(
     let (url, run, quiz) = (use_url(), use_run(), use_quiz());
     let follow_up = prepared.as_ref().and_then(|it| serde_json::to_string(&it.0.reply).ok());
     run.follow_ups().preload(prepared.map(|it| it.0));
-    // Components look only once at the controls that they have, so other controls get new ones.
+    // Components read `controls` only on creation, so they are recreated when it changes.
     let controls = move || [url.query().view.controls.print()];
     let headline = move || {
-        let would_tell = quiz.open_question().is_some() || url.is_client_view() || run.is_pending();
-        (!would_tell).then(|| run.scene().run.trace.outcome.class().keyword())
+        let is_hidden = quiz.open_question().is_some() || url.is_client_view() || run.is_pending();
+        (!is_hidden).then(|| run.scene().run.trace.outcome.class().keyword())
     };
     let answer = move || {
         let (question, given) = quiz.answered()?;
@@ -70,7 +70,7 @@ pub fn Figure(
         let detail = json!({ "query": query, "question": subject.keyword(), "answer": answer, "right": right, "correct": answer == right });
         Some(detail.to_string())
     };
-    // The script beside the figure tells the page around it.
+    // `assets/v1/figure.js` observes these data attributes and notifies the host page.
     view! {
         <div class="embed" data-shown=move || url.query().print() data-headline=headline data-answer=answer data-follow-up=follow_up>
             <For each=controls key=Clone::clone let:_controls>

@@ -72,7 +72,7 @@ impl Chunk {
 /// The error that replaces a chunk that failed to load. A click anywhere on it retries.
 #[component]
 fn LoadFailed() -> impl IntoView {
-    view! { <p role="alert">"This could not be loaded. " <button class="txt line">"Try again"</button></p> }
+    view! { <p role="alert">"This section failed to load. " <button class="txt line">"Try again"</button></p> }
 }
 
 /// Fetches a chunk and mounts it in `container`, unless it is loaded or loading.

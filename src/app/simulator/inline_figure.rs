@@ -1,4 +1,4 @@
-//! A small figure that plays a run beside a text.
+//! A small figure that plays a run next to the article text.
 
 use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
@@ -9,15 +9,15 @@ use crate::app::components::timeline::Timeline;
 use crate::app::context;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline, use_url};
 
-/// A run, told in a sentence and shown in a small picture.
+/// A run's one-sentence summary with a compact diagram.
 #[component]
 pub fn InlineFigure(
-    /// Which run, as a link has it.
+    /// The query of the run to display.
     #[prop(into)]
     query: Signal<ResolvedQuery>,
-    /// Whether the end of another run is played as soon as it is shown.
+    /// Whether to play the decisive part of the run whenever the query changes.
     #[prop(optional)]
-    plays: bool,
+    autoplay: bool,
 ) -> impl IntoView {
     context::provide(&query.get_untracked().print(), Placement::Sidebar);
     let (url, run, player) = (use_url(), use_run(), use_player());
@@ -26,14 +26,14 @@ pub fn InlineFigure(
         let query = query.get();
         player.show_whole_run();
         url.set(*query);
-        if plays && has_shown.is_some() {
+        if autoplay && has_shown.is_some() {
             playback.play(Story::decisive_keyframe_ms);
         }
     });
-    let link = move || ["?", &url.query().print()].concat();
+    let href = move || ["?", &url.query().print()].concat();
 
     view! {
-        <p class="told">{move || run.sentence()} " " <a href=link>"Show above"</a></p>
+        <p class="run-summary">{move || run.sentence()} " " <a href=href>"Open in the simulator"</a></p>
         <Timeline />
         <div class="strip" class:bad=move || shows_violation(run, player, timeline)>
             <PlayButton />

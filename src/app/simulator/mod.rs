@@ -14,10 +14,10 @@ use crate::app::components::panels::toolbar::Toolbar;
 use crate::app::components::run_view::{RunView, init_page};
 use crate::app::context::{use_lesson, use_player, use_presenter, use_quiz};
 
-/// The simulator, with the run of a query: the text after the question mark of a link.
+/// The full simulator, which displays the run of a query.
 #[component]
 pub fn Simulator(
-    /// The text after the question mark.
+    /// The query string, without the leading `?`.
     query: String,
 ) -> impl IntoView {
     init_page(&query, Placement::Page);
@@ -28,7 +28,7 @@ pub fn Simulator(
         <RunView />
         <Show when=shows_summary><Summary /></Show>
         <Show when=move || lesson.is_presenting()><SlideControls /></Show>
-        // They would tell the answer.
+        // The toolbar's panels would reveal the answer to a quiz question.
         <div hidden=move || quiz.open_question().is_some() || lesson.is_presenting() || shows_summary()>
             <Toolbar />
         </div>
@@ -48,8 +48,8 @@ fn SlideControls() -> impl IntoView {
     });
     view! {
         <nav class="slides" aria-label="Slides">
-            <button class="txt" aria-label="Previous moment" title="Left arrow, PageUp" on:click=move |_| presenter.back()>"←"</button>
-            <button class="txt" aria-label="Next moment" title="Right arrow, PageDown, Space" on:click=move |_| presenter.forward()>"→"</button>
+            <button class="txt" aria-label="Previous slide" title="Left arrow, PageUp" on:click=move |_| presenter.back()>"←"</button>
+            <button class="txt" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| presenter.forward()>"→"</button>
             <button class="txt" aria-label="Stop presenting" title="Escape" on:click=move |_| presenter.leave()>"×"</button>
         </nav>
     }

@@ -1,5 +1,5 @@
-//! The sections below the simulator are static HTML: the article and the table.
-//! The program replaces a section when a reader first uses it.
+//! The article and the table below the simulator. Both are static HTML until the user first
+//! interacts with them, and are then replaced with components.
 
 use leptos::prelude::*;
 use locksim_params::{AnalysisKind, Keyword, Params, Query, ResolvedQuery, ThemeChoice};
@@ -13,10 +13,10 @@ use crate::app::controllers::navigator::Navigator;
 use crate::app::lazy::views::{Chunk, load};
 use crate::app::state::url::UrlState;
 
-/// The small figures beside the article that show runs of their own by now.
+/// The inline figures that have been mounted so far, each with its current query.
 type MountedFigures = StoredValue<Vec<(Element, RwSignal<ResolvedQuery>)>, LocalStorage>;
 
-/// Connects these sections with the simulator above them.
+/// Connects the static sections to the simulator.
 pub fn init() {
     let (url, navigator, contexts) = (use_url(), use_navigator(), expect_context());
     Effect::new(move || {
@@ -24,14 +24,14 @@ pub fn init() {
         redirect_legacy_url(url);
         bind_theme_select(url);
         let figures: MountedFigures = StoredValue::new_local(Vec::new());
-        let pressed = window_event_listener(leptos::ev::click, move |event| {
+        let listener = window_event_listener(leptos::ev::click, move |event| {
             handle_link_click(navigator, figures, &event);
         });
-        on_cleanup(move || pressed.remove());
+        on_cleanup(move || listener.remove());
     });
 }
 
-/// Earlier releases had the reader's own lock on this page.
+/// Redirects to the checker, which earlier releases had as a section of this page.
 fn redirect_legacy_url(url: UrlState) {
     let (query, location) = (url.query_untracked(), window().location());
     let has_anchor = location.hash().is_ok_and(|it| ["#own", "#which"].contains(&it.as_str()));
@@ -40,61 +40,62 @@ fn redirect_legacy_url(url: UrlState) {
     }
 }
 
-/// Lets readers choose the colours of the page.
+/// Keeps the theme selector in sync with the query.
 fn bind_theme_select(url: UrlState) {
-    let list = document().get_element_by_id("theme").and_then(|it| it.dyn_into().ok());
-    let Some(list): Option<web_sys::HtmlSelectElement> = list else {
+    let select = document().get_element_by_id("theme").and_then(|it| it.dyn_into().ok());
+    let Some(select): Option<web_sys::HtmlSelectElement> = select else {
         return;
     };
-    let shown = list.clone();
+    let shown = select.clone();
     Effect::new(move || {
         let theme = url.query().view.theme;
         shown.set_value(if theme == ThemeChoice::Auto { "" } else { theme.keyword() });
     });
-    let chosen = list.clone();
-    browser::listen(&list, "change", move |_| {
+    let chosen = select.clone();
+    browser::listen(&select, "change", move |_| {
         let theme = ThemeChoice::from_keyword(&chosen.value()).unwrap_or(ThemeChoice::Auto);
         url.update_view(|view| view.theme = theme);
     });
 }
 
-/// Replaces the static table with its component once a reader uses it, or once it comes into view
-/// and does not fit the run any more.
+/// Replaces the static table with its component when the user interacts with it, or when it scrolls
+/// into view and the parameters differ from the defaults.
 fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
     const ID: &str = "table";
-    let Some(place) = document().get_element_by_id(ID).and_then(|it| it.dyn_into().ok()) else {
+    let Some(container) = document().get_element_by_id(ID).and_then(|it| it.dyn_into().ok()) else {
         return;
     };
-    let place: HtmlElement = place;
+    let container: HtmlElement = container;
     let is_fetched = StoredValue::new(false);
     let fetch = {
-        let place = place.clone();
-        move || load(Chunk::ServiceTable, place.clone(), contexts, is_fetched)
+        let container = container.clone();
+        move || load(Chunk::ServiceTable, container.clone(), contexts, is_fetched)
     };
     for event in ["change", "click"] {
-        let (table, fetch) = (place.clone(), fetch.clone());
-        browser::listen(&place, event, move |event| {
+        let (table, fetch) = (container.clone(), fetch.clone());
+        browser::listen(&container, event, move |event| {
             let cell = event_target::<Element>(event).closest("a[data-id]").ok().flatten();
             let is_static = !is_fetched.get_value() || table.has_attribute("aria-busy");
             if let Some(cell) =
                 cell.filter(|_| is_static && browser::is_plain_click(event.unchecked_ref()))
             {
                 event.prevent_default();
-                // The click is replayed when the chunk is there.
+                // The click is replayed once the chunk has loaded.
                 let _ = cell.set_attribute("aria-busy", "true");
             }
             fetch();
         });
     }
-    let is_near = browser::is_visible(ID);
+    let is_visible = browser::is_visible(ID);
     Effect::new(move || {
-        if is_near.get() && url.query().params != Params::default() {
+        if is_visible.get() && url.query().params != Params::default() {
             fetch();
         }
     });
 }
 
-/// Shows the run of a link without loading the page anew: in the small figure beside it, or above.
+/// Opens a link to a run without reloading the page, either in the adjacent inline figure or in the
+/// main simulator.
 fn handle_link_click(navigator: Navigator, figures: MountedFigures, event: &MouseEvent) {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
     let link =
@@ -114,7 +115,8 @@ fn handle_link_click(navigator: Navigator, figures: MountedFigures, event: &Mous
     browser::scroll_to_run();
 }
 
-/// Shows a run in a small figure, which plays its end.
+/// Displays a run in an inline figure, mounting the figure on first use, and plays the run's
+/// ending.
 fn show_inline_figure(figures: MountedFigures, figure: Element, query: ResolvedQuery) {
     let known = figures.with_value(|figures| {
         figures.iter().find(|(other, _)| *other == figure).map(|(_, run)| *run)
@@ -126,7 +128,7 @@ fn show_inline_figure(figures: MountedFigures, figure: Element, query: ResolvedQ
     let run = RwSignal::new(Query::parse(&before).0);
     figure.set_text_content(None);
     figures.update_value(|figures| figures.push((figure.clone(), run)));
-    mount_to(figure.unchecked_into(), move || view! { <InlineFigure query=run plays=true /> })
+    mount_to(figure.unchecked_into(), move || view! { <InlineFigure query=run autoplay=true /> })
         .forget();
     run.set(query);
 }

@@ -1,4 +1,4 @@
-//! Every lock in every scenario: what becomes of the data without a check, and with one.
+//! The table of outcomes for every lock service and scenario, with and without a storage check.
 
 use std::time::Duration;
 
@@ -18,40 +18,41 @@ use crate::app::browser;
 use crate::app::context::use_url;
 use crate::app::tasks::slices::run_in_slices;
 
-/// What the storage can check in the second column of each service.
+/// The storage checks that the user can select for each service's second column.
 const POLICY_OPTIONS: [(Option<StorageCheckKind>, &str); 4] = [
-    (None, "what suits the service"),
+    (None, "the best fit per service"),
     (Some(StorageCheckKind::Fencing), "fencing tokens"),
     (Some(StorageCheckKind::Conditional), "versions"),
     (Some(StorageCheckKind::LockValue), "lock values"),
 ];
 
-/// More services side by side would not fit a phone, so the others get a second table.
+/// The maximum number of services that fit side by side on a phone. The rest go in a second table.
 const SERVICES_PER_TABLE: usize = 5;
 
-/// How many steps are simulated before the table is shown. That is enough for a table of usual runs.
+/// The number of steps simulated before the table is first displayed, which is enough for the
+/// default settings.
 const INITIAL_STEP_BUDGET: u64 = 100_000;
 
-/// The classes of the runs that are over, in the order of the cells.
+/// The outcomes of the finished runs, in cell order.
 type CellOutcomes = RwSignal<Vec<OutcomeClass>>;
 
-/// A cell of the table.
+/// The position of a cell in the table.
 #[derive(Clone, Copy, PartialEq)]
 struct Cell {
     service: ServiceKind,
     scenario: Scenario,
-    /// Whether it is in the second column of its service.
+    /// Whether the cell is in its service's second column.
     has_storage_check: bool,
 }
 
-/// The table, with the other settings of the run above.
+/// The table, which takes its remaining settings from the simulator's current run.
 #[component]
 pub fn ServiceTable() -> impl IntoView {
     let url = use_url();
-    // Somebody may have chosen before the program was there.
-    let chosen = browser::selected_value("check").and_then(|place| place.parse().ok());
+    // The user may have changed the selection before the component loaded.
+    let chosen = browser::selected_value("check").and_then(|index| index.parse().ok());
     let check = RwSignal::new(chosen.unwrap_or(0_usize));
-    // What the table itself goes through makes no difference to it.
+    // Reset the parameters that the table varies, so that changing them does not recompute it.
     let params = Memo::new(move |_| {
         let Params { service, scenario, storage, faults, .. } = Params::default();
         Params { service, scenario, storage, faults, ..url.query().params }
@@ -64,28 +65,28 @@ pub fn ServiceTable() -> impl IntoView {
             shown,
         )
     };
-    let option = |(place, (_, says)): (usize, (Option<StorageCheckKind>, &'static str))| {
-        view! { <option value=place.to_string() selected=move || check.get() == place>{says}</option> }
+    let option = |(index, (_, label)): (usize, (Option<StorageCheckKind>, &'static str))| {
+        view! { <option value=index.to_string() selected=move || check.get() == index>{label}</option> }
     };
     let checks = move || match params.get().workload.is_scheduled() {
-        true => "the idempotency key of each e-mail.",
+        true => "each email’s idempotency key.",
         false => {
-            "the fencing token, or else the version. A lock in an SQL database is checked at the commit."
+            "the fencing token or, if there is none, the version. A lock in a SQL database is checked at commit."
         }
     };
     view! {
-        <p class="lead">"Left: the storage checks nothing. Right: it checks " {checks}</p>
+        <p class="lead">"In the left column, storage checks nothing. In the right column, it checks " {checks}</p>
         {table}
         <p class="small">
-            "Press a cell to see its run. Lease "{move || format_duration(params.get().lease)}", and "
-            {move || format_duration(params.get().pause)} " of trouble"
-            {move || has_default_durations(&params.get()).then_some(" (more with Kubernetes and Consul)")}
-            ". In the second column, the storage checks "
+            "Select a cell to see its run. The lease is "{move || format_duration(params.get().lease)}" and faults last "
+            {move || format_duration(params.get().pause)}
+            {move || has_default_durations(&params.get()).then_some(" (longer for Kubernetes and Consul)")}
+            ". In the right column, storage checks "
             <select
                 name="check"
                 data-id="check"
-                class="word"
-                aria-label="What the storage checks in the second column"
+                class="inline-select"
+                aria-label="Storage check in the right column"
                 on:change:target=move |event| check.set(event.target().value().parse().unwrap_or_default())
             >
                 {POLICY_OPTIONS.into_iter().enumerate().map(option).collect_view()}
@@ -114,7 +115,7 @@ impl Cell {
     }
 }
 
-/// The check in the second column of a service.
+/// Returns the storage check for a service's second column.
 fn second_column_policy(
     service: ServiceKind,
     params: &Params,
@@ -128,66 +129,67 @@ fn render_tables(
     check: Option<StorageCheckKind>,
     shown: RwSignal<Option<Cell>>,
 ) -> impl IntoView + use<> {
-    let (found, mut runs) = (CellOutcomes::default(), Vec::new());
+    let (outcomes, mut runs) = (CellOutcomes::default(), Vec::new());
     let tables = ServiceKind::ALL
         .chunks(SERVICES_PER_TABLE)
-        .map(|services| render_table(services, params, check, shown, found, &mut runs))
+        .map(|services| render_table(services, params, check, shown, outcomes, &mut runs))
         .collect_view();
-    simulate(runs, found);
-    let key = move || {
-        let is_used = |class: &OutcomeClass| found.read().contains(class);
+    simulate(runs, outcomes);
+    let legend = move || {
+        let is_used = |class: &OutcomeClass| outcomes.read().contains(class);
         let entry = |class| view! { <li><i class=class_name(class)></i>{capitalize(class_description(class))}</li> };
         OutcomeClass::ALL.into_iter().filter(is_used).map(entry).collect_view()
     };
-    view! { {tables} <ul class="key">{key}</ul> }
+    view! { {tables} <ul class="key">{legend}</ul> }
 }
 
-/// Fills in how the runs end: short ones at once, and the rest in slices, until the table is replaced.
-fn simulate(runs: Vec<Setup>, found: CellOutcomes) {
+/// Computes the outcomes of the runs, synchronously within the initial budget and then in time
+/// slices. Replacing the table cancels the remaining work.
+fn simulate(runs: Vec<Setup>, outcomes: CellOutcomes) {
     let mut classes = BatchClassifier::new(runs);
-    let is_more = classes.advance(INITIAL_STEP_BUDGET);
-    found.set(classes.results().into());
-    if is_more {
+    let has_more = classes.advance(INITIAL_STEP_BUDGET);
+    outcomes.set(classes.results().into());
+    if has_more {
         run_in_slices(Duration::ZERO, classes, BatchClassifier::advance, move |classes, _| {
-            if classes.results().len() > found.read_untracked().len() {
-                found.set(classes.results().into());
+            if classes.results().len() > outcomes.read_untracked().len() {
+                outcomes.set(classes.results().into());
             }
         });
     }
 }
 
-/// Adds the runs of its cells to `runs`.
+/// Renders one table, and appends the setup of each cell to `runs`.
 fn render_table(
     services: &'static [ServiceKind],
     params: &Params,
     check: Option<StorageCheckKind>,
     shown: RwSignal<Option<Cell>>,
-    found: CellOutcomes,
+    outcomes: CellOutcomes,
     runs: &mut Vec<Setup>,
 ) -> impl IntoView + use<> {
-    let mut field = |cell: Cell| {
+    let mut render_cell = |cell: Cell| {
         let Cell { service, .. } = cell;
         let (column, storage, run) =
             (column_params(params, service), cell.storage(params, check), cell.run(params, check));
-        let word = policy_short_name(storage);
+        let policy = policy_short_name(storage);
         if run.params().storage != storage {
-            return view! { <td><span class="none">"no "{word}</span></td> }.into_any();
+            return view! { <td><span class="none">"no "{policy}</span></td> }.into_any();
         }
         if run.params().lease != column.lease {
             return view! { <td><span class="none">"needs a lease"</span></td> }.into_any();
         }
-        let place = runs.len();
+        let index = runs.len();
         runs.push(*run.setup());
-        let class = Memo::new(move |_| found.read().get(place).copied().map(class_name));
-        let name = move || class.get().unwrap_or("working it out");
+        let class = Memo::new(move |_| outcomes.read().get(index).copied().map(class_name));
+        let name = move || class.get().unwrap_or("simulating");
         let with: String = if storage == StorageCheckKind::Unchecked {
-            word.into()
+            policy.into()
         } else {
-            format!("with {word}")
+            format!("with {policy}")
         };
         let label = move || format!("{}, {with}: {}", service_name(service), name());
-        let link = ["?", &run.print()].concat();
-        let press = move |event: web_sys::MouseEvent| {
+        let href = ["?", &run.print()].concat();
+        let on_click = move |event: web_sys::MouseEvent| {
             if browser::is_plain_click(&event) {
                 event.prevent_default();
                 shown.update(|shown| *shown = (*shown != Some(cell)).then_some(cell));
@@ -197,25 +199,25 @@ fn render_table(
         let current = move || (shown.get() == Some(cell)).then_some("true");
         view! {
             <td>
-                <a class=move || class.get().unwrap_or("pending") href=link data-id=id aria-label=label aria-current=current on:click=press>
+                <a class=move || class.get().unwrap_or("pending") href=href data-id=id aria-label=label aria-current=current on:click=on_click>
                     <span>{class}</span>
                 </a>
             </td>
         }
         .into_any()
     };
-    let lines: Vec<_> = rows(params.workload)
+    let body: Vec<_> = rows(params.workload)
         .map(|scenario| {
             let pair = |&service: &ServiceKind| {
-                [false, true].map(|has_storage_check| field(Cell { service, scenario, has_storage_check }))
+                [false, true].map(|has_storage_check| render_cell(Cell { service, scenario, has_storage_check }))
             };
-            let fields = services.iter().map(pair).collect_view();
+            let cells = services.iter().map(pair).collect_view();
             let (params, is_here) = (*params, move |it: &Cell| it.scenario == scenario && services.contains(&it.service));
             let run = move || shown.get().filter(is_here).map(|cell| {
                 let run = Signal::stored(cell.run(&params, check).into());
                 view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><InlineFigure query=run /></figure></td></tr> }
             });
-            view! { <tr><th scope="row">{scenario_name(scenario)}</th>{fields}</tr> {run} }
+            view! { <tr><th scope="row">{scenario_name(scenario)}</th>{cells}</tr> {run} }
         })
         .collect();
     let names = services.iter().map(|&service| {
@@ -231,7 +233,7 @@ fn render_table(
                 <tr><td class="first" rowspan="2"></td>{names.collect_view()}</tr>
                 <tr>{checks.collect_view()}</tr>
             </thead>
-            <tbody>{lines}</tbody>
+            <tbody>{body}</tbody>
         </table>
     }
 }

@@ -25,7 +25,7 @@ impl LessonState {
         }
     }
 
-    /// Returns the lesson step that has the current run, if any.
+    /// Returns the lesson step that matches the current run, if any.
     pub fn step(self) -> Option<LessonPosition> {
         self.step.get()
     }

@@ -1,4 +1,4 @@
-//! Which panel is open below the timeline.
+//! Tracks which panel is open below the timeline.
 
 use leptos::prelude::*;
 use locksim_params::{AnalysisKind, Query};
@@ -16,7 +16,7 @@ impl Panel {
     /// Returns the panel that a query opens initially.
     pub fn opened_by(query: &Query) -> Option<Panel> {
         match query.view.analysis {
-            Some(ask) if ask.kind == AnalysisKind::Search => Some(Panel::Faults),
+            Some(request) if request.kind == AnalysisKind::Search => Some(Panel::Faults),
             Some(_) | None => query.compared_query().map(|_| Panel::Compare),
         }
     }

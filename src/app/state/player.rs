@@ -12,7 +12,8 @@ use crate::app::browser;
 /// How long each keyframe is displayed if the user prefers reduced motion.
 const KEYFRAME_DURATION: Duration = Duration::from_millis(2_200);
 
-/// The most that one animation frame advances, in milliseconds. A background tab receives no frames.
+/// The maximum time that one animation frame advances playback, in milliseconds. This avoids a jump
+/// when a background tab, which receives no frames, becomes visible again.
 const MAX_FRAME_TIME: f64 = 60.0;
 
 /// The owner of the playback state.

@@ -24,7 +24,7 @@ impl QuizState {
         self.0.get().and_then(|(question, answer)| Some((question, answer?)))
     }
 
-    /// Asks the question that the query requests, or none.
+    /// Sets the question that the query requests, or clears it if there is none.
     pub fn reset(self, url: UrlState, run: RunState) {
         let ask = move || {
             let question = |quiz| (Arc::new(Question::new(&run.scene_untracked().run, quiz)), None);

@@ -35,25 +35,25 @@ impl RunState {
     pub fn new(url: UrlState, lesson: LessonState, drag: DragState) -> RunState {
         let attack = RwSignal::new(None::<Resolved>);
         // A slide enlarges the compact layout of an embedded figure.
-        let place =
+        let placement =
             Memo::new(
                 move |_| if lesson.is_presenting() { Placement::Embedded } else { url.place() },
             );
         let requested = Memo::new(move |_| {
             (
                 SceneSpec::of(&attack.get().map_or_else(|| url.query(), ResolvedQuery::from)),
-                place.get(),
+                placement.get(),
             )
         });
         let quick = memo_by_identity(move |_| {
-            let (runs, place) = requested.get();
-            Scene::try_quick(runs, place).map(Arc::new)
+            let (runs, placement) = requested.get();
+            Scene::try_quick(runs, placement).map(Arc::new)
         });
         let long = long_scene(Memo::new(move |_| quick.read().is_none().then(|| requested.get())));
         let current = move || quick.get().or_else(|| long.get());
         let scene = Memo::new_with_compare(
             move |previous: Option<&Arc<Scene>>| {
-                let default = || Arc::new(Scene::of(&Resolved::default().into(), place.get()));
+                let default = || Arc::new(Scene::of(&Resolved::default().into(), placement.get()));
                 current().or(previous.cloned()).unwrap_or_else(default)
             },
             |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),

@@ -17,7 +17,7 @@ use super::run::RunState;
 /// The width of the timeline until it is measured, in pixels.
 const DEFAULT_WIDTH: f64 = 1_080.0;
 
-/// What the timeline currently displays.
+/// The content that the timeline currently displays.
 pub struct Frame {
     pub diagram: Diagram,
     /// The playback position, or `None` if the whole run is displayed.

@@ -64,7 +64,7 @@ impl UrlState {
         }
     }
 
-    /// Returns where the run is displayed. Only [`Place::Page`] adds entries to the history.
+    /// Returns where the run is displayed. Only [`Placement::Page`] adds entries to the history.
     pub fn place(self) -> Placement {
         self.place
     }
@@ -178,9 +178,9 @@ impl UrlState {
         // The storage policy may need a feature that the new service lacks.
         if query.params.service != before.params.service
             && query.params.storage == before.params.storage
-            && let Some(why) = unsupported_reason(before.run().params().storage, &query.params)
+            && let Some(reason) = unsupported_reason(before.run().params().storage, &query.params)
         {
-            self.notices.set(vec![format!("{why} So the storage checks nothing now.")]);
+            self.notices.set(vec![format!("{reason} The storage check has been turned off.")]);
         }
         self.set(query);
         let query_string = query.print();
@@ -211,8 +211,8 @@ impl UrlState {
     }
 
     /// Applies a selection to `params`, along with the preset values that it implies.
-    pub fn apply_pick(self, params: &mut Params, pick: UserChoice) {
-        self.picker.update_value(|picker| *params = picker.apply(params, pick));
+    pub fn apply_pick(self, params: &mut Params, choice: UserChoice) {
+        self.picker.update_value(|picker| *params = picker.apply(params, choice));
     }
 
     /// Forgets which values the user set explicitly.

@@ -9,7 +9,7 @@ use locksim_view::text::Verdict;
 use super::worker::Request;
 
 /// The placeholder for a verdict that is still being computed.
-pub const PENDING_TEXT: &str = "Working out this run …";
+pub const PENDING_TEXT: &str = "Simulating this run …";
 
 /// Requests a verdict that exceeds the main thread's step budget.
 #[derive(Clone, Copy, PartialEq)]

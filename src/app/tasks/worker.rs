@@ -32,7 +32,7 @@ pub fn set_factory(factory: Function) {
 pub trait Request: Copy + PartialEq + Send + Sync + 'static {
     type Reply: Serialize + DeserializeOwned + Send + Sync + 'static;
 
-    /// The name by which `lazy::entry::work` dispatches the request.
+    /// The name by which `lazy::entry::handle_message` dispatches the request.
     const NAME: &'static str;
 
     /// How long a changed request has to stay the same before it is sent, in milliseconds.
@@ -152,7 +152,7 @@ impl<R: Request> WorkerResource<R> {
     /// Returns the text to display without a response: `pending`, or an error if the worker failed.
     pub fn status(self, pending: &'static str) -> &'static str {
         match self.has_failed() {
-            true => "This could not be worked out. Change a value, or reload the page.",
+            true => "The computation failed. Change a value or reload the page.",
             false => pending,
         }
     }

@@ -1,4 +1,4 @@
-//! Publishes the runs with real client programs, each beside the model's times.
+//! Renders the recorded runs of real client libraries next to the model's predicted times.
 
 use std::collections::BTreeSet;
 
@@ -11,7 +11,7 @@ use locksim_view::text::service_name;
 
 use super::{format_range, format_seconds};
 
-/// A section of the page about real servers.
+/// The conformance page's section on client libraries.
 #[derive(Template)]
 #[template(path = "clients.html")]
 pub struct ClientRuns<'a> {
@@ -24,7 +24,7 @@ struct ComparedCase<'a> {
     model: Prediction,
 }
 
-/// The services that have runs.
+/// Returns the service of each case that has recorded runs.
 pub fn tested_services(cases: &[Case]) -> impl Iterator<Item = ServiceKind> {
     cases.iter().filter(|it| !it.runs.is_empty()).map(|it| it.resolved().setup().service.kind())
 }
@@ -56,7 +56,7 @@ fn by_group<'a, 'b>(cases: &'b [ComparedCase<'a>]) -> impl Iterator<Item = &'b [
     cases.chunk_by(|one, other| one.case.group == other.case.group)
 }
 
-/// How many runs agree with the model, and how many there are.
+/// Returns the number of runs that agree with the model and the total number of runs.
 fn agreement_counts(cases: &[ComparedCase]) -> (usize, usize) {
     (
         cases.iter().map(ComparedCase::agreeing_runs).sum(),
@@ -73,7 +73,8 @@ impl ComparedCase<'_> {
     }
 
     fn messages(&self) -> BTreeSet<&str> {
-        // The first run with a message stands for all. The rest of its line varies.
+        // Show only the first log line for each message, because the rest of the line varies by
+        // run.
         let all = self.run.params().library().into_iter().flat_map(|library| library.messages);
         all.filter_map(|message| self.case.find_log_line(message)).collect()
     }
@@ -91,14 +92,17 @@ impl ComparedCase<'_> {
             .runs
             .iter()
             .map(|run| {
-                let hash =
-                    run.hash.as_ref().map(|it| format!(", program {it}")).unwrap_or_default();
+                let hash = run
+                    .hash
+                    .as_ref()
+                    .map(|it| format!(", example client {it}"))
+                    .unwrap_or_default();
                 format!("{}{hash}, on {}", run.versions, run.date)
             })
             .collect()
     }
 
-    /// All that happens in some run, of the model or real.
+    /// Returns every milestone that occurs in at least one simulated or real run.
     fn milestones(&self) -> BTreeSet<Milestone> {
         self.model.milestones(self.real_timelines())
     }

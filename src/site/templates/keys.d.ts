@@ -1,6 +1,6 @@
-// Made from crates/params/src/schema.rs by cargo xtask codegen.
+// Generated from crates/params/src/schema.rs by cargo xtask codegen.
 
-/** The keys of a link, as attributes. */
+/** The URL keys, as element attributes. */
 export interface Keys {
 {%- for key in locksim_params::KEYS %}
   /** {{ key.help }} */

@@ -1,4 +1,5 @@
-// Pastes what Share gives into the sites in tests/hosts, builds them, and uses their figures.
+// Pastes the Share panel's snippets into each site in tests/hosts, builds the site, and exercises
+// its figures.
 
 import { execSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
@@ -10,17 +11,17 @@ import { Figure, openShare, serveFolder, unpackPackage } from "../host";
 const ROOT = fileURLToPath(new URL("../../hosts/", import.meta.url));
 
 type Host = {
-  /** As Share calls it. */
+  /** The platform's name in the Share panel. */
   name: string;
-  /** The file below `sites` that gets the snippets. */
+  /** The file under `sites` that the snippets are pasted into. */
   post: string;
   build?: string;
-  /** Where the build writes the site. */
+  /** The build's output directory. */
   out?: string;
-  /** What a reader presses to make it dark. */
+  /** The selectors to click, in order, to switch to the dark theme. */
   dark?: string[];
   hasRouter?: boolean;
-  /** Whether its page `bundled` imports the npm package. */
+  /** Whether the site has a `bundled` page that imports the npm package. */
   hasBundler?: boolean;
 };
 
@@ -41,23 +42,23 @@ const HOSTS: Host[] = [
 
 const TITLE = 'A "late" <b>write</b> & *more* {{ x }} {% y %} $1 $2';
 const FIGURES = [
-  { run: "scenario=custom&faults=pause:A:work~0.25:8,partition:B-service:work~0.5:1&clients=3", choices: { "Readers can change": "everything" }, title: TITLE, says: /data is lost/ },
-  { run: "storage=fencing", says: "B’s data is safe." },
-  { run: "service=redis", choices: { "It asks readers": "what will be stored" }, says: "What will be stored?" },
+  { run: "scenario=custom&faults=pause:A:work~0.25:8,partition:B-service:work~0.5:1&clients=3", choices: { "Readers can change": "everything" }, title: TITLE, caption: /writes? (is|are) lost/ },
+  { run: "storage=fencing", caption: "B’s write is safe." },
+  { run: "service=redis", choices: { "Quiz question": "what will be stored" }, caption: "What will be stored?" },
 ];
 
-/** Copies a host's site, and pastes the figures into it. Returns its folder. */
+/** Copies a host's site, pastes the figures into it, and returns the copy's folder. */
 async function paste(page: Page, { name, post }: Host): Promise<string> {
   const [id] = post.split("/");
   const folder = join(ROOT, "built", id);
   rmSync(folder, { recursive: true, force: true });
   cpSync(join(ROOT, "sites", id), folder, { recursive: true });
   const snippets = [];
-  for (const { run, choices, title } of FIGURES) snippets.push(await openShare(page, run, { For: name, ...choices }, title));
-  for (const needed of await page.locator(".embedding label:has(textarea)").all()) {
-    const file = join(folder, (await needed.textContent())!);
+  for (const { run, choices, title } of FIGURES) snippets.push(await openShare(page, run, { Platform: name, ...choices }, title));
+  for (const supportFile of await page.locator(".embedding label:has(textarea)").all()) {
+    const file = join(folder, (await supportFile.textContent())!);
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, await needed.getByRole("textbox").inputValue());
+    writeFileSync(file, await supportFile.getByRole("textbox").inputValue());
   }
   const cell = (source: string) => ({ cell_type: "code", source, metadata: {}, outputs: [], execution_count: null });
   const pasted = name === "Jupyter" ? JSON.stringify(snippets.map(cell)) : snippets.join("\n");
@@ -71,25 +72,28 @@ const frames = (page: Page, { name }: Host) =>
 
 async function playAll(page: Page, host: Host) {
   await expect(frames(page, host)).toHaveCount(3);
-  for (const [at, { says }] of FIGURES.entries()) {
-    const frame = frames(page, host).nth(at);
+  for (const [index, { caption }] of FIGURES.entries()) {
+    const frame = frames(page, host).nth(index);
     await frame.evaluate((it) => it.scrollIntoView({ block: "center" }));
-    const inside = frame.contentFrame();
-    await expect(inside.locator(".cap")).toHaveText(says);
-    await inside.getByRole("button", { name: "Play the story" }).click();
-    await expect(inside.locator(".playing .cap")).toContainText("A gets the lock");
-    await inside.getByRole("button", { name: "Pause" }).click();
-    // The focus is in the figure, and the deck still has to turn.
+    const content = frame.contentFrame();
+    await expect(content.locator(".cap")).toHaveText(caption);
+    await content.getByRole("button", { name: "Play", exact: true }).click();
+    await expect(content.locator(".playing .cap")).toContainText("Client A acquires the lock");
+    await content.getByRole("button", { name: "Pause", exact: true }).click();
+    // The slide deck must still advance while the figure has focus.
     if (host.name === "reveal.js") await page.keyboard.press("PageDown");
   }
 }
 
-/** Opens a post, and returns the sum of its layout shifts. The script comes after the first paint. */
-async function layoutShift(page: Page, host: Host, address: string): Promise<number> {
+/**
+ * Opens a post and returns its cumulative layout shift. The script is delayed until after the first
+ * paint.
+ */
+async function layoutShift(page: Page, host: Host, url: string): Promise<number> {
   await page.route("**/embed.js", (route) => void setTimeout(() => route.continue().catch(() => {}), 500));
-  await page.goto(address);
-  await expect(frames(page, host).first().contentFrame().locator(".tale small")).toBeVisible();
-  // A shift may come late.
+  await page.goto(url);
+  await expect(frames(page, host).first().contentFrame().locator(".sentence small")).toBeVisible();
+  // Wait for late layout shifts.
   await page.waitForTimeout(1000);
   return page.evaluate(() => {
     const observer = new PerformanceObserver(() => {});
@@ -99,12 +103,12 @@ async function layoutShift(page: Page, host: Host, address: string): Promise<num
 }
 
 for (const host of HOSTS) {
-  test(`figures work as pasted into ${host.name}`, async ({ page }, testInfo) => {
+  test(`figures work when pasted into ${host.name}`, async ({ page }, testInfo) => {
     const cwd = await paste(page, host);
-    const address = await serveFolder(page, join(cwd, host.out ?? ""));
+    const url = await serveFolder(page, join(cwd, host.out ?? ""));
     if (host.hasBundler) unpackPackage(join(ROOT, "built"));
     const JUPYTER_PATH = `${process.env.PYTHONPATH}/share/jupyter`;
-    const env = { ...process.env, JUPYTER_PATH, HOST_ADDRESS: address, ASTRO_TELEMETRY_DISABLED: "1", NEXT_TELEMETRY_DISABLED: "1" };
+    const env = { ...process.env, JUPYTER_PATH, HOST_ADDRESS: url, ASTRO_TELEMETRY_DISABLED: "1", NEXT_TELEMETRY_DISABLED: "1" };
     if (host.build) execSync(`${host.build} >&2`, { cwd, env, stdio: "pipe" });
 
     // Some hosts load fonts or MathJax from the internet.
@@ -113,7 +117,7 @@ for (const host of HOSTS) {
     page.on("pageerror", (error) => errors.push(error));
     for (const width of [390, 1280]) {
       await page.setViewportSize({ width, height: 1000 });
-      const shift = await layoutShift(page, host, address);
+      const shift = await layoutShift(page, host, url);
       console.log(`${host.name} at ${width} px: layout shift ${shift.toFixed(4)}`);
       expect.soft(shift).toBeLessThan(0.02);
     }
@@ -121,14 +125,14 @@ for (const host of HOSTS) {
     await playAll(page, host);
 
     if (host.hasRouter) {
-      // First the script is new to the page, and then it is there already.
-      await page.goto(`${address}other${host.name === "MkDocs Material" ? "/" : ""}`, { waitUntil: "networkidle" });
+      // The first navigation loads the script, and the second finds it already loaded.
+      await page.goto(`${url}other${host.name === "MkDocs Material" ? "/" : ""}`, { waitUntil: "networkidle" });
       const loaded = await page.evaluate(() => performance.timeOrigin);
       for (const links of [["To the post"], ["Elsewhere", "To the post"]]) {
         for (const name of links) await page.getByRole("link", { name }).click();
         await playAll(page, host);
       }
-      expect(await page.evaluate(() => performance.timeOrigin), "no page was loaded").toBe(loaded);
+      expect(await page.evaluate(() => performance.timeOrigin), "navigation is client-side").toBe(loaded);
     }
 
     if (host.dark) {
@@ -141,13 +145,13 @@ for (const host of HOSTS) {
     await page.screenshot({ path: testInfo.outputPath("post.png") });
 
     if (host.name === "reveal.js") {
-      await page.goto(`${address}?print-pdf`);
-      for (const at of FIGURES.keys()) await new Figure(page, `.pdf-page lock-simulator >> nth=${at}`).started();
+      await page.goto(`${url}?print-pdf`);
+      for (const index of FIGURES.keys()) await new Figure(page, `.pdf-page lock-simulator >> nth=${index}`).waitUntilReady();
       await page.pdf({ path: testInfo.outputPath("deck.pdf"), preferCSSPageSize: true, printBackground: true });
     }
     if (host.hasBundler) {
-      await page.goto(`${address}bundled`);
-      await expect(new Figure(page).says).toHaveText("Nothing is lost.");
+      await page.goto(`${url}bundled`);
+      await expect(new Figure(page).caption).toHaveText("Nothing is lost.");
     }
     expect(errors).toEqual([]);
   });

@@ -1,14 +1,14 @@
-import usual from "../playwright.config";
+import base from "../playwright.config";
 
-// One site is built at a time, and a build takes as long as it takes.
+// Sites are built one at a time, and there is no time limit because build times vary widely.
 export default {
-  ...usual,
+  ...base,
   testDir: ".",
   projects: undefined,
   workers: 1,
   timeout: 0,
   expect: { timeout: 20_000 },
-  use: { ...usual.use, actionTimeout: 20_000, navigationTimeout: 60_000 },
+  use: { ...base.use, actionTimeout: 20_000, navigationTimeout: 60_000 },
   reporter: "list",
-  webServer: { ...usual.webServer, cwd: ".." },
+  webServer: { ...base.webServer, cwd: ".." },
 };

@@ -1,20 +1,23 @@
-// Check my lock, and the ways that lead there.
+// The Check my lock page and its entry points.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, holdBack, open, says, scrollsSideways } from "../simulator";
+import { axeViolations, collectErrors, blockRequests, open, caption, scrollsHorizontally } from "../simulator";
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
 
-const headline = (page: Page) => page.locator("#answer [aria-busy=false] h2");
-const field = (page: Page, name: string) => page.getByRole("textbox", { name });
-const list = (page: Page, name: string) => page.getByRole("combobox", { name });
+/** Matches the label of the outage field, which includes the name of the service. */
+const OUTAGE = /^Longest .+ outage/;
 
-async function check(page: Page, query: string) {
+const headline = (page: Page) => page.locator("#answer [aria-busy=false] h2");
+const field = (page: Page, name: string | RegExp) => page.getByRole("textbox", { name });
+const select = (page: Page, name: string) => page.getByRole("combobox", { name });
+
+async function openChecker(page: Page, query: string) {
   await page.goto(`check.html?${query}`);
   await expect(headline(page)).toBeVisible({ timeout: 20_000 });
 }
 
-test("a pasted log line or a complaint finds its symptom", async ({ page }) => {
+test("a pasted log line or problem description finds its symptom", async ({ page }) => {
   await page.goto("incidents.html");
   const field = page.getByRole("textbox");
   for (const [text, id] of [
@@ -31,32 +34,32 @@ test("a pasted log line or a complaint finds its symptom", async ({ page }) => {
   await expect(page.locator(".incidents > li[hidden]")).toHaveCount(0);
 });
 
-test("from the first page, an error message leads to an idempotency key and the watchdog", async ({ page, context }) => {
-  const heard = complaints(page);
+test("an error message leads from the home page to an idempotency key and the watchdog", async ({ page, context }) => {
+  const errors = collectErrors(page);
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
   await page.getByRole("banner").getByRole("link", { name: "Check my lock" }).click();
   await field(page, "Paste an error").fill("IllegalMonitorStateException: attempt to unlock lock, not locked by current thread by node id: 7");
-  await expect(list(page, "lock()")).toHaveValue("with a lease time");
+  await expect(select(page, "lock()")).toHaveValue("with a lease time");
   await field(page, "leaseTime").click();
   await page.keyboard.type("10s");
-  await list(page, "It guards").selectOption("effect");
+  await select(page, "It protects").selectOption("effect");
   await field(page, "Longest work").fill("25");
-  await expect(headline(page)).toHaveText("Your lock ends 15 s before your work does.");
+  await expect(headline(page)).toHaveText("Your lock expires 15 s before your work is done.");
   await expect(page).toHaveURL(new RegExp(`\\?${REDISSON}&symptom=lock-not-owned$`));
-  await expect(page.locator(".causes .fits")).toHaveText(/The work took longer/);
+  await expect(page.locator(".causes .likely")).toHaveText(/The work took longer/);
   await expect(page.locator(".changes > li b").first()).toContainText("idempotency key");
   await page.locator(".changes > li").last().getByRole("button", { name: "Copy" }).click();
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe("config.setLockWatchdogTimeout(30000);\nlock.lock();");
   await page.getByRole("link", { name: "Check the proposed settings" }).click();
-  await expect(headline(page)).toHaveText("Your settings hold.");
+  await expect(headline(page)).toHaveText("Your settings work.");
   await expect(page.locator("#answer")).toBeFocused();
   await page.goBack();
   await expect(field(page, "leaseTime")).toHaveValue("10000");
-  expect(heard).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("a symptom has its figure, and opens the check with its values, also on a phone", async ({ page }) => {
+test("a symptom shows its figure and opens the checker with its values on a phone", async ({ page }) => {
   await page.setViewportSize({ width: 360, height: 800 });
   await page.goto("incidents.html");
   const entry = page.locator("#leader-election-lost");
@@ -65,44 +68,44 @@ test("a symptom has its figure, and opens the check with its values, also on a p
   const fix = (await entry.getByText(/^Fix\./).textContent())!.replace("Fix. ", "");
   await entry.getByRole("link", { name: "Check it with your own values" }).click();
   await expect(field(page, "RenewDeadline")).toBeInViewport();
-  await page.getByRole("button", { name: /stops your leader/ }).click({ timeout: 20_000 });
+  await page.getByRole("button", { name: /makes your leader step down/ }).click({ timeout: 20_000 });
   await expect(page.locator("#answer")).toBeInViewport();
   await expect(page.locator(".changes b").first()).toHaveText(fix);
 });
 
-test("a name is found by keyboard, and another library keeps the reader's own needs", async ({ page }) => {
-  await check(page, "library=shedlock&every=300&work=40&pause=9&protects=work");
+test("a library can be found by keyboard, and switching to it keeps the requirements", async ({ page }) => {
+  await openChecker(page, "library=shedlock&every=300&work=40&pause=9&protects=work");
   await field(page, "Paste an error").focus();
   await page.keyboard.type("larav");
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
-  await expect(list(page, "I use")).toBeFocused();
+  await expect(select(page, "Library")).toBeFocused();
   await expect(page).toHaveURL(/\?library=laravel&every=300&work=40&pause=9&protects=work$/);
   await expect(headline(page)).toContainText("does not run for 24 h");
   await expect(page.locator(".changes")).toContainText("schedule:clear-cache");
 });
 
-test("a bad or missing value has its message at its field, the others stay, and there is no answer", async ({ page }) => {
+test("an invalid or missing value shows an error at its field, keeps other values and blocks the result", async ({ page }) => {
   await page.goto("check.html?library=redisson&lease=45&outage=soon&protects=money");
-  await expect(list(page, "It guards")).toHaveAccessibleDescription(/data, effect or work/);
-  await list(page, "It guards").selectOption("data");
-  await expect(field(page, "Longest work")).toHaveAccessibleDescription(/Enter your longest work: 0 to 48h/);
-  await expect(field(page, "is away for")).toHaveAccessibleDescription(/outage=soon is not possible: it takes 0 to 48h/);
-  await field(page, "is away for").fill("3");
-  for (const [typed, why] of [["12,000", /is ambiguous/], ["49h", /It can be 0 to 48h/]] as const) {
+  await expect(select(page, "It protects")).toHaveAccessibleDescription(/data, effect or work/);
+  await select(page, "It protects").selectOption("data");
+  await expect(field(page, "Longest work")).toHaveAccessibleDescription(/Enter your longest work duration: 0 to 48h/);
+  await expect(field(page, OUTAGE)).toHaveAccessibleDescription(/Invalid value for outage: soon\. Expected 0 to 48h/);
+  await field(page, OUTAGE).fill("3");
+  for (const [typed, message] of [["12,000", /is ambiguous/], ["49h", /Expected 0 to 48h/]] as const) {
     await field(page, "Longest work").fill(typed);
-    await expect(field(page, "Longest work")).toHaveAccessibleDescription(why);
+    await expect(field(page, "Longest work")).toHaveAccessibleDescription(message);
     await expect(field(page, "Longest work")).toHaveValue(typed);
-    await expect(page.locator("#answer h2")).toHaveText("One value is not possible.");
+    await expect(page.locator("#answer h2")).toHaveText("A value is invalid.");
   }
   await field(page, "Longest work").fill("2,5");
   await expect(headline(page)).toBeVisible();
   await expect(page).toHaveURL(/\?library=redisson&lease=45&work=2\.5&outage=3&protects=data$/);
 });
 
-test("typing does not wait for a slow answer, and an earlier answer is never the current one", async ({ page }) => {
-  await check(page, "library=client-go&protects=work");
-  // The page sees no reply until it is let go.
+test("typing is not blocked by a slow check, and a stale result is never shown as current", async ({ page }) => {
+  await openChecker(page, "library=client-go&protects=work");
+  // Hold worker requests until the test dispatches a `go` event.
   await page.evaluate(() => {
     const post = Worker.prototype.postMessage;
     Worker.prototype.postMessage = function (request) {
@@ -111,43 +114,43 @@ test("typing does not wait for a slow answer, and an earlier answer is never the
     };
   });
   for (const outage of ["1", "60"]) {
-    await field(page, "is away for").fill(outage);
+    await field(page, OUTAGE).fill(outage);
     await expect(page.locator("body")).toHaveAttribute("data-asked", new RegExp(`outage=${outage}&`));
     await expect(page.getByText("Checking …").first()).toBeVisible();
-    await expect(page.locator("#answer [inert] h2")).toHaveText("Your settings hold.");
+    await expect(page.locator("#answer [inert] h2")).toHaveText("Your settings work.");
   }
   await page.evaluate(() => dispatchEvent(new Event("go")));
-  await expect(headline(page)).toHaveText("An outage of 60 s stops your leader.", { timeout: 20_000 });
+  await expect(headline(page)).toHaveText("An outage of 60 s makes your leader step down.", { timeout: 20_000 });
 });
 
-test("the form works before the worker has loaded, and a worker that fails is reported", async ({ page }) => {
-  const letGo = await holdBack(page, "**/worker.js");
+test("the form works before the worker loads, and a worker failure is reported", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/worker.js");
   await page.goto(`check.html?${REDISSON}`);
   await field(page, "Longest work").fill("30");
-  letGo();
-  await expect(headline(page)).toHaveText("Your lock ends 20 s before your work does.");
+  unblock();
+  await expect(headline(page)).toHaveText("Your lock expires 20 s before your work is done.");
   await page.route("**/worker.js", (route) => route.abort());
   await page.reload();
-  await expect(page.getByText("This could not be worked out.")).toBeVisible();
+  await expect(page.getByText("The computation failed.")).toBeVisible();
   await page.unroute("**/worker.js");
   await field(page, "Longest work").fill("25");
-  await expect(headline(page)).toHaveText("Your lock ends 15 s before your work does.");
+  await expect(headline(page)).toHaveText("Your lock expires 15 s before your work is done.");
 });
 
-test("a conflict has two ways out, and a number opens its run", async ({ page }) => {
+test("conflicting requirements offer two alternatives, and a limit links to its run", async ({ page }) => {
   test.slow();
-  await check(page, "library=redisson&work=40&pause=30&wait=20&protects=work");
-  await expect(page.locator(".ways a")).toHaveCount(2);
-  await page.locator(".ways a").first().click();
+  await openChecker(page, "library=redisson&work=40&pause=30&wait=20&protects=work");
+  await expect(page.locator(".alternatives a")).toHaveCount(2);
+  await page.locator(".alternatives a").first().click();
   await expect(page.locator(".changes")).toContainText("setLockWatchdogTimeout");
-  await page.getByRole("row", { name: "Longest freeze" }).getByRole("link").first().click();
+  await page.getByRole("row", { name: "Pause tolerance" }).getByRole("link").first().click();
   await expect(page).toHaveURL(/\/\?library=redisson.*faults=pause:A:[\d.]+:18\.7/);
-  await expect(says(page)).toHaveText("Nothing is lost.");
+  await expect(caption(page)).toHaveText("Nothing is lost.");
 });
 
-test("the old addresses of the reader's own lock, and the link among the options, open the check with that run's values", async ({ page }) => {
-  for (const end of ["&ask=lease", "#own", "#which"]) {
-    await page.goto(`./?service=redis&lease=60&pause=12&work=40${end}`);
+test("legacy URLs and the link in the Options panel open the checker with the run's values", async ({ page }) => {
+  for (const suffix of ["&ask=lease", "#own", "#which"]) {
+    await page.goto(`./?service=redis&lease=60&pause=12&work=40${suffix}`);
     await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&pause=12$/);
   }
   await open(page, "library=client-go&scenario=outage&pause=60");
@@ -156,18 +159,18 @@ test("the old addresses of the reader's own lock, and the link among the options
 });
 
 for (const colorScheme of ["light", "dark"] as const) {
-  test(`with everything open, axe finds nothing and nothing sticks out, in ${colorScheme} colours`, { tag: "@layout" }, async ({ page }) => {
+  test(`no axe violations or horizontal overflow with all sections expanded, ${colorScheme} theme`, { tag: "@layout" }, async ({ page }) => {
     test.slow();
-    const heard = complaints(page);
+    const errors = collectErrors(page);
     await page.emulateMedia({ colorScheme });
-    await check(page, colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&every=24h&work=20m&outage=5");
+    await openChecker(page, colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&every=24h&work=20m&outage=5");
     await page.locator("details").evaluateAll((all) => all.forEach((it) => it.setAttribute("open", "")));
-    await expect(page.getByRole("img", { name: /^Wait after a crash/ })).toBeVisible();
-    expect(await axe(page)).toEqual([]);
+    await expect(page.getByRole("img", { name: /^Failover time/ })).toBeVisible();
+    expect(await axeViolations(page)).toEqual([]);
     for (const width of [320, 768, 900, 1280]) {
       await page.setViewportSize({ width, height: 800 });
-      expect(await scrollsSideways(page), `${width} px`).toBe(false);
+      expect(await scrollsHorizontally(page), `${width} px`).toBe(false);
     }
-    expect(heard).toEqual([]);
+    expect(errors).toEqual([]);
   });
 }

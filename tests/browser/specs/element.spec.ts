@@ -1,66 +1,66 @@
-// <lock-simulator> in pages of other sites.
+// The <lock-simulator> element, embedded in pages on other sites.
 
 import { readFile, writeFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "@playwright/test";
-import { Figure, openHost, PACK, PROGRAM, SCRIPT, told, words } from "../host";
-import { axe, complaints, holdBack } from "../simulator";
+import { Figure, openHost, PACK, APP_PACK, SCRIPT, receivedEvents, eventNames } from "../host";
+import { axeViolations, collectErrors, blockRequests } from "../simulator";
 
 const RUN = 'service="redlock" scenario="clock-jump"';
 
-test("an element becomes a titled frame that is as high as its content", async ({ page, baseURL }) => {
-  const heard = complaints(page);
+test("the element renders a titled frame that fits its content", async ({ page, baseURL }) => {
+  const errors = collectErrors(page);
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator ${RUN}></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
-  await expect(figure.says).toHaveText("A’s data is lost.");
+  await figure.waitUntilReady();
+  await expect(figure.caption).toHaveText("A’s write is lost.");
   await expect(figure.frame).toHaveAttribute("title", "Distributed lock simulator: redlock, clock-jump");
   await expect(figure.link).toBeHidden();
-  expect(heard).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-for (const { way, before = "", after = "" } of [
-  { way: "before it", before: SCRIPT },
-  { way: "at once", before: SCRIPT.replace(" async", "") },
-  { way: "after it", after: SCRIPT },
-  { way: "as a module", before: SCRIPT.replace("async", 'type="module"') },
-  { way: "by another module", before: '<script type="module">import "https://your.host/locks/v1/embed.js";</script>' },
-  { way: "twice, in two releases", before: SCRIPT, after: SCRIPT.replace("embed.js", "embed.js?another") },
+for (const { method, before = "", after = "" } of [
+  { method: "before the element", before: SCRIPT },
+  { method: "synchronously", before: SCRIPT.replace(" async", "") },
+  { method: "after the element", after: SCRIPT },
+  { method: "as a module", before: SCRIPT.replace("async", 'type="module"') },
+  { method: "by another module", before: '<script type="module">import "https://your.host/locks/v1/embed.js";</script>' },
+  { method: "twice, from two releases", before: SCRIPT, after: SCRIPT.replace("embed.js", "embed.js?another") },
 ]) {
-  test(`the script works when loaded ${way}`, async ({ page, baseURL }) => {
-    const heard = complaints(page);
+  test(`the script works when loaded ${method}`, async ({ page, baseURL }) => {
+    const errors = collectErrors(page);
     await openHost(page, baseURL!, `${before}<lock-simulator storage="fencing"></lock-simulator>${after}`);
     const figure = new Figure(page);
-    await figure.started();
-    await expect(figure.says).toHaveText("B’s data is safe.");
-    expect(heard).toEqual([]);
+    await figure.waitUntilReady();
+    await expect(figure.caption).toHaveText("B’s write is safe.");
+    expect(errors).toEqual([]);
   });
 }
 
-test("the script works when a page adds it after it has loaded, as single-page apps do", async ({ page, baseURL }) => {
+test("the script works when added after page load, as in single-page apps", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, "<main></main>");
-  await page.evaluate((address) => {
+  await page.evaluate((url) => {
     const [script, element] = [document.createElement("script"), document.createElement("lock-simulator")];
-    Object.assign(script, { src: address, async: true });
+    Object.assign(script, { src: url, async: true });
     document.querySelector("main")!.append(script, element);
   }, `${baseURL}v1/embed.js`);
-  await new Figure(page).started();
+  await new Figure(page).waitUntilReady();
 });
 
-test("every key of a link is an attribute, and general attributes of HTML are ignored", async ({ page, baseURL }) => {
+test("every URL key works as an attribute, and global HTML attributes are ignored", async ({ page, baseURL }) => {
   const reference = await readFile(new URL("../../../docs/links.md", import.meta.url), "utf8");
   const table = reference.slice(reference.indexOf("<!-- keys -->"), reference.indexOf("<!-- end of keys -->"));
-  const keys = [...table.matchAll(/^\| `(\w+)`/gm)].map((match) => match[1]);
+  const keys = [...table.matchAll(/^\| `([\w-]+)`/gm)].map((match) => match[1]);
   expect(keys).toContain("service");
-  // An element is always embedded, so it ignores this key.
+  // The element is always embedded, so it ignores the `embed` key.
   keys.splice(keys.indexOf("embed"), 1);
   await openHost(page, baseURL!, SCRIPT);
-  // The values need not be valid, since only the link is looked at.
+  // The values need not be valid, because the test only inspects the generated link.
   const source = await page.evaluate(async (keys) => {
     await customElements.whenDefined("lock-simulator");
     const element = document.createElement("lock-simulator");
-    // React and Vue would set a property of this name, and not the attribute.
-    if (keys.some((key) => key in element)) throw new Error("A key is a property of the element.");
+    // React and Vue would set a property with the same name instead of the attribute.
+    if (keys.some((key) => key in element)) throw new Error("A URL key collides with a property of the element.");
     for (const key of keys) element.setAttribute(key, `some ${key}`);
     for (const name of ["id", "class", "style", "title", "lang", "dir", "slot", "part", "role", "tabindex"]) element.setAttribute(name, "other");
     for (const name of ["data-x", "aria-label", "onclick", "itemprop", "width", "height", "x-on:click", "hidden"]) element.setAttribute(name, "other");
@@ -71,18 +71,29 @@ test("every key of a link is an attribute, and general attributes of HTML are ig
   expect(query).toEqual(Object.fromEntries(keys.map((key) => [key, `some ${key}`])));
 });
 
-test("an attribute overrides the same key of the whole query, and a switch needs no value", async ({ page, baseURL }) => {
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator query="?service=redis&amp;pause=3" service="zookeeper" mark></lock-simulator>`);
+test("an attribute overrides the same key in the query attribute, and a boolean attribute needs no value", async ({ page, baseURL }) => {
+  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator query="?service=redis&amp;pause=3" service="zookeeper" fence-reads></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
-  await expect(figure.inside.locator(".embed")).toHaveAttribute("data-shown", "service=zookeeper&fence-reads=on&pause=3");
+  await figure.waitUntilReady();
+  await expect(figure.content.locator(".embed")).toHaveAttribute("data-shown", "service=zookeeper&fence-reads=on&pause=3");
 });
 
-test("when attributes change, the frame shows another run and the page's history stays as it is", async ({ page, baseURL }) => {
+test("the legacy attributes obey and mark give the same run as abort and fence-reads", async ({ page, baseURL }) => {
+  const legacy = '<lock-simulator id="legacy" storage="fencing" obey mark></lock-simulator>';
+  const current = '<lock-simulator id="current" storage="fencing" abort fence-reads></lock-simulator>';
+  await openHost(page, baseURL!, `${SCRIPT}${legacy}${current}`);
+  for (const id of ["#legacy", "#current"]) {
+    const figure = new Figure(page, id);
+    await figure.waitUntilReady();
+    await expect(figure.content.locator(".embed"), id).toHaveAttribute("data-shown", "storage=fencing&fence-reads=on&abort=on");
+  }
+});
+
+test("changing attributes updates the run without adding history entries", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator scenario="normal"></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
-  await expect(figure.says).toHaveText("Nothing is lost.");
+  await figure.waitUntilReady();
+  await expect(figure.caption).toHaveText("Nothing is lost.");
   const before = await page.evaluate(() => history.length);
   await figure.element.evaluate((element) => {
     element.removeAttribute("scenario");
@@ -91,23 +102,23 @@ test("when attributes change, the frame shows another run and the page's history
     element.setAttribute("storage", "fencing");
     element.setAttribute("class", "wide");
   });
-  await expect(figure.says).toHaveText("B’s data is safe.");
-  await figure.fits();
+  await expect(figure.caption).toHaveText("B’s write is safe.");
+  await figure.waitUntilSized();
   await expect(figure.frame).toHaveAttribute("title", "Distributed lock simulator: zookeeper, pause");
   await figure.element.evaluate((element) => element.setAttribute("title", "Another name"));
   await expect(figure.frame).toHaveAttribute("title", "Another name");
-  await figure.touch();
-  await figure.inside.getByRole("textbox", { name: "For how long, in seconds" }).fill("3");
-  await figure.inside.getByRole("textbox", { name: "For how long, in seconds" }).press("Enter");
-  await expect(figure.says).toHaveText("Nothing is lost.");
+  await figure.activate();
+  await figure.content.getByRole("textbox", { name: "Fault duration in seconds" }).fill("3");
+  await figure.content.getByRole("textbox", { name: "Fault duration in seconds" }).press("Enter");
+  await expect(figure.caption).toHaveText("Nothing is lost.");
   expect(await page.evaluate(() => history.length)).toBe(before);
 });
 
-test("an element can be taken out of the page and put in again", async ({ page, baseURL }) => {
-  const heard = complaints(page);
+test("the element can be removed and reinserted", async ({ page, baseURL }) => {
+  const errors = collectErrors(page);
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one"></lock-simulator><main></main>`);
   const figure = new Figure(page);
-  await figure.started();
+  await figure.waitUntilReady();
   const element = await figure.element.elementHandle();
   await element!.evaluate((element) => {
     element.remove();
@@ -115,38 +126,38 @@ test("an element can be taken out of the page and put in again", async ({ page, 
   });
   await expect(figure.element).toHaveCount(0);
   await element!.evaluate((element) => document.querySelector("main")!.append(element));
-  await figure.started();
-  await expect(figure.says).toHaveText("B’s data is safe.");
+  await figure.waitUntilReady();
+  await expect(figure.caption).toHaveText("B’s write is safe.");
   await expect(figure.frame).toHaveCount(1);
-  expect(await words(page, "one")).toEqual(["ready", "change", "ready", "change"]);
-  expect(heard).toEqual([]);
+  expect(await eventNames(page, "one")).toEqual(["ready", "change", "ready", "change"]);
+  expect(errors).toEqual([]);
 });
 
-test("the page gets the same events from the picture as from the program", async ({ page, baseURL }) => {
+test("the prerendered figure and the app dispatch the same events", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one" storage="fencing"></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
+  await figure.waitUntilReady();
   const first = [
     ["one", "ready", {}],
     ["one", "change", { query: "storage=fencing", headline: "protected" }],
   ];
-  expect(await told(page)).toEqual(first);
-  await figure.touch();
-  expect(await told(page)).toEqual(first);
-  await figure.inside.getByRole("textbox", { name: "For how long, in seconds" }).fill("3");
-  await figure.inside.getByRole("textbox", { name: "For how long, in seconds" }).press("Enter");
+  expect(await receivedEvents(page)).toEqual(first);
+  await figure.activate();
+  expect(await receivedEvents(page)).toEqual(first);
+  await figure.content.getByRole("textbox", { name: "Fault duration in seconds" }).fill("3");
+  await figure.content.getByRole("textbox", { name: "Fault duration in seconds" }).press("Enter");
   const last = ["one", "change", { query: "storage=fencing&pause=3", headline: "safe" }];
-  await expect.poll(async () => (await told(page)).at(-1)).toEqual(last);
+  await expect.poll(async () => (await receivedEvents(page)).at(-1)).toEqual(last);
 });
 
-test("the page gets the answer to a question, and only then how the run ends", async ({ page, baseURL }) => {
+test("a quiz reports the answer before it reveals the outcome", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one" quiz="stored"></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
-  await figure.inside.getByRole("button", { name: "B’s data" }).click();
-  await expect(figure.says).toHaveText("B’s data is lost.", { timeout: 20_000 });
-  await figure.fits();
-  expect(await told(page)).toEqual([
+  await figure.waitUntilReady();
+  await figure.content.getByRole("button", { name: "B’s data" }).click();
+  await expect(figure.caption).toHaveText("B’s write is lost.", { timeout: 20_000 });
+  await figure.waitUntilSized();
+  expect(await receivedEvents(page)).toEqual([
     ["one", "ready", {}],
     ["one", "change", { query: "quiz=stored", headline: null }],
     ["one", "answer", { query: "", question: "stored", answer: "B", right: "A", correct: false }],
@@ -154,175 +165,175 @@ test("the page gets the answer to a question, and only then how the run ends", a
   ]);
 });
 
-test("an exercise in another page reports each result", async ({ page, baseURL }) => {
+test("an embedded exercise reports each result", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one" exercise="1"></lock-simulator>`);
   const figure = new Figure(page);
-  await expect(figure.says).toContainText("Not yet.");
-  await figure.inside.getByRole("textbox", { name: "How long, in seconds" }).fill("8");
+  await expect(figure.caption).toContainText("Not yet.");
+  await figure.content.getByRole("textbox", { name: "Duration in seconds", exact: true }).fill("8");
   await page.keyboard.press("Enter");
   const query = "exercise=1&scenario=custom&faults=pause:A:work~0.25:8";
-  await expect.poll(() => told(page)).toContainEqual(["one", "exercise", { exercise: 1, solved: true, query }]);
-  await figure.fits();
+  await expect.poll(() => receivedEvents(page)).toContainEqual(["one", "exercise", { exercise: 1, solved: true, query }]);
+  await figure.waitUntilSized();
 });
 
-test("an image that poses as the current script does not decide where scripts come from", async ({ page, baseURL }) => {
+test("an image that clobbers document.currentScript cannot change where scripts load from", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `<img name="currentScript" src="data:,"> ${SCRIPT}<lock-simulator pause="3"></lock-simulator>`);
-  await expect(new Figure(page).says).toHaveText("Nothing is lost.");
+  await expect(new Figure(page).caption).toHaveText("Nothing is lost.");
 });
 
 test("messages from other windows are ignored", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one"></lock-simulator><iframe id="other" src="https://your.host/locks/v1/?pause=9"></iframe>`);
   const figure = new Figure(page, "#one");
-  await figure.started();
+  await figure.waitUntilReady();
   const height = await figure.frame.evaluate((frame) => frame.clientHeight);
-  const before = await told(page);
-  const say = () => {
+  const before = await receivedEvents(page);
+  const post = () => {
     for (const target of [window, parent]) {
       target.postMessage({ type: "lock-simulator:height", height: 1234 }, "*");
       target.postMessage({ type: "lock-simulator:change", query: "forged", headline: "safe" }, "*");
     }
   };
-  await page.evaluate(say);
-  await page.frameLocator("#other").locator("html").evaluate(say);
-  // This message comes after all of those.
-  await page.evaluate(() => new Promise((come) => {
-    addEventListener("message", come, { once: true });
+  await page.evaluate(post);
+  await page.frameLocator("#other").locator("html").evaluate(post);
+  // Messages are delivered in order, so this one arrives after the forged ones.
+  await page.evaluate(() => new Promise((resolve) => {
+    addEventListener("message", resolve, { once: true });
     postMessage("", "*");
   }));
   expect(await figure.frame.evaluate((frame) => frame.clientHeight)).toBe(height);
-  expect(await told(page)).toEqual(before);
+  expect(await receivedEvents(page)).toEqual(before);
 });
 
-test("a height that is no number changes nothing, and others are kept between 100 and 20 000 px", async ({ page, baseURL }) => {
+test("a non-numeric height is ignored, and others are clamped to between 100 and 20,000 px", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
+  await figure.waitUntilReady();
   const height = () => figure.frame.evaluate((frame) => frame.clientHeight);
-  const fitting = await height();
-  const say = (height: unknown) =>
-    figure.inside.locator("html").evaluate((_, height) => parent.postMessage({ type: "lock-simulator:height", height }, "*"), height);
-  for (const wrong of [Number.NaN, Infinity, "500", null, { valueOf: 3 }]) await say(wrong);
-  expect(await height()).toBe(fitting);
-  await say(1e9);
+  const initialHeight = await height();
+  const post = (height: unknown) =>
+    figure.content.locator("html").evaluate((_, height) => parent.postMessage({ type: "lock-simulator:height", height }, "*"), height);
+  for (const invalid of [Number.NaN, Infinity, "500", null, { valueOf: 3 }]) await post(invalid);
+  expect(await height()).toBe(initialHeight);
+  await post(1e9);
   await expect.poll(height).toBe(20_000);
-  await say(-5);
+  await post(-5);
   await expect.poll(height).toBe(100);
 });
 
 for (const width of [700, 360]) {
-  test(`in a place of ${width} px, nothing moves when a figure loads, or when it starts`, { tag: "@layout" }, async ({ page, baseURL }) => {
-    const come = await holdBack(page, PACK);
+  test(`no layout shift when a figure loads or starts in a ${width} px container`, { tag: "@layout" }, async ({ page, baseURL }) => {
+    const unblock = await blockRequests(page, PACK);
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator style="width: ${width}px"></lock-simulator><p>After.</p>`);
     const figure = new Figure(page);
     const top = async () => (await page.getByText("After.").boundingBox())!.y;
     await expect(figure.status).toHaveText("Loading the simulator …");
     const before = await top();
-    come();
-    await figure.started();
+    unblock();
+    await figure.waitUntilReady();
     expect(await top()).toBe(before);
-    await figure.touch();
+    await figure.activate();
     expect(await top()).toBe(before);
   });
 }
 
-test("a figure has the colours of the page around it, also when a reader switches them", async ({ page, baseURL }) => {
+test("a figure follows the host page's theme, including when it changes", async ({ page, baseURL }) => {
   await page.emulateMedia({ colorScheme: "light" });
   const style = `<style>body { background: white; transition: background 0.2s } [data-theme=dark] body { background: #101418 }</style>`;
   await openHost(page, baseURL!, `${style}${SCRIPT}<lock-simulator id="one"></lock-simulator><lock-simulator id="two" theme="light"></lock-simulator>`);
   const [one, two] = [new Figure(page, "#one"), new Figure(page, "#two")];
-  await one.started();
-  await two.started();
-  const ground = (figure: Figure) => figure.inside.locator("body").evaluate((body) => getComputedStyle(body).backgroundColor);
+  await one.waitUntilReady();
+  await two.waitUntilReady();
+  const background = (figure: Figure) => figure.content.locator("body").evaluate((body) => getComputedStyle(body).backgroundColor);
   const [light, dark] = ["rgb(255, 255, 255)", "rgb(20, 22, 26)"];
-  expect(await ground(one)).toBe(light);
-  await one.touch();
-  const sight = () => one.inside.locator("canvas").evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
-  const before = await sight();
+  expect(await background(one)).toBe(light);
+  await one.activate();
+  const pixels = () => one.content.locator("canvas").evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
+  const before = await pixels();
   await page.evaluate(() => (document.documentElement.dataset.theme = "dark"));
-  await expect.poll(() => ground(one)).toBe(dark);
-  await expect.poll(sight).not.toBe(before);
-  expect(await ground(two)).toBe(light);
+  await expect.poll(() => background(one)).toBe(dark);
+  await expect.poll(pixels).not.toBe(before);
+  expect(await background(two)).toBe(light);
 });
 
-for (const more of ["", "; require-trusted-types-for 'script'", " 'unsafe-inline'", " 'unsafe-inline' 'wasm-unsafe-eval'"]) {
-  test(`a page that allows only this site's frames and script${more} has figures`, async ({ page, baseURL }) => {
-    const policy = `default-src 'none'; frame-src https://your.host/locks/; script-src https://your.host/locks/v1/embed.js${more}`;
+for (const extra of ["", "; require-trusted-types-for 'script'", " 'unsafe-inline'", " 'unsafe-inline' 'wasm-unsafe-eval'"]) {
+  test(`figures work under a CSP that allows only this site's frames and script${extra}`, async ({ page, baseURL }) => {
+    const policy = `default-src 'none'; frame-src https://your.host/locks/; script-src https://your.host/locks/v1/embed.js${extra}`;
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator service="zookeeper"></lock-simulator>`, policy);
     const figure = new Figure(page);
-    await figure.started();
+    await figure.waitUntilReady();
     await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
-    await expect(figure.says).toHaveText("Nothing is lost.");
+    await expect(figure.caption).toHaveText("Nothing is lost.");
   });
 }
 
-test("a page in a sandbox without an origin has figures that start", async ({ page, baseURL }) => {
+test("figures start in a sandboxed page with an opaque origin", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="3"></lock-simulator>`, "sandbox allow-scripts");
   const figure = new Figure(page);
-  await figure.started();
-  await expect(figure.says).toHaveText("Nothing is lost.");
+  await figure.waitUntilReady();
+  await expect(figure.caption).toHaveText("Nothing is lost.");
   await figure.element.evaluate((element) => element.setAttribute("pause", "9"));
-  await expect(figure.says).toHaveText("B’s data is lost.");
+  await expect(figure.caption).toHaveText("B’s write is lost.");
 });
 
-test("a page without an origin of its own, such as a file, has figures", async ({ page, baseURL }, testInfo) => {
+test("figures work in a page opened from a file", async ({ page, baseURL }, testInfo) => {
   const file = testInfo.outputPath("post.html");
   await writeFile(file, `<!doctype html>${SCRIPT}<lock-simulator></lock-simulator>`.replace("https://your.host/locks/", baseURL!));
   await page.goto(pathToFileURL(file).href);
-  await new Figure(page).started();
+  await new Figure(page).waitUntilReady();
 });
 
-test("a script that cannot find its own address says so", async ({ page, baseURL }) => {
+test("an inlined embed.js reports that it must be loaded by URL", async ({ page, baseURL }) => {
   const script = await (await page.request.get("v1/embed.js")).text();
   await openHost(page, baseURL!, "");
-  const failing = page.waitForEvent("pageerror");
+  const pageError = page.waitForEvent("pageerror");
   await page.addScriptTag({ content: script });
-  expect((await failing).message).toContain("embed.js has to be loaded from its address");
+  expect((await pageError).message).toContain("embed.js must be loaded by URL");
 });
 
-test("if the script cannot be loaded, the element shows the content that the page gave it", async ({ page, baseURL }) => {
+test("the element shows its fallback content if the script fails to load", async ({ page, baseURL }) => {
   await page.route("**/embed.js", (route) => route.abort());
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator><a href="#run">A link to the run</a></lock-simulator>`);
   await expect(page.getByRole("link", { name: "A link to the run" })).toBeVisible();
 });
 
-test("a figure that cannot load shows its name and a link, and tries again when it changes", async ({ page, baseURL }) => {
+test("a figure that fails to load shows its name and a link, and retries when an attribute changes", async ({ page, baseURL }) => {
   await page.route(PACK, (route) => route.abort());
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator storage="fencing"></lock-simulator>`);
   const figure = new Figure(page);
   await expect(figure.status).toHaveText("The simulator could not be loaded here.");
   await expect(figure.frame).toBeHidden();
   await expect(figure.link).toHaveAttribute("href", `${baseURL}?storage=fencing`);
-  expect(await axe(page, "lock-simulator")).toEqual([]);
+  expect(await axeViolations(page, "lock-simulator")).toEqual([]);
   await page.unroute(PACK);
   await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
-  await figure.started();
-  expect(await words(page)).toEqual(["failure", "ready", "change"]);
+  await figure.waitUntilReady();
+  expect(await eventNames(page)).toEqual(["failure", "ready", "change"]);
 });
 
-test("a figure that cannot run never shows another run than the one asked for", async ({ page, baseURL }) => {
-  await page.route(PROGRAM, (route) => route.abort());
+test("a figure does not show a stale run if the app fails to load", async ({ page, baseURL }) => {
+  await page.route(APP_PACK, (route) => route.abort());
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.started();
+  await figure.waitUntilReady();
   await figure.element.evaluate((element) => element.setAttribute("pause", "3"));
-  await expect(figure.inside.getByText("The simulator did not start.")).toBeVisible();
-  await expect(figure.inside.locator(".stage, .cap")).toHaveCount(0);
+  await expect(figure.content.getByText("The simulator did not start.")).toBeVisible();
+  await expect(figure.content.locator(".diagram, .cap")).toHaveCount(0);
 });
 
-test("far below, usual and eager figures are ready for paper, and others load when a reader comes", async ({ page, baseURL }) => {
-  const figures = ['id="usual"', 'id="eager" pause="3" loading="eager"', 'id="lazy" pause="4"'].map((it) => `<lock-simulator ${it}></lock-simulator>`);
+test("offscreen prerendered and eager figures are printable, and lazy figures load on scroll", async ({ page, baseURL }) => {
+  const figures = ['id="prerendered"', 'id="eager" pause="3" loading="eager"', 'id="lazy" pause="4"'].map((it) => `<lock-simulator ${it}></lock-simulator>`);
   await openHost(page, baseURL!, `${SCRIPT}<div style="height: 9000px"></div>${figures.join("")}`);
-  const [usual, eager, lazy] = ["#usual", "#eager", "#lazy"].map((id) => new Figure(page, id));
-  await usual.started();
-  await eager.started();
+  const [prerendered, eager, lazy] = ["#prerendered", "#eager", "#lazy"].map((id) => new Figure(page, id));
+  await prerendered.waitUntilReady();
+  await eager.waitUntilReady();
   await page.emulateMedia({ media: "print" });
-  for (const shown of [usual.inside.locator(".still:visible svg"), eager.inside.locator("canvas"), lazy.link]) await expect(shown).toBeVisible();
+  for (const shown of [prerendered.content.locator(".prerendered:visible svg"), eager.content.locator("canvas"), lazy.link]) await expect(shown).toBeVisible();
   await page.emulateMedia({ media: "screen" });
   await lazy.element.scrollIntoViewIfNeeded();
-  await lazy.started();
+  await lazy.waitUntilReady();
 });
 
-test("on paper, a figure that has not loaded is only as high as its name and link", async ({ page, baseURL }) => {
+test("an unloaded figure prints only as tall as its name and link", async ({ page, baseURL }) => {
   await page.route(PACK, () => {});
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="3" height="900"></lock-simulator>`);
   const figure = new Figure(page);

@@ -1,8 +1,8 @@
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test as base } from "@playwright/test";
-import { another, DIST, Host } from "../release";
-import { complaints, open, says } from "../simulator";
+import { createRelease, DIST, Host } from "../release";
+import { collectErrors, open, caption } from "../simulator";
 
 const test = base.extend<{ host: Host; baseURL: string }>({
   host: async ({}, use) => {
@@ -13,7 +13,7 @@ const test = base.extend<{ host: Host; baseURL: string }>({
   baseURL: async ({ host }, use) => use(await host.start()),
 });
 
-/** A worker that does what earlier releases did: it keeps every file, and answers from its copy. */
+/** A service worker like that of earlier releases, which serves every file cache-first. */
 const OLD_WORKER = `
   addEventListener("activate", (event) => event.waitUntil(clients.claim()));
   addEventListener("fetch", (event) => event.respondWith((async () => {
@@ -25,8 +25,8 @@ const OLD_WORKER = `
     return response;
   })()));`;
 
-test("a browser with the old service worker gets the new site, and loses worker and copy", async ({ page, host }) => {
-  const old = await another("The old release");
+test("a browser with the old service worker gets the new site and drops the worker and its cache", async ({ page, host }) => {
+  const old = await createRelease("The old release");
   await writeFile(join(old, "sw.js"), OLD_WORKER);
   host.publish(old);
   await open(page);
@@ -35,38 +35,38 @@ test("a browser with the old service worker gets the new site, and loses worker 
     await navigator.serviceWorker.ready;
   });
   await open(page, "pause=2");
-  const left = () =>
+  const remaining = () =>
     page.evaluate(async () => [(await navigator.serviceWorker.getRegistrations()).length, (await caches.keys()).length]);
-  expect(await left()).toEqual([1, 1]);
+  expect(await remaining()).toEqual([1, 1]);
 
   host.publish(DIST);
   await open(page, "pause=3");
   await expect(page).not.toHaveTitle("The old release");
-  await expect(says(page)).toHaveText("Nothing is lost.");
-  // The old service worker stays for as long as it has requests, and those for the advice come last.
-  await expect(page.getByRole("button", { name: "How long may A freeze?" })).toBeVisible();
-  // A browser looks for a new worker some time after a visit. The test does not wait for that.
+  await expect(caption(page)).toHaveText("Nothing is lost.");
+  // The old service worker stays active while it has requests, and the next button's are last.
+  await expect(page.getByRole("button", { name: "How long can A pause?" })).toBeVisible();
+  // Browsers check for a new service worker some time after a visit, so trigger the check now.
   await page.evaluate(async () => void (await (await navigator.serviceWorker.getRegistration())?.update()));
-  await expect.poll(left).toEqual([0, 0]);
+  await expect.poll(remaining).toEqual([0, 0]);
   await rm(old, { recursive: true });
 });
 
-test("the next visit gets a new release, with a program of its own", async ({ page, host }) => {
+test("the next visit loads a new release with its own WebAssembly", async ({ page, host }) => {
   await open(page);
-  const second = await another("The second release");
+  const second = await createRelease("The second release");
   host.publish(second);
   const fetched: string[] = [];
   page.on("requestfinished", (request) => fetched.push(request.url()));
   await open(page, "pause=3");
   await expect(page).toHaveTitle("The second release");
-  const programs = fetched.filter((url) => url.endsWith("lock-simulator_bg.wasm"));
-  expect(programs.length).toBeGreaterThan(0);
-  for (const url of programs) expect(url).toContain("/app-0123456789abcdef/");
+  const wasmUrls = fetched.filter((url) => url.endsWith("lock-simulator_bg.wasm"));
+  expect(wasmUrls.length).toBeGreaterThan(0);
+  for (const url of wasmUrls) expect(url).toContain("/app-0123456789abcdef/");
   await rm(second, { recursive: true });
 });
 
-test("the page also works if the browser forbids all storage", async ({ page }) => {
-  const heard = complaints(page);
+test("the page works if the browser blocks all storage", async ({ page }) => {
+  const errors = collectErrors(page);
   await page.addInitScript(() => {
     const forbidden = () => {
       throw new DOMException("Access is denied for this document.", "SecurityError");
@@ -77,6 +77,6 @@ test("the page also works if the browser forbids all storage", async ({ page }) 
     }
   });
   await open(page, "pause=3");
-  await expect(says(page)).toHaveText("Nothing is lost.");
-  expect(heard).toEqual([]);
+  await expect(caption(page)).toHaveText("Nothing is lost.");
+  expect(errors).toEqual([]);
 });

@@ -4,10 +4,10 @@ import { expect, test } from "@playwright/test";
 
 const file = (name: string) => fileURLToPath(new URL(`../../../dist/${name}`, import.meta.url));
 
-// The address that the site was built for, if there is one.
-const ADDRESS = process.env.SITE_ADDRESS?.replace(/\/*$/, "/");
+// The URL that the site was built for, if any.
+const SITE_URL = process.env.SITE_ADDRESS?.replace(/\/*$/, "/");
 
-test("the page has tags for link previews, and names its address only if that is known", async ({ page }) => {
+test("the page has link preview tags, which include the site's URL only if it is known", async ({ page }) => {
   await page.goto("./");
   const meta = (name: string) => page.locator(`head meta[property="${name}"]`);
   await expect(meta("og:title")).toHaveAttribute("content", "Distributed lock simulator");
@@ -15,14 +15,14 @@ test("the page has tags for link previews, and names its address only if that is
   const description = await page.locator("head meta[name=description]").getAttribute("content");
   await expect(meta("og:description")).toHaveAttribute("content", description!);
 
-  const located = page.locator("head :is([rel=canonical], [rel=alternate], [property='og:url'], [property^='og:image'])");
-  if (ADDRESS) {
-    await expect(page.locator("head [rel=canonical]")).toHaveAttribute("href", ADDRESS);
-    await expect(meta("og:image")).toHaveAttribute("content", `${ADDRESS}social.png`);
-    expect(JSON.parse(readFileSync(file("oembed.json"), "utf8")).html).toContain(`src="${ADDRESS}v1/"`);
-    expect(readFileSync(file("404.html"), "utf8")).toContain(`<a href="${ADDRESS}">`);
+  const urlTags = page.locator("head :is([rel=canonical], [rel=alternate], [property='og:url'], [property^='og:image'])");
+  if (SITE_URL) {
+    await expect(page.locator("head [rel=canonical]")).toHaveAttribute("href", SITE_URL);
+    await expect(meta("og:image")).toHaveAttribute("content", `${SITE_URL}social.png`);
+    expect(JSON.parse(readFileSync(file("oembed.json"), "utf8")).html).toContain(`src="${SITE_URL}v1/"`);
+    expect(readFileSync(file("404.html"), "utf8")).toContain(`<a href="${SITE_URL}">`);
   } else {
-    await expect(located).toHaveCount(0);
+    await expect(urlTags).toHaveCount(0);
     expect(existsSync(file("oembed.json"))).toBe(false);
     expect(readFileSync(file("404.html"), "utf8")).toContain('<a href="./">');
     const head = readFileSync(file("index.html"), "utf8").split("<body")[0];
@@ -30,24 +30,24 @@ test("the page has tags for link previews, and names its address only if that is
   }
 });
 
-test("the picture for link previews has 1200 x 630 pixels", async ({ page }) => {
+test("the link preview image is 1200 x 630 pixels", async ({ page }) => {
   await page.goto("social.png");
   const size = await page.locator("img").evaluate((image: HTMLImageElement) => [image.naturalWidth, image.naturalHeight]);
   expect(size).toEqual([1200, 630]);
 });
 
 for (const colorScheme of ["light", "dark"] as const) {
-  test(`the 404 page loads no other file and leads to the site, ${colorScheme}`, async ({ page, baseURL }) => {
-    const asked: string[] = [];
-    page.on("request", (request) => asked.push(request.url()));
+  test(`the 404 page loads no other files and links to the site, ${colorScheme} theme`, async ({ page, baseURL }) => {
+    const requested: string[] = [];
+    page.on("request", (request) => requested.push(request.url()));
     await page.emulateMedia({ colorScheme });
     await page.setViewportSize({ width: 320, height: 600 });
     await page.goto("404.html", { waitUntil: "networkidle" });
-    expect(asked.filter((url) => !url.startsWith("data:"))).toEqual([`${baseURL}404.html`]);
-    const ground = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
-    expect(ground).toBe(colorScheme === "dark" ? "rgb(21, 23, 26)" : "rgb(255, 255, 255)");
+    expect(requested.filter((url) => !url.startsWith("data:"))).toEqual([`${baseURL}404.html`]);
+    const background = await page.evaluate(() => getComputedStyle(document.body).backgroundColor);
+    expect(background).toBe(colorScheme === "dark" ? "rgb(21, 23, 26)" : "rgb(255, 255, 255)");
     expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBeLessThanOrEqual(320);
     const link = page.getByRole("link", { name: "Learn" });
-    expect(await link.evaluate((link: HTMLAnchorElement) => link.href)).toBe(ADDRESS ?? baseURL);
+    expect(await link.evaluate((link: HTMLAnchorElement) => link.href)).toBe(SITE_URL ?? baseURL);
   });
 }

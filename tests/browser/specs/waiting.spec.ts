@@ -1,134 +1,134 @@
-// What a reader sees before the whole program is there, and while a worker is at it.
+// What the user sees while the app is still loading or a worker is busy.
 import { expect, type Page, test } from "@playwright/test";
 import { Figure, openHost, SCRIPT } from "../host";
-import { axe, complaints, holdBack, open, picture, says } from "../simulator";
+import { axeViolations, collectErrors, blockRequests, open, diagram, caption } from "../simulator";
 
 const LONG = "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
 const LARAVEL = "library=laravel&scenario=crash";
-const AT_WORK = "Working out this run …";
+const SIMULATING = "Simulating this run …";
 
 const next = (page: Page) => page.locator("#simulator [data-id=next]");
 
-/** The pixels of the picture, and the words below it. */
-const sight = (page: Page) =>
+/** Returns the diagram's pixels and the text below the diagram. */
+const snapshot = (page: Page) =>
   page.evaluate(() => [
     document.querySelector<HTMLCanvasElement>("#simulator canvas")?.toDataURL(),
-    ...[".cap", ".why", ".bad .cap"].map((it) => document.querySelector(`#simulator ${it}`)?.textContent),
+    ...[".cap", ".explanation", ".bad .cap"].map((it) => document.querySelector(`#simulator ${it}`)?.textContent),
   ]);
 
-for (const link of ["pause=3", "storage=fencing&pause=5.2", "service=redlock&theme=dark", "scenario=check-pause&client-view=on", "workload=cron&scenario=late", LARAVEL]) {
-  test(`?${link} has its picture and its verdict before its controls, and they stay as they are`, async ({ page }) => {
-    const letGo = await holdBack(page, "**/split_*.wasm");
-    await page.goto(`./?${link}`);
+for (const query of ["pause=3", "storage=fencing&pause=5.2", "service=redlock&theme=dark", "scenario=check-pause&client-view=on", "workload=cron&scenario=late", LARAVEL]) {
+  test(`?${query} shows its diagram and verdict before the controls load, and they do not change afterward`, async ({ page }) => {
+    const unblock = await blockRequests(page, "**/split_*.wasm");
+    await page.goto(`./?${query}`);
     await expect(page.locator(".previewed canvas")).toBeVisible();
-    await expect(page.locator("#simulator .tale select")).toHaveCount(0);
-    const before = await sight(page);
-    letGo();
-    await expect(picture(page)).toBeVisible();
-    await expect.poll(() => sight(page)).toEqual(before);
+    await expect(page.locator("#simulator .sentence select")).toHaveCount(0);
+    const before = await snapshot(page);
+    unblock();
+    await expect(diagram(page)).toBeVisible();
+    await expect.poll(() => snapshot(page)).toEqual(before);
   });
 }
 
-test("a question is not answered before its controls are there", async ({ page }) => {
-  await holdBack(page, "**/split_*.wasm");
+test("a quiz's answer is not revealed before the controls load", async ({ page }) => {
+  await blockRequests(page, "**/split_*.wasm");
   await Promise.all([page.waitForRequest("**/split_page.wasm"), page.goto("./?quiz=stored&pause=3")]);
-  await expect(says(page)).toHaveText("Loading your run …");
+  await expect(caption(page)).toHaveText("Loading your run …");
 });
 
-test("Play can be pressed before the controls are there", async ({ page }) => {
-  const letGo = await holdBack(page, "**/split_*.wasm");
+test("Play can be clicked before the controls load", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/split_*.wasm");
   await page.goto("./?pause=3");
   await page.locator(".previewed .play").click();
-  letGo();
+  unblock();
   await expect(next(page)).toHaveText("Skip to the end");
 });
 
-test("the next button says that it is at work, and a press waits for it", async ({ page }) => {
-  const letGo = await holdBack(page, "**/worker.js");
+test("the next button shows that it is computing and defers a click until it is ready", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/worker.js");
   await open(page, LARAVEL);
-  await expect(next(page)).toContainText("working it out");
+  await expect(next(page)).toContainText("computing");
   await next(page).click();
-  letGo();
+  unblock();
   await expect(page).toHaveURL(/lease=/, { timeout: 20_000 });
 });
 
-test("such a press is forgotten if the run changes", async ({ page }) => {
-  const letGo = await holdBack(page, "**/worker.js");
+test("a deferred click on the next button is discarded if the run changes", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/worker.js");
   await open(page, "pause=9");
   await next(page).click();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "ZooKeeper" });
-  letGo();
-  await expect(next(page)).toContainText("Save B’s data");
+  unblock();
+  await expect(next(page)).toContainText("Protect B’s write");
   await expect(page).not.toHaveURL(/storage=/);
 });
 
-test("if the worker fails, a press tries again", async ({ page }) => {
+test("clicking the next button retries after a worker failure", async ({ page }) => {
   await page.route("**/worker.js", (route) => route.abort());
   await open(page, "pause=9");
-  await expect(next(page)).toContainText("press to try again");
+  await expect(next(page)).toContainText("click to retry");
   await page.unroute("**/worker.js");
   await next(page).click();
   await expect(page).toHaveURL(/storage=fencing/);
 });
 
-test("a long run says that it is being worked out, and is shown when it is", async ({ page }) => {
-  const heard = complaints(page);
-  const letGo = await holdBack(page, "**/worker.js");
+test("a long run shows a pending status until it has been simulated", async ({ page }) => {
+  const errors = collectErrors(page);
+  const unblock = await blockRequests(page, "**/worker.js");
   await open(page, LONG);
-  await expect(says(page)).toHaveText(AT_WORK);
+  await expect(caption(page)).toHaveText(SIMULATING);
   await expect(page.getByRole("region", { name: "Steps" })).toBeHidden();
-  expect(await axe(page, "#simulator")).toEqual([]);
-  letGo();
-  await expect(page.locator("#simulator .why")).toContainText("The run is cut short", { timeout: 20_000 });
+  expect(await axeViolations(page, "#simulator")).toEqual([]);
+  unblock();
+  await expect(page.locator("#simulator .explanation")).toContainText("The run was truncated", { timeout: 20_000 });
   await expect(page.getByRole("region", { name: "Steps" })).toBeVisible();
-  expect(heard).toEqual([]);
+  expect(errors).toEqual([]);
 });
 
-test("a long run is dropped when the reader shortens it", async ({ page }) => {
-  const letGo = await holdBack(page, "**/worker.js");
+test("a pending long run is discarded when the user shortens it", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/worker.js");
   await open(page, LONG);
-  const pause = page.getByRole("textbox", { name: "For how long" });
+  const pause = page.getByRole("textbox", { name: "Fault duration" });
   await pause.fill("1 s");
   await pause.press("Enter");
-  await expect(says(page)).not.toHaveText(AT_WORK);
-  const before = await sight(page);
-  letGo();
-  await expect(next(page)).not.toContainText("working it out");
+  await expect(caption(page)).not.toHaveText(SIMULATING);
+  const before = await snapshot(page);
+  unblock();
+  await expect(next(page)).not.toContainText("computing");
   await expect.poll(() => page.workers().length).toBe(1);
-  expect(await sight(page)).toEqual(before);
+  expect(await snapshot(page)).toEqual(before);
 });
 
-test("the question of a long run is about that run", async ({ page }) => {
+test("a long run's quiz is based on that run", async ({ page }) => {
   await open(page, `${LONG}&quiz=stored`);
   await expect(page.locator(".answers button").first()).toBeVisible({ timeout: 20_000 });
   await expect(page.locator(".answers button")).toContainText(["E’s data"]);
 });
 
-test("Play waits for a long run, and then plays that run", async ({ page }) => {
-  const letGo = await holdBack(page, "**/worker.js");
+test("Play waits for a long run and then plays it", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/worker.js");
   await open(page, LONG);
-  await page.getByRole("button", { name: "Play the story" }).first().click();
-  await expect(says(page)).toHaveText(AT_WORK);
-  letGo();
-  await expect(says(page)).toContainText("leads", { timeout: 20_000 });
+  await page.getByRole("button", { name: "Play", exact: true }).first().click();
+  await expect(caption(page)).toHaveText(SIMULATING);
+  unblock();
+  await expect(caption(page)).toContainText(/is the leader|becomes leader/, { timeout: 20_000 });
   await expect(next(page)).toHaveText("Skip to the end");
 });
 
-test("a long run is shown even if no worker starts", async ({ page }) => {
+test("a long run is shown even if the worker fails to start", async ({ page }) => {
   await page.route("**/worker.js", (route) => route.abort());
   await open(page, LONG);
-  await expect(page.locator("#simulator .why")).toContainText("The run is cut short", { timeout: 20_000 });
+  await expect(page.locator("#simulator .explanation")).toContainText("The run was truncated", { timeout: 20_000 });
 });
 
-test("an answer with a long run is graded when that run is there", async ({ page }) => {
-  const letGo = await holdBack(page, "**/worker.js");
+test("an exercise answer with a long run is graded once the run has been simulated", async ({ page }) => {
+  const unblock = await blockRequests(page, "**/worker.js");
   await page.goto("exercises.html?exercise=13&workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:48h");
-  await expect(says(page)).toHaveText(AT_WORK);
-  letGo();
-  await expect(says(page)).toContainText("Solved.", { timeout: 20_000 });
+  await expect(caption(page)).toHaveText(SIMULATING);
+  unblock();
+  await expect(caption(page)).toContainText("Solved.", { timeout: 20_000 });
 });
 
-test("a table of long runs fills its cells one by one, and starts anew when the run changes", async ({ page }) => {
+test("a table of long runs fills in incrementally and restarts when the run changes", async ({ page }) => {
   await open(page, LONG);
   await page.locator("#table").scrollIntoViewIfNeeded();
   const pending = page.locator("#table a.pending");
@@ -137,23 +137,23 @@ test("a table of long runs fills its cells one by one, and starts anew when the 
   await expect.poll(() => pending.count(), { timeout: 20_000 }).toBeLessThan(before);
 
   await page.evaluate(() => (history.pushState(null, "", "?pause=4"), dispatchEvent(new PopStateEvent("popstate"))));
-  await expect(page.locator("#table")).toContainText("4 s of trouble");
+  await expect(page.locator("#table")).toContainText("faults last 4 s");
   await expect(pending).toHaveCount(0);
 });
 
-const INLINE = "default-src 'none'; script-src https://your.host/locks/ 'unsafe-inline' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:";
-for (const [where, policy, workers] of [["an open page", undefined, 1], ["a sandbox", "sandbox allow-scripts", 1], ["a page that forbids workers", INLINE, 0]] as const) {
-  test(`a figure in ${where} works out its next step`, async ({ page, baseURL }) => {
+const NO_WORKERS_POLICY = "default-src 'none'; script-src https://your.host/locks/ 'unsafe-inline' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:";
+for (const [host, policy, workers] of [["an unrestricted page", undefined, 1], ["a sandbox", "sandbox allow-scripts", 1], ["a page that forbids workers", NO_WORKERS_POLICY, 0]] as const) {
+  test(`a figure in ${host} computes its next step`, async ({ page, baseURL }) => {
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="9"></lock-simulator>`, policy);
-    await expect(new Figure(page).inside.locator(".act")).toContainText("Save B’s data");
+    await expect(new Figure(page).content.locator(".next-btn")).toContainText("Protect B’s write");
     await expect.poll(() => page.workers().length).toBe(workers);
   });
 }
 
-test("a static figure keeps its button when it is touched, without a worker", async ({ page, baseURL }) => {
+test("a prerendered figure keeps its next button when activated, without starting a worker", async ({ page, baseURL }) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
   const figure = new Figure(page);
-  await figure.touch();
-  expect(await figure.inside.locator(".act").textContent()).toContain("Save B’s data");
+  await figure.activate();
+  expect(await figure.content.locator(".next-btn").textContent()).toContain("Protect B’s write");
   await expect.poll(() => page.workers().length).toBe(0);
 });

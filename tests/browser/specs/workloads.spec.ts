@@ -1,12 +1,12 @@
-// Scheduled jobs and leaders: their stories, remedies, options and questions.
+// The scheduled job and leader workloads: their scenarios, remedies, options and quizzes.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axe, complaints, open, says, scrollsSideways } from "../simulator";
+import { axeViolations, collectErrors, open, caption, scrollsHorizontally } from "../simulator";
 
 test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
 
-const scenarios = (page: Page) => page.locator("#simulator").getByLabel("What happens");
-const workloads = (page: Page) => page.getByLabel("What the lock is for");
+const scenarios = (page: Page) => page.locator("#simulator").getByLabel("Scenario", { exact: true });
+const workloads = (page: Page) => page.getByLabel("Workload", { exact: true });
 
 async function choose(page: Page, entry: string) {
   const [workload, scenario] = entry.split(":");
@@ -14,26 +14,26 @@ async function choose(page: Page, entry: string) {
   await scenarios(page).selectOption(scenario);
 }
 
-for (const [entry, harm, button, result] of [
-  ["cron:late", "The e-mail is sent twice.", "Keep the lock longer", "Each e-mail arrives once."],
+for (const [entry, failure, button, result] of [
+  ["cron:late", "The email is sent twice.", "Hold the lock longer", "Each email arrives once."],
   ["cron:crash", /The job did not run for 24\sh/, "Miss fewer jobs", "The job did not run for 10 min."],
-  ["leader:hang", "No leader works any more.", "Get the work going", /No leader for/],
-  ["leader:outage", "A gave up, though it was healthy.", "Ride out this outage", "A stays the leader."],
+  ["leader:hang", "No leader can make progress.", "Unblock the work", /No leader for/],
+  ["leader:outage", "Client A stepped down while healthy.", "Ride out this outage", "Client A remains leader."],
 ] as const) {
-  test(`the story ${entry} shows its harm, and the next button helps`, async ({ page }) => {
-    const heard = complaints(page);
+  test(`${entry} shows its failure, and the next button applies a remedy`, async ({ page }) => {
+    const errors = collectErrors(page);
     await open(page);
     await choose(page, entry);
-    await expect(says(page)).toHaveText(harm);
-    expect(await scrollsSideways(page)).toBe(false);
+    await expect(caption(page)).toHaveText(failure);
+    expect(await scrollsHorizontally(page)).toBe(false);
     await page.getByRole("button", { name: button }).click();
     await page.getByRole("button", { name: "Skip to the end" }).click();
-    await expect(says(page)).toHaveText(result);
-    expect(heard).toEqual([]);
+    await expect(caption(page)).toHaveText(result);
+    expect(errors).toEqual([]);
   });
 }
 
-test("the way back to the first story leaves no settings behind", async ({ page }) => {
+test("returning to the default scenario leaves no settings in the URL", async ({ page }) => {
   await open(page);
   for (const entry of ["cron:crash", "leader:outage", "update:pause"]) {
     await choose(page, entry);
@@ -42,20 +42,20 @@ test("the way back to the first story leaves no settings behind", async ({ page 
   await expect(page).not.toHaveURL(/=/);
 });
 
-test("a library leaves with its settings, and a lease that the reader typed comes back", async ({ page }) => {
+test("leaving a library drops its settings, and a lease that the user entered is restored", async ({ page }) => {
   const service = page.getByRole("combobox", { name: "Lock service" });
   await open(page, "library=client-go");
   await expect(page.locator(".intro")).toContainText("One client leads");
   await workloads(page).selectOption("update");
   await service.selectOption("postgres");
-  await expect(page.locator(".intro")).toContainText("as long as its connection");
+  await expect(page.locator(".intro")).toContainText("a lock tied to its connection");
   await service.selectOption("etcd");
   await expect(page).not.toHaveURL(/=/);
 
-  const lease = page.locator("#simulator .tale").getByLabel("How long the lease lasts");
+  const lease = page.locator("#simulator .sentence").getByLabel("Lease duration");
   await lease.fill("none");
   await lease.press("Enter");
-  await expect(page.locator("#simulator .tale").getByRole("alert")).toContainText("every lock of this service expires");
+  await expect(page.locator("#simulator .sentence").getByRole("alert")).toContainText("this service’s locks always expire");
   await service.selectOption("redis");
   await lease.fill("none");
   await lease.press("Enter");
@@ -65,33 +65,33 @@ test("a library leaves with its settings, and a lease that the reader typed come
   await expect(page).toHaveURL(/\?service=redis&lease=none$/);
 });
 
-test("a field takes hours, and a lease of Redis can be none", async ({ page }) => {
+test("the lease field accepts hours, and none for Redis", async ({ page }) => {
   await open(page, "service=redis&scenario=crash");
-  const lease = page.locator("#simulator .tale").getByLabel("How long the lease lasts");
+  const lease = page.locator("#simulator .sentence").getByLabel("Lease duration");
   await lease.fill("2 h");
   await lease.press("Enter");
   await expect(page).toHaveURL(/lease=2h/);
-  await expect(page.locator("#simulator")).toContainText("B had to wait for 2 h.");
+  await expect(page.locator("#simulator")).toContainText("Client B had to wait 2 h.");
   await lease.fill("none");
   await lease.press("Enter");
-  await expect(says(page)).toHaveText("B never gets the lock.");
+  await expect(caption(page)).toHaveText("Client B never acquires the lock.");
 });
 
-test("a question about a scheduled job asks for its e-mail", async ({ page }) => {
+test("a scheduled job's quiz asks about its email", async ({ page }) => {
   await open(page, "workload=cron&scenario=late&quiz=stored");
   await page.getByRole("button", { name: "More than once" }).click();
-  await expect(page.locator("#simulator")).toContainText("You were right.");
-  expect(await axe(page, "#simulator")).toEqual([]);
+  await expect(page.locator("#simulator")).toContainText("Correct.");
+  expect(await axeViolations(page, "#simulator")).toEqual([]);
 });
 
-test("no scenario makes the sentence wider than a small phone", { tag: "@layout" }, async ({ page }) => {
+test("no scenario makes the sentence overflow on a small phone", { tag: "@layout" }, async ({ page }) => {
   test.slow();
   await page.setViewportSize({ width: 320, height: 640 });
   for (const query of ["etcd", "postgres"].flatMap((service) => ["update", "cron", "leader"].map((it) => `service=${service}&workload=${it}`))) {
     await open(page, query);
     for (let index = 0; index < (await scenarios(page).locator("option").count()); index++) {
       await scenarios(page).selectOption({ index });
-      expect(await scrollsSideways(page), page.url()).toBe(false);
+      expect(await scrollsHorizontally(page), page.url()).toBe(false);
     }
   }
 });

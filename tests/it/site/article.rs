@@ -1,4 +1,4 @@
-//! The HTML that is there before the program runs, and what it says about runs.
+//! Tests of the prerendered HTML and the claims that it makes about runs.
 
 use locksim_analysis::table::{cell_run, cells, column_params};
 use locksim_model::{Outcome, OutcomeClass, StorageCheckKind};
@@ -8,7 +8,7 @@ use locksim_view::text::stored_value_name;
 
 use super::{generated, links};
 
-/// What the sentences around each link of the article claim.
+/// The stored value and outcome class that the article claims for each run that it links to.
 const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
     ("service=redis&scenario=crash", "from B", OutcomeClass::Safe),
     ("scenario=check-pause&client-view=on", "from A", OutcomeClass::Corrupted),
@@ -66,8 +66,8 @@ const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
 ];
 
 #[test]
-fn every_run_that_the_article_links_to_ends_as_it_says() {
-    // The links of the cases are tested with the incidents.
+fn linked_runs_match_article_claims() {
+    // The links to incidents are tested in `incidents.rs`.
     for link in CHAPTERS.iter().flat_map(|chapter| links(chapter.section_html)) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
@@ -81,7 +81,7 @@ fn every_run_that_the_article_links_to_ends_as_it_says() {
 }
 
 #[test]
-fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
+fn run_links_are_valid_and_canonical() {
     let pages = ["article.html", "table.html", "incidents.html"].map(generated);
     let links: Vec<String> = pages.iter().flat_map(|page| links(page)).collect();
     assert!(links.len() > 130, "{}", links.len());
@@ -93,19 +93,19 @@ fn every_link_to_a_run_is_in_order_and_the_shortest_one() {
 }
 
 #[test]
-fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_none_loses_data() {
+fn every_service_loses_data_unchecked_and_none_with_conditional_writes() {
     for (service, scenario) in cells() {
-        let of = |storage| {
+        let class_with = |storage| {
             let query =
                 cell_run(&column_params(&Params::default(), service), service, scenario, storage);
             Outcome::of(*query.setup()).class()
         };
         assert_ne!(
-            of(StorageCheckKind::Conditional),
+            class_with(StorageCheckKind::Conditional),
             OutcomeClass::Corrupted,
             "{service:?}, {scenario:?}"
         );
-        let is_lost = |(other, scenario)| {
+        let loses_data = |(other, scenario)| {
             let query = cell_run(
                 &column_params(&Params::default(), other),
                 other,
@@ -114,6 +114,6 @@ fn no_service_without_a_check_is_safe_in_every_scenario_and_with_its_own_check_n
             );
             other == service && Outcome::of(*query.setup()).class() == OutcomeClass::Corrupted
         };
-        assert!(cells().any(is_lost), "{service:?} never loses data");
+        assert!(cells().any(loses_data), "{service:?} never loses data");
     }
 }

@@ -1,4 +1,4 @@
-//! The generated files are fresh.
+//! The generated files are up to date.
 
 use std::fs;
 
@@ -8,52 +8,52 @@ use resvg::tiny_skia::Pixmap;
 
 use super::{generated, root};
 
-/// How far a channel of a pixel may be from what is wanted: processors round differently.
-const CLOSE: u8 = 3;
-/// The most that a picture may weigh, in bytes.
-const MOST: usize = 100_000;
+/// The allowed difference per color channel, because processors round differently.
+const CHANNEL_TOLERANCE: u8 = 3;
+/// The maximum size of a bitmap file, in bytes.
+const MAX_BITMAP_SIZE: usize = 100_000;
 
-/// Whether two pictures look the same.
+/// Returns whether two bitmaps are equal within [`CHANNEL_TOLERANCE`].
 fn is_close(one: &Pixmap, other: &Pixmap) -> bool {
     let pairs = || one.data().iter().zip(other.data());
     (one.width(), one.height()) == (other.width(), other.height())
-        && pairs().all(|(one, other)| one.abs_diff(*other) <= CLOSE)
+        && pairs().all(|(one, other)| one.abs_diff(*other) <= CHANNEL_TOLERANCE)
 }
 
-fn assert_fresh_bitmap((name, wanted): &(&str, Pixmap)) {
+fn assert_fresh_bitmap((name, expected): &(&str, Pixmap)) {
     let file = fs::read(root().join(name)).unwrap_or_default();
-    assert!(file.len() <= MOST, "{name} weighs {} bytes", file.len());
-    let is_fresh = Pixmap::decode_png(&file).is_ok_and(|found| is_close(&found, wanted));
+    assert!(file.len() <= MAX_BITMAP_SIZE, "{name} is too large: {} bytes", file.len());
+    let is_fresh = Pixmap::decode_png(&file).is_ok_and(|actual| is_close(&actual, expected));
     assert!(is_fresh, "{name} is stale: run `cargo xtask codegen`");
 }
 
 fn assert_fresh(files: Vec<(String, String)>) {
-    for (name, wanted) in files {
-        let found = fs::read_to_string(root().join(&name)).unwrap_or_default();
-        assert!(found == wanted, "{name} is stale: run `cargo xtask codegen`");
+    for (name, expected) in files {
+        let actual = fs::read_to_string(root().join(&name)).unwrap_or_default();
+        assert!(actual == expected, "{name} is stale: run `cargo xtask codegen`");
     }
 }
 
 #[test]
-fn every_file_that_the_program_makes_is_up_to_date() {
-    assert_fresh(site::generated_files(root()).expect("the files can be made"));
+fn generated_files_are_up_to_date() {
+    assert_fresh(site::generated_files(root()).expect("generation should succeed"));
 }
 
 #[test]
-fn the_tables_and_snippets_in_the_documents_are_up_to_date() {
-    assert_fresh(site::updated_documents(root()).expect("the documents have their marks"));
+fn tables_and_snippets_in_docs_are_up_to_date() {
+    assert_fresh(site::updated_documents(root()).expect("the documents should have their markers"));
 }
 
 #[test]
-fn the_picture_for_link_previews_and_the_icons_are_up_to_date() {
+fn link_preview_and_icons_are_up_to_date() {
     site::bitmaps().iter().for_each(assert_fresh_bitmap);
 }
 
 #[test]
-fn the_runs_that_the_browser_has_to_repeat_have_valid_links() {
-    let runs: [serde_json::Value; 3] =
-        serde_json::from_str(&generated("runs-of-chance.json")).expect("three runs");
+fn seeded_browser_runs_have_valid_queries() {
+    let runs: [serde_json::Value; 3] = serde_json::from_str(&generated("random-runs.json"))
+        .expect("the file should contain three runs");
     for run in runs {
-        assert_eq!(Query::parse(run["link"].as_str().expect("a link")).1, []);
+        assert_eq!(Query::parse(run["link"].as_str().expect("the link should be a string")).1, []);
     }
 }

@@ -1,4 +1,4 @@
-//! The gallery of runs that were rebuilt from public reports.
+//! The gallery of incidents reproduced from public reports.
 
 use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 use locksim_analysis::Run;
@@ -14,7 +14,7 @@ fn outcome(query: &str) -> Outcome {
 }
 
 fn incident(label: &str) -> &'static Incident {
-    INCIDENTS.iter().find(|one| one.reference.label == label).expect(label)
+    INCIDENTS.iter().find(|it| it.reference.label == label).expect(label)
 }
 
 fn queries() -> impl Iterator<Item = &'static str> {
@@ -22,10 +22,9 @@ fn queries() -> impl Iterator<Item = &'static str> {
 }
 
 #[test]
-fn there_are_at_least_twelve_incidents_and_no_two_are_the_same() {
+fn has_at_least_twelve_distinct_incidents() {
     assert!(INCIDENTS.len() >= 12);
-    let parts: [fn(&Incident) -> &str; 3] =
-        [|one| one.title, |one| one.reference.url, |one| one.query];
+    let parts: [fn(&Incident) -> &str; 3] = [|it| it.title, |it| it.reference.url, |it| it.query];
     for part in parts {
         let mut all: Vec<&str> = INCIDENTS.iter().map(part).collect();
         all.sort_unstable();
@@ -35,7 +34,7 @@ fn there_are_at_least_twelve_incidents_and_no_two_are_the_same() {
 }
 
 #[test]
-fn every_query_is_in_order_and_written_in_the_shortest_way() {
+fn queries_are_valid_and_canonical() {
     for text in queries() {
         let (query, notices) = Query::parse(text);
         assert_eq!(notices, [], "{text}");
@@ -44,22 +43,22 @@ fn every_query_is_in_order_and_written_in_the_shortest_way() {
 }
 
 #[test]
-fn data_is_lost_in_what_happened() {
+fn every_incident_loses_data() {
     for Incident { title, query, .. } in INCIDENTS {
         assert_eq!(outcome(query).class(), OutcomeClass::Corrupted, "{title}");
     }
 }
 
 #[test]
-fn every_run_ends_better_with_the_remedy() {
-    for Incident { title, query: happened, remedy_query, .. } in INCIDENTS {
-        let [before, after] = [happened, remedy_query].map(|query| outcome(query).class());
+fn every_remedy_improves_outcome() {
+    for Incident { title, query: original, remedy_query, .. } in INCIDENTS {
+        let [before, after] = [original, remedy_query].map(|query| outcome(query).class());
         assert!(after > before, "{title}: {after:?} after {before:?}");
     }
 }
 
 #[test]
-fn every_run_comes_to_its_end() {
+fn every_run_completes() {
     for text in queries() {
         let outcome = outcome(text);
         assert!(outcome.unfinished.is_empty() && outcome.waiting.is_empty(), "{text}");
@@ -67,7 +66,7 @@ fn every_run_comes_to_its_end() {
 }
 
 #[test]
-fn every_incident_names_a_report_with_its_address_and_year() {
+fn every_incident_cites_report_with_url_and_year() {
     for Incident { title, reference, year, .. } in INCIDENTS {
         let (project, number) = reference.label.split_once('#').expect(title);
         let path = reference.url.strip_prefix("https://github.com/").expect(title);
@@ -78,7 +77,7 @@ fn every_incident_names_a_report_with_its_address_and_year() {
 }
 
 #[test]
-fn every_incident_can_be_read_in_half_a_minute() {
+fn every_incident_has_45_to_70_words() {
     for Incident { title, description, remedy, .. } in INCIDENTS {
         let words = description.split_whitespace().count() + remedy.split_whitespace().count();
         assert!((45..=70).contains(&words), "{title} has {words} words");
@@ -86,8 +85,8 @@ fn every_incident_can_be_read_in_half_a_minute() {
 }
 
 #[test]
-fn every_run_has_the_lengths_of_its_report() {
-    for (label, lengths) in [
+fn runs_use_settings_from_reports() {
+    for (label, settings) in [
         ("bigdata#25", "pause=49.7"),
         ("redbeat#218", "lease=25"),
         ("etcd#11457", "lease=2 work=2"),
@@ -100,103 +99,114 @@ fn every_run_has_the_lengths_of_its_report() {
         ("etcd#9921", "work=20"),
     ] {
         for query in [incident(label).query, incident(label).remedy_query] {
-            for length in lengths.split(' ') {
-                assert!(query.split('&').any(|setting| setting == length), "{label}: {length}");
+            for expected in settings.split(' ') {
+                assert!(query.split('&').any(|setting| setting == expected), "{label}: {expected}");
             }
         }
     }
 }
 
-/// What the stories say that the runs show, in the words of their logs.
+/// Each step log contains the events that the incident's description mentions.
 #[test]
-fn the_runs_show_what_the_stories_tell() {
-    for (label, happened, remedied) in [
+fn logs_match_incident_descriptions() {
+    for (label, in_original, in_remedy) in [
         (
             "bigdata#25",
-            &["A freezes for 49.7 s", "“from B” is lost", "A is disconnected from ZooKeeper"][..],
-            "The storage refuses A’s write: token 33 is lower than 34",
+            &["A pauses for 49.7 s", "“from B” is lost", "A is disconnected from ZooKeeper"][..],
+            "Storage rejects A’s write because it carries token 33, and storage has already seen 34",
         ),
-        ("redbeat#218", &["A’s library hears that the lock is lost"], "stops without writing"),
         (
-            "etcd#11457",
-            &["“from B” is lost"],
-            "A read version 0, and the storage has version 1 by now",
+            "redbeat#218",
+            &["A’s library learns that the lock is lost"],
+            "aborts its work without writing",
         ),
-        ("redsync#6", &["A’s key expires", "“from B” is lost"], "A’s lease of 8 s is renewed"),
-        ("ShedLock#1502", &["A’s key expires", "“from B” is lost"], "A’s lease of 60 s is renewed"),
-        ("redisson#5698", &["A cannot reach Redis for 35 s"], "stops without writing"),
+        ("etcd#11457", &["“from B” is lost"], "A read version 0, but the current version is 1"),
+        ("redsync#6", &["A’s key expires", "“from B” is lost"], "Client A renews its 8 s lease."),
+        (
+            "ShedLock#1502",
+            &["A’s key expires", "“from B” is lost"],
+            "Client A renews its 60 s lease.",
+        ),
+        (
+            "redisson#5698",
+            &["A is partitioned from Redis for 35 s"],
+            "aborts its work without writing",
+        ),
         (
             "laravel#26213",
-            &["A deletes the key without looking whose it is. It is B’s", "gives the lock to C"],
-            "Redis has nothing to take back. A’s lock was gone already",
+            &[
+                "A deletes the key without checking its owner, which is now B",
+                "grants the lock to C",
+            ],
+            "Redis has nothing to release because A no longer holds the lock",
         ),
         (
             "redlock-rb#36",
-            &["Redis sets A’s key again", "“from B” is lost"],
-            "A hears that it has lost the lock",
+            &["Redis recreates A’s key", "“from B” is lost"],
+            "A learns that it has lost the lock",
         ),
-        ("redisson#3636", &["“from B” is lost"], "token 33 is lower than 34"),
+        ("redisson#3636", &["“from B” is lost"], "token 33, and storage has already seen 34"),
         (
             "curator#727",
             &["A is disconnected from ZooKeeper", "“from B” is lost"],
-            "A takes no chance, and stops without writing",
+            "A aborts its work as a precaution, without writing",
         ),
         (
             "consul#9788",
-            &["Chubby gives the lock to nobody until 30.02 s", "“from B” is lost"],
-            "A takes no chance, and stops without writing",
+            &["Chubby will not grant the lock until 30.02 s", "“from B” is lost"],
+            "A aborts its work as a precaution, without writing",
         ),
-        ("redbeat#163", &["So A’s lock is gone"], "etcd has a new leader"),
-        ("redis#416", &["jumps ahead by 48 h", "A’s key expires"], "little by little"),
+        ("redbeat#163", &["As a result, A’s lock is lost"], "etcd has a new leader"),
+        ("redis#416", &["jumps forward by 48 h", "A’s key expires"], "gradually gains"),
         (
             "etcd#9921",
-            &["B’s session is over", "gives the lock to C", "“from C” is lost"],
-            "B’s library reports its session as lost. B stops waiting",
+            &["B’s session ends", "grants the lock to C", "“from C” is lost"],
+            "B’s library reports that the session is lost, so B stops waiting",
         ),
     ] {
         let Incident { query: before, remedy_query: after, .. } = incident(label);
         let log = |query| log_text(&Run::of(Query::parse(query).0.run()));
-        for part in happened {
+        for part in in_original {
             assert!(log(before).contains(part), "{label}: {part}");
         }
-        assert!(log(after).contains(remedied), "{label}: {remedied}");
+        assert!(log(after).contains(in_remedy), "{label}: {in_remedy}");
     }
 }
 
 #[test]
-fn two_clients_may_rely_on_the_lock_only_where_a_story_blames_the_service_or_a_release() {
+fn leases_overlap_only_if_service_or_release_is_at_fault() {
     for Incident { reference, query, .. } in INCIDENTS {
-        let told = ["laravel#26213", "redlock-rb#36", "redbeat#163", "redis#416"];
-        let blamed = told.contains(&reference.label);
-        assert_eq!(!outcome(query).lease_overlap.is_zero(), blamed, "{}", reference.label);
+        let overlapping = ["laravel#26213", "redlock-rb#36", "redbeat#163", "redis#416"];
+        let expects_overlap = overlapping.contains(&reference.label);
+        assert_eq!(!outcome(query).lease_overlap.is_zero(), expects_overlap, "{}", reference.label);
     }
 }
 
-/// The page with all of them, without its head.
+/// Returns the body of the incidents page.
 fn gallery() -> String {
     let page = super::generated("incidents.html");
-    let (_, body) = page.split_once("<body>").expect("it has a body");
-    body.split_once("</body>").expect("it ends").0.to_string()
+    let (_, body) = page.split_once("<body>").expect("the page should have a body");
+    body.split_once("</body>").expect("the body should be closed").0.to_string()
 }
 
 #[test]
-fn the_gallery_links_every_run_with_what_became_of_the_data() {
+fn gallery_links_every_run_with_its_verdict() {
     let gallery = gallery();
     for text in queries() {
         let (run, href) =
             (Run::of(Query::parse(text).0.run()), text.replace('&', super::AMPERSAND));
         let (_, rest) = gallery.split_once(&format!("<a href=\"./?{href}\"")).expect(text);
-        let (said, _) = rest.split_once("</a>").expect(text);
-        assert!(said.ends_with(&Scene::new(run.resolved).verdict.title), "{said}");
+        let (link_text, _) = rest.split_once("</a>").expect(text);
+        assert!(link_text.ends_with(&Scene::new(run.resolved).verdict.title), "{link_text}");
     }
 }
 
 #[test]
-fn every_element_of_the_gallery_is_closed_and_every_ampersand_escaped() {
+fn gallery_closes_elements_and_escapes_ampersands() {
     let gallery = gallery();
     let mut open: Vec<&str> = Vec::new();
     for tag in gallery.split('<').skip(1) {
-        let (tag, text) = tag.split_once('>').expect("a tag ends");
+        let (tag, text) = tag.split_once('>').expect("the tag should be closed");
         assert!(!text.contains('>'), "{text}");
         match tag.strip_prefix('/') {
             Some(name) => assert_eq!(open.pop(), Some(name)),
@@ -204,13 +214,16 @@ fn every_element_of_the_gallery_is_closed_and_every_ampersand_escaped() {
         }
     }
     assert!(open.is_empty(), "{open:?}");
-    // Messages of libraries keep their plain apostrophes.
+    // Log messages quoted from libraries keep their ASCII apostrophes.
     assert!(!gallery.replace(super::AMPERSAND, "").replace("&#39;", "").contains('&'));
-    assert!(!gallery.contains(['\'', '`']), "quotation marks and apostrophes are typographic");
+    assert!(
+        !gallery.contains(['\'', '`']),
+        "quotation marks and apostrophes should be typographic"
+    );
 }
 
 #[test]
-fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
+fn every_symptom_has_failing_run_with_fix_or_warning() {
     assert!(SYMPTOMS.iter().map(|it| it.id).eq(SymptomId::ALL.iter().copied()));
     for symptom in SYMPTOMS {
         assert!(
@@ -225,7 +238,7 @@ fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
         assert!(fix.run_query.is_some() || fix.warning.is_some(), "{}", symptom.check_query);
         for fixed in fix.run_query.iter() {
             let after = outcome(fixed);
-            // No setting brings back the period in which a job was killed.
+            // No setting can recover the period in which a job was killed.
             let is_one_crash = after.missed == 1 && outcome(symptom.run_query).missed > 100;
             assert!(after.class() >= OutcomeClass::Protected || is_one_crash, "{fixed}");
         }
@@ -234,7 +247,7 @@ fn every_symptom_has_a_run_with_a_harm_that_the_check_mends_or_warns_of() {
 }
 
 #[test]
-fn each_message_of_a_library_stands_under_its_symptom_with_a_real_run_that_caused_it() {
+fn library_messages_appear_under_symptom_with_reproducing_run() {
     let page = super::generated("incidents.html").replace("&#39;", "'");
     for message in LibrarySpec::all().flat_map(|library| library.messages) {
         let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.keyword()));

@@ -1,4 +1,5 @@
-//! The layout's table of widths, against a real font. The tests for overlapping words rely on it.
+//! Checks the layout's character width table against a real font. The label overlap tests rely on
+//! that table.
 
 use std::sync::Arc;
 
@@ -8,7 +9,7 @@ use resvg::usvg::fontdb::Database;
 use resvg::usvg::{Options, Tree};
 
 #[test]
-fn no_label_is_wider_in_dejavu_sans_than_the_layout_assumes() {
+fn labels_fit_assumed_width_in_dejavu_sans() {
     let mut fonts = Database::new();
     fonts.load_font_data(dejavu::sans::regular().into());
     fonts.load_font_data(dejavu::sans::bold().into());
@@ -26,15 +27,15 @@ fn no_label_is_wider_in_dejavu_sans_than_the_layout_assumes() {
         })
         .collect();
     assert!(labels.len() > 30);
-    for (words, size, is_bold) in labels {
-        let (weight, text) = (if is_bold { 700 } else { 400 }, html_escape::encode_text(&words));
+    for (label, size, is_bold) in labels {
+        let (weight, text) = (if is_bold { 700 } else { 400 }, html_escape::encode_text(&label));
         let svg = format!(
             "<svg xmlns='http://www.w3.org/2000/svg'><text font-size='{size}' font-weight='{weight}'>{text}</text></svg>"
         );
         let real =
             f64::from(Tree::from_str(&svg, &options).expect("SVG").root().bounding_box().width());
-        let assumed = text_width(&words, size, is_bold);
-        // A pixel on each side does not count as an overlap.
-        assert!(real > 0.0 && real <= assumed + 2.0, "{words}: {real} px, not {assumed}");
+        let assumed = text_width(&label, size, is_bold);
+        // The layout tests tolerate an overlap of one pixel on each side.
+        assert!(real > 0.0 && real <= assumed + 2.0, "{label}: {real} px, not {assumed}");
     }
 }

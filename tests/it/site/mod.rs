@@ -10,22 +10,27 @@ mod metrics;
 use std::path::Path;
 use std::sync::LazyLock;
 
-/// How the templates escape an ampersand.
+/// An ampersand as the templates escape it.
 const AMPERSAND: &str = "&#38;";
 
 fn root() -> &'static Path {
     Path::new(env!("CARGO_MANIFEST_DIR"))
 }
 
-/// A generated file, made anew.
+/// Returns the freshly generated content of the file whose path ends with `name`.
 fn generated(name: &str) -> String {
     static FILES: LazyLock<Vec<(String, String)>> = LazyLock::new(|| {
-        lock_simulator::site::generated_files(root()).expect("the files can be made")
+        lock_simulator::site::generated_files(root()).expect("generation should succeed")
     });
-    FILES.iter().find(|(path, _)| path.ends_with(name)).expect("there is such a file").1.clone()
+    FILES
+        .iter()
+        .find(|(path, _)| path.ends_with(name))
+        .expect("the file should be generated")
+        .1
+        .clone()
 }
 
-/// The queries of the links in some HTML.
+/// Returns the query string of every simulator link in `html`.
 fn links(html: &str) -> Vec<String> {
     let parts = ["href=\"?", "href=\"./?"].map(|start| html.split(start).skip(1));
     let links = parts.into_iter().flatten().filter_map(|part| part.split_once('"'));

@@ -1,4 +1,4 @@
-//! The moments of a run that has only what A knows. A takes each event at face value.
+//! Annotations for the client view, in which client A takes every event at face value.
 
 use locksim_model::{ClientId, Event, EventKind};
 
@@ -7,9 +7,9 @@ use super::{
 };
 use crate::Run;
 
-/// The moments of a veiled run, in order.
+/// Returns the annotated events of a client view in order.
 pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
-    let moment = |(index, &Event { at, actor, kind, .. }): (usize, &Event)| {
+    let to_annotated = |(index, &Event { at, actor, kind, .. }): (usize, &Event)| {
         Some(AnnotatedEvent {
             event: index,
             at,
@@ -18,18 +18,18 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
             is_step: true,
         })
     };
-    let mut moments: Vec<AnnotatedEvent> =
-        run.trace.events.iter().enumerate().filter_map(moment).collect();
-    // A client that polls asks again and again.
-    moments.dedup_by(|next, one| next.annotation == one.annotation);
-    moments.truncate(MAX_STEPS);
-    moments
+    let mut annotated: Vec<AnnotatedEvent> =
+        run.trace.events.iter().enumerate().filter_map(to_annotated).collect();
+    // Collapse the repeated requests of a polling client.
+    annotated.dedup_by(|next, previous| next.annotation == previous.annotation);
+    annotated.truncate(MAX_STEPS);
+    annotated
 }
 
 fn annotate_event(kind: EventKind) -> Option<Annotation> {
-    let lock = |moment| Annotation::Lock(ClientId::A, moment);
-    let work = |moment| Annotation::Work(ClientId::A, moment);
-    let fault = |moment| Annotation::Fault(ClientId::A, moment);
+    let lock = |annotation| Annotation::Lock(ClientId::A, annotation);
+    let work = |annotation| Annotation::Work(ClientId::A, annotation);
+    let fault = |annotation| Annotation::Fault(ClientId::A, annotation);
     Some(match kind {
         EventKind::LockRequested => lock(LockAnnotation::Requested),
         EventKind::Acquired { token, .. } => lock(LockAnnotation::AcquiredInClientView { token }),

@@ -1,4 +1,4 @@
-//! Goes through a run event by event, and knows which events are news.
+//! Iterates over a trace, tracking client state and deciding which events are worth reporting.
 
 use locksim_model::{
     ClientId, Duration, Event, EventKind, LockEndReason, MessageTopic, Node, Observer as _,
@@ -7,30 +7,30 @@ use locksim_model::{
 
 use crate::run::Run;
 
-/// Why a try to get the lock came to nothing.
+/// The reason why an attempt to acquire the lock failed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum AcquireFailure {
-    /// Nobody answered.
+    /// No server replied.
     NoReply,
-    /// Somebody else has the lock.
+    /// Another client holds the lock.
     HeldByOther,
-    /// The client has the lock itself, from a try whose answer was lost.
+    /// The client itself holds the lock, from an earlier attempt whose reply was lost.
     HeldBySelf,
-    /// It got the lock, but too late to rely on it.
+    /// The lock was granted, but too late for the client to rely on it.
     TooLate,
-    /// It did not win a majority of the servers.
+    /// The client did not reach a quorum of servers.
     NoQuorum {
-        /// How many servers said yes.
+        /// The number of servers that granted the lock.
         grants: u8,
-        /// How many answered at all.
+        /// The number of servers that replied.
         replies: u8,
     },
 }
 
-/// The tries of a client that came to nothing for the same reason. They are told at the first.
+/// A client's attempts that failed for the same reason. The group is reported at its first event.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AcquireFailureGroup {
-    /// The place in the trace of the first.
+    /// The trace index of the first failure.
     event: usize,
     client: ClientId,
     pub reason: AcquireFailure,
@@ -38,62 +38,63 @@ pub struct AcquireFailureGroup {
 }
 
 impl AcquireFailureGroup {
-    /// All refusals of a run.
+    /// Groups all failed attempts in a trace by client and reason.
     fn collect(trace: &Trace) -> Vec<AcquireFailureGroup> {
         let (servers, majority) = (trace.setup.servers(), trace.setup.profile().majority());
-        let mut judge = OutcomeTracker::default();
-        let mut found: Vec<AcquireFailureGroup> = Vec::new();
-        for (event, happened) in trace.events.iter().enumerate() {
-            judge.observe(*happened);
+        let mut tracker = OutcomeTracker::default();
+        let mut groups: Vec<AcquireFailureGroup> = Vec::new();
+        for (index, event) in trace.events.iter().enumerate() {
+            tracker.observe(*event);
             let (EventKind::AcquireFailed { grants, replies, .. }, Some(client)) =
-                (happened.kind, happened.client())
+                (event.kind, event.client())
             else {
                 continue;
             };
             let reason = match (grants, replies) {
-                (won, _) if won >= majority => AcquireFailure::TooLate,
+                (grants, _) if grants >= majority => AcquireFailure::TooLate,
                 (_, 0) => AcquireFailure::NoReply,
                 _ if servers > 1 => AcquireFailure::NoQuorum { grants, replies },
-                _ if judge.holds(client) && !trace.setup.profile().is_timed_by_waiters() => {
+                _ if tracker.holds(client) && !trace.setup.profile().is_timed_by_waiters() => {
                     AcquireFailure::HeldBySelf
                 }
                 _ => AcquireFailure::HeldByOther,
             };
-            // How many servers were won differs from try to try, and is told of the first.
+            // Vote counts vary between attempts, so compare only the variant and report the first
+            // count.
             let is_same = |other: &&mut AcquireFailureGroup| {
-                let alike =
+                let same_reason =
                     std::mem::discriminant(&other.reason) == std::mem::discriminant(&reason);
-                other.client == client && alike
+                other.client == client && same_reason
             };
-            match found.iter_mut().find(is_same) {
-                Some(same) => same.count += 1,
-                None => found.push(AcquireFailureGroup { event, client, reason, count: 1 }),
+            match groups.iter_mut().find(is_same) {
+                Some(group) => group.count += 1,
+                None => groups.push(AcquireFailureGroup { event: index, client, reason, count: 1 }),
             }
         }
-        found
+        groups
     }
 }
 
-/// What has happened to a client so far.
+/// A client's state at the cursor's position.
 #[derive(Clone, Copy, Default)]
 pub struct ClientState {
     pub paused: bool,
     pub dead: bool,
     acquire_failed: bool,
     renewed: bool,
-    /// Its promise was over at least once.
+    /// Whether the local lease has expired at least once.
     lease_expired: bool,
-    /// It was told that it has lost touch with the service.
+    /// Whether the client knows that its session is suspended.
     pub in_doubt: bool,
-    /// It was in touch again at least once.
+    /// Whether the session has resumed at least once.
     session_resumed: bool,
-    /// It can reach no lock server.
+    /// Whether the client is partitioned from all lock servers.
     partitioned: bool,
-    /// It was given the lock, and a step has told so.
+    /// Whether the client's latest grant was reported as a step.
     granted: bool,
-    /// It has heard that it holds the lock.
+    /// Whether the client has learned that it holds the lock.
     pub acquired: bool,
-    /// How many servers store its key.
+    /// The number of servers that store the client's key.
     pub key_count: usize,
 }
 
@@ -127,14 +128,14 @@ impl ClientState {
     }
 }
 
-/// A run, up to the event that is looked at.
+/// A position in a trace, with the state accumulated up to that position.
 pub struct TraceCursor<'a> {
     pub run: &'a Run,
-    /// It has seen all events before that one.
+    /// The outcome tracker, which has observed all events before the current one.
     pub tracker: OutcomeTracker,
     client_states: [ClientState; ClientId::MAX],
     acquire_failures: Vec<AcquireFailureGroup>,
-    /// The servers whose last key came from a try that failed. No step tells of such a key.
+    /// The servers whose latest key was set by a failed attempt. Such keys are not reported.
     servers_with_orphan_key: Vec<Node>,
 }
 
@@ -161,7 +162,7 @@ impl<'a> TraceCursor<'a> {
         &self.client_states[client.index()]
     }
 
-    /// Moves past an event.
+    /// Updates the state with the event at `index`.
     pub fn advance_past(&mut self, index: usize) {
         let event = &self.events()[index];
         self.tracker.observe(*event);
@@ -189,7 +190,7 @@ impl<'a> TraceCursor<'a> {
         }
     }
 
-    /// Whether an event says something that no other step does.
+    /// Returns whether an event adds information that no other step provides.
     pub fn is_informative(&self, index: usize) -> bool {
         match self.events()[index].client() {
             Some(me) => self.is_informative_client_event(index, me),
@@ -198,22 +199,24 @@ impl<'a> TraceCursor<'a> {
     }
 
     fn is_informative_client_event(&self, index: usize, me: ClientId) -> bool {
-        let known = self.client_state(me);
-        let recurs = |is: fn(&EventKind) -> bool| self.count_after(index, me, is, 1) > 0;
+        let state = self.client_state(me);
+        let recurs =
+            |predicate: fn(&EventKind) -> bool| self.count_after(index, me, predicate, 1) > 0;
         match self.events()[index].kind {
-            EventKind::LockRequested => !known.acquire_failed,
-            EventKind::Renewed { .. } => !known.renewed,
-            // If the lease was over when the client heard of the lock, that step has said so.
+            EventKind::LockRequested => !state.acquire_failed,
+            EventKind::Renewed { .. } => !state.renewed,
+            // If the lease had already expired at acquisition, the acquisition step has reported
+            // that.
             EventKind::LocalLeaseExpired => {
                 self.setup().profile().has_lease()
-                    && (self.tracker.has_local_lease(me) || known.dead)
-                    && !(known.lease_expired
+                    && (self.tracker.has_local_lease(me) || state.dead)
+                    && !(state.lease_expired
                         && recurs(|it| matches!(it, EventKind::Renewed { .. })))
             }
             EventKind::SessionSuspended => {
-                !(known.session_resumed && recurs(|it| *it == EventKind::SessionResumed))
+                !(state.session_resumed && recurs(|it| *it == EventKind::SessionResumed))
             }
-            EventKind::SessionResumed => !known.session_resumed,
+            EventKind::SessionResumed => !state.session_resumed,
             EventKind::Partitioned { duration: None, .. } => {
                 index == 0 || self.permanent_partitions(index - 1, me).is_empty()
             }
@@ -223,8 +226,9 @@ impl<'a> TraceCursor<'a> {
 
     fn is_informative_server_event(&self, index: usize) -> bool {
         let (before, event) = (&self.events()[..index], self.events()[index]);
-        let at_once = || before.iter().rev().take_while(|other| other.at == event.at);
-        let is_first_key = || !at_once().any(|other| is_same_key_change(other.kind, event.kind));
+        let simultaneous = || before.iter().rev().take_while(|other| other.at == event.at);
+        let is_first_key =
+            || !simultaneous().any(|other| is_same_key_change(other.kind, event.kind));
         match event.kind {
             EventKind::Queued { .. }
             | EventKind::WaiterRemoved { reason: LockEndReason::Released, .. } => {
@@ -256,63 +260,68 @@ impl<'a> TraceCursor<'a> {
         }
     }
 
-    /// The refusals that begin with an event.
+    /// Returns the group of failed attempts that starts at `index`.
     pub fn failures_starting_at(&self, index: usize) -> Option<&AcquireFailureGroup> {
-        self.acquire_failures.iter().find(|refusals| refusals.event == index)
+        self.acquire_failures.iter().find(|group| group.event == index)
     }
 
-    /// An event, and those that follow it at the same time.
+    /// Returns the event at `index` and the following events with the same timestamp.
     pub fn simultaneous_events(&self, index: usize) -> impl Iterator<Item = &'a Event> {
         let at = self.events()[index].at;
         self.events()[index..].iter().take_while(move |event| event.at == at)
     }
 
-    /// The other ends of the connections that a client loses for good, in a row of events.
+    /// Returns the servers of a client's consecutive permanent partition events, starting at
+    /// `index`.
     pub fn permanent_partitions(&self, index: usize, me: ClientId) -> Vec<Option<ServerId>> {
-        let cut = |event: &Event| match event.kind {
+        let partition = |event: &Event| match event.kind {
             EventKind::Partitioned { server, duration: None } if event.client() == Some(me) => {
                 Some(server)
             }
             _ => None,
         };
-        self.events()[index..].iter().map_while(cut).collect()
+        self.events()[index..].iter().map_while(partition).collect()
     }
 
-    /// Whether a client does not hear that it is given the lock at an event, and finds a key of its
-    /// own when it asks again.
+    /// Returns whether the client misses the grant at `index` and finds its own key when it
+    /// retries.
     pub fn is_grant_unnoticed(&self, index: usize, me: ClientId) -> bool {
-        let own = |refusals: &&AcquireFailureGroup| {
-            (refusals.client, refusals.reason) == (me, AcquireFailure::HeldBySelf)
+        let is_held_by_self = |group: &&AcquireFailureGroup| {
+            (group.client, group.reason) == (me, AcquireFailure::HeldBySelf)
         };
-        let granted =
+        let is_grant =
             |event: &Event| matches!(event.kind, EventKind::Granted { client, .. } if client == me);
-        self.acquire_failures.iter().find(own).is_some_and(|refusals| {
-            self.events()[..refusals.event].iter().rposition(granted) == Some(index)
+        self.acquire_failures.iter().find(is_held_by_self).is_some_and(|group| {
+            self.events()[..group.event].iter().rposition(is_grant) == Some(index)
         })
     }
 
-    /// How long it takes until something happens to the actor of an event. `None`: it never does.
-    /// If faults overlap, only this shows how long they last together.
-    pub fn time_until(&self, index: usize, is: impl Fn(EventKind) -> bool) -> Option<Duration> {
+    /// Returns the time from the event at `index` until its actor's next event that matches
+    /// `predicate`, if there is one. For overlapping faults, this gives their combined duration.
+    pub fn time_until(
+        &self,
+        index: usize,
+        predicate: impl Fn(EventKind) -> bool,
+    ) -> Option<Duration> {
         let Event { at, actor, .. } = self.events()[index];
-        let ends = |event: &&Event| event.actor == actor && is(event.kind);
-        self.events()[index..].iter().find(ends).map(|end| end.at.since(at))
+        let is_end = |event: &&Event| event.actor == actor && predicate(event.kind);
+        self.events()[index..].iter().find(is_end).map(|end| end.at.since(at))
     }
 
-    /// How often something happens to a client after an event, counted up to `most`.
+    /// Counts a client's events after `index` that match `predicate`, up to `max`.
     pub fn count_after(
         &self,
         index: usize,
         me: ClientId,
-        is: fn(&EventKind) -> bool,
-        most: usize,
+        predicate: fn(&EventKind) -> bool,
+        max: usize,
     ) -> usize {
-        let own = |event: &&Event| event.client() == Some(me) && is(&event.kind);
-        self.events()[index + 1..].iter().filter(own).take(most).count()
+        let is_match = |event: &&Event| event.client() == Some(me) && predicate(&event.kind);
+        self.events()[index + 1..].iter().filter(is_match).take(max).count()
     }
 
-    /// Whether a client is given the lock at an event, but the news of that is lost. The next step
-    /// tells that.
+    /// Returns whether the event at `index` is a grant whose reply is lost. The next step reports
+    /// the loss.
     fn is_grant_reply_lost(&self, index: usize) -> bool {
         let [event, next] = [index, index + 1].map(|index| self.events().get(index));
         let is_grant = |event: &Event| matches!(event.kind, EventKind::Granted { .. });
@@ -325,14 +334,15 @@ impl<'a> TraceCursor<'a> {
         self.setup().servers() == 1 && event.is_some_and(is_grant) && next.is_some_and(is_lost)
     }
 
-    /// Whether a client's present try fails, or is not over when the run is, whatever the servers
-    /// have said to it.
+    /// Returns whether a client's current attempt fails or is still pending when the run ends,
+    /// regardless of what the servers granted.
     fn attempt_fails(&self, index: usize, me: ClientId) -> bool {
         if self.is_grant_reply_lost(index) {
             return false;
         }
-        let own = self.events()[index..].iter().filter(|event| event.client() == Some(me));
-        let end = own.map(|event| event.kind).find(|kind| {
+        let client_events =
+            self.events()[index..].iter().filter(|event| event.client() == Some(me));
+        let end = client_events.map(|event| event.kind).find(|kind| {
             matches!(
                 kind,
                 EventKind::Acquired { .. }
@@ -349,12 +359,12 @@ impl<'a> TraceCursor<'a> {
     }
 }
 
-/// Whether the same thing happens to the keys of the same client, on whichever server.
-pub fn is_same_key_change(one: EventKind, other: EventKind) -> bool {
-    match (one, other) {
-        (EventKind::KeySet { client, .. }, EventKind::KeySet { client: same, .. })
-        | (EventKind::KeyRemoved { client, .. }, EventKind::KeyRemoved { client: same, .. }) => {
-            client == same
+/// Returns whether two events both set or both remove the same client's key, on any server.
+pub fn is_same_key_change(left: EventKind, right: EventKind) -> bool {
+    match (left, right) {
+        (EventKind::KeySet { client, .. }, EventKind::KeySet { client: other, .. })
+        | (EventKind::KeyRemoved { client, .. }, EventKind::KeyRemoved { client: other, .. }) => {
+            client == other
         }
         _ => false,
     }

@@ -1,142 +1,146 @@
-//! What happens to a client.
+//! Annotations for client faults.
 
 use locksim_model::{ClientId, ClockDirection, Duration, Event, EventKind, Ppm, ServerId, Time};
 
 use super::cursor::TraceCursor;
 use crate::run::{ClientAttempt, DelayedMessage, Run};
 
-/// A fault of a client begins or ends.
+/// The start or end of a client fault.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum FaultAnnotation {
-    /// It stops doing anything.
+    /// The client's process pauses.
     Paused {
-        /// The time until it wakes up. Freezes that overlap count as one.
+        /// The time until the client resumes. Overlapping pauses count as one.
         duration: Duration,
-        /// Where in its attempt that happens.
+        /// The phase of the attempt in which the pause starts.
         phase: PausePhase,
     },
-    /// It goes on after a freeze.
+    /// The client resumes after a pause.
     Resumed(ResumeState),
-    /// It dies for good.
+    /// The client crashes and does not restart.
     Crashed {
-        /// Whether it has the lock, and knows it.
+        /// Whether the client holds the lock and knows that it does.
         has_lock: bool,
     },
-    /// Its work stands still, but its library does not.
+    /// The client's work hangs while its lock library keeps running.
     Hung,
-    /// Its work goes on after a hang.
+    /// The client's work continues after a hang.
     HangEnded,
-    /// It is shut down in good order.
+    /// The client shuts down gracefully.
     ShutDown {
-        /// Whether it releases what it has.
+        /// Whether the client releases its lock on shutdown.
         releases: bool,
     },
-    /// Its release has failed for good.
+    /// The client's release fails and is not retried.
     ReleaseFailed {
-        /// Whether its library keeps the lock alive.
+        /// Whether the client's library keeps the lock alive.
         keeps_lock: bool,
     },
-    /// A message from it, or to it, is held up or lost.
+    /// A message to or from the client is delayed or lost.
     MessageDelayed {
-        /// The message, and what happens to it.
+        /// The message and its delay.
         message: DelayedMessage,
-        /// Whether it brings the lock. The moment of that grant tells of it too.
+        /// Whether the message carries a grant, in which case the grant's annotation also reports
+        /// it.
         is_grant: bool,
     },
-    /// It cannot reach lock servers any more.
+    /// The client is partitioned from one or more lock servers.
     Partitioned {
-        /// The other ends. `None` stands for all servers.
+        /// The unreachable servers. `None` means all servers.
         servers: Vec<Option<ServerId>>,
-        /// The time until it can again. `None`: the rest of the run.
+        /// The time until the partition heals, or `None` if it lasts until the run ends.
         duration: Option<Duration>,
-        /// What is left to it. Of several cuts at once, only the first has this.
+        /// The servers that remain reachable. Set only on the first of several simultaneous
+        /// partitions.
         reachability: Option<Reachability>,
     },
-    /// It can reach lock servers again.
+    /// A partition heals.
     PartitionHealed {
-        /// The other end. `None` stands for all servers.
+        /// The server that is reachable again. `None` means all servers.
         server: Option<ServerId>,
-        /// The servers that it still cannot reach.
+        /// The servers that remain unreachable.
         still_unreachable: Vec<ServerId>,
     },
-    /// Its clock is set.
+    /// The client's clock jumps or starts to drift.
     ClockChanged {
-        /// Ahead or back.
+        /// Whether the clock moves forward or backward.
         direction: ClockDirection,
-        /// How much it is wrong in the end.
+        /// The final offset of the clock.
         by: Duration,
-        /// How much too fast or too slowly it runs meanwhile, if it does not jump.
+        /// The drift rate, or `None` if the clock jumps.
         rate: Option<Ppm>,
     },
 }
 
-/// Where in its attempt a client freezes.
+/// The phase of an attempt in which a client pauses.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PausePhase {
-    /// It has no lock, and knows it.
+    /// The client does not hold the lock and knows it.
     Waiting,
-    /// For the first time since it got the lock.
+    /// The first pause since the client acquired the lock.
     FirstWhileHolding,
-    /// Once more since it got the lock.
+    /// A subsequent pause since the client acquired the lock.
     LaterWhileHolding,
 }
 
-/// What a client finds when it wakes up.
+/// A client's state when it resumes from a pause.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ResumeState {
-    /// It has not had the lock yet.
+    /// The client has not acquired the lock yet.
     Waiting,
-    /// It was done with the lock before.
+    /// The client had already finished with the lock.
     Done,
-    /// It gives up at once.
+    /// The client aborts almost immediately.
     AboutToAbort {
-        /// Whether its lock is really gone.
+        /// Whether the client has really lost the lock.
         is_lost: bool,
     },
-    /// Its lock is gone, and it learns that at once.
+    /// The client has lost the lock and detects the loss immediately.
     LossDetected,
-    /// Its lock is gone, and it does not know.
+    /// The client has lost the lock but does not know it.
     UnawareOfLoss,
-    /// Its lease is over, but nobody has ended its lock yet.
+    /// The client's local lease has expired, but the service has not ended the lock yet.
     ExpiredButHeld,
-    /// Its lease is still good.
+    /// The client's lease is still valid.
     LeaseValid,
 }
 
-/// Which lock servers a client can reach after a cut.
+/// The lock servers that a client can still reach during a partition.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reachability {
-    /// It is cut off from the whole service.
+    /// The client is partitioned from the entire service.
     NoServers {
-        /// Whether it is at work, with the lock.
+        /// Whether the client is working under the lock.
         is_working: bool,
     },
-    /// This many of several servers.
+    /// The client can reach this many servers of a multi-server lock.
     Servers(usize),
 }
 
 impl FaultAnnotation {
-    pub(super) fn of(history: &TraceCursor, index: usize, me: ClientId) -> Option<FaultAnnotation> {
-        let (Event { at, kind, .. }, run) = (history.events()[index], history.run);
+    pub(super) fn of(cursor: &TraceCursor, index: usize, me: ClientId) -> Option<FaultAnnotation> {
+        let (Event { at, kind, .. }, run) = (cursor.events()[index], cursor.run);
         let client = run.attempt_at(me, at);
-        let got = client
-            .acquired_at
-            .filter(|&got| got <= at && (!run.is_recurring() || at < client.hold_ended_at));
+        let acquired_at = client.acquired_at.filter(|&acquired_at| {
+            acquired_at <= at && (!run.is_recurring() || at < client.hold_ended_at)
+        });
         Some(match kind {
             EventKind::Paused { duration } => FaultAnnotation::Paused {
-                duration: history
+                duration: cursor
                     .time_until(index, |kind| kind == EventKind::Resumed)
                     .unwrap_or(duration),
-                phase: match got.map(|got| client.pauses.iter().find(|it| it.from >= got)) {
+                phase: match acquired_at
+                    .map(|acquired_at| client.pauses.iter().find(|it| it.from >= acquired_at))
+                {
                     None => PausePhase::Waiting,
                     Some(Some(first)) if first.from == at => PausePhase::FirstWhileHolding,
                     Some(_) => PausePhase::LaterWhileHolding,
                 },
             },
             EventKind::Resumed => FaultAnnotation::Resumed(resume_state(run, client, at)),
-            EventKind::Crashed => {
-                FaultAnnotation::Crashed { has_lock: got.is_some() && run.holds_lock(me, at) }
-            }
+            EventKind::Crashed => FaultAnnotation::Crashed {
+                has_lock: acquired_at.is_some() && run.holds_lock(me, at),
+            },
             EventKind::ReleaseFailed { keeps_lock } => {
                 FaultAnnotation::ReleaseFailed { keeps_lock }
             }
@@ -145,30 +149,31 @@ impl FaultAnnotation {
             EventKind::ShutDown { releases } => FaultAnnotation::ShutDown { releases },
             EventKind::MessageDelayed { route, topic, by: delay } => {
                 let message = DelayedMessage { at, route, topic, delay };
-                let mut grants = (0..run.tenures.len()).map(|turn| run.delayed_grant(client, turn));
+                let mut grants =
+                    (0..run.tenures.len()).map(|tenure| run.delayed_grant(client, tenure));
                 FaultAnnotation::MessageDelayed {
                     message,
                     is_grant: grants.any(|it| it == Some(&message)),
                 }
             }
             EventKind::Partitioned { server, duration } => {
-                let healed =
-                    || history.time_until(index, |it| it == EventKind::PartitionHealed { server });
+                let time_to_heal =
+                    || cursor.time_until(index, |it| it == EventKind::PartitionHealed { server });
                 FaultAnnotation::Partitioned {
                     servers: duration
-                        .map_or_else(|| history.permanent_partitions(index, me), |_| vec![server]),
-                    duration: duration.map(|length| healed().unwrap_or(length)),
+                        .map_or_else(|| cursor.permanent_partitions(index, me), |_| vec![server]),
+                    duration: duration.map(|duration| time_to_heal().unwrap_or(duration)),
                     reachability: match server {
                         Some(server) => reachable_server_count(run, client, server, at)
                             .map(Reachability::Servers),
-                        None => Some(Reachability::NoServers { is_working: got.is_some() }),
+                        None => Some(Reachability::NoServers { is_working: acquired_at.is_some() }),
                     },
                 }
             }
             EventKind::PartitionHealed { server } => FaultAnnotation::PartitionHealed {
-                server: server,
+                server,
                 still_unreachable: server.map_or_else(
-                    || unreachable_servers(&history.events()[..index], me),
+                    || unreachable_servers(&cursor.events()[..index], me),
                     |_| Vec::new(),
                 ),
             },
@@ -182,14 +187,14 @@ impl FaultAnnotation {
 
 fn resume_state(run: &Run, client: &ClientAttempt, at: Time) -> ResumeState {
     let is_lost = client.lock_lost_at.is_some_and(|lost| lost <= at);
-    let is_within = |then: Time, millis| then.since(at) < Duration::from_millis(millis);
+    let is_within = |time: Time, millis| time.since(at) < Duration::from_millis(millis);
     if run.is_recurring() && at > client.hold_ended_at {
         ResumeState::Done
-    } else if client.acquired_at.is_none_or(|got| got >= at) {
+    } else if client.acquired_at.is_none_or(|acquired_at| acquired_at >= at) {
         ResumeState::Waiting
-    } else if client.aborted.is_some_and(|(then, _)| then >= at && is_within(then, 500)) {
+    } else if client.aborted.is_some_and(|(time, _)| time >= at && is_within(time, 500)) {
         ResumeState::AboutToAbort { is_lost }
-    } else if is_lost && client.loss_detected_at.is_some_and(|then| is_within(then, 50)) {
+    } else if is_lost && client.loss_detected_at.is_some_and(|time| is_within(time, 50)) {
         ResumeState::LossDetected
     } else if is_lost {
         ResumeState::UnawareOfLoss
@@ -200,31 +205,32 @@ fn resume_state(run: &Run, client: &ClientAttempt, at: Time) -> ResumeState {
     }
 }
 
-/// How many servers are left after all cuts at a moment, if the first of them is to `server`.
+/// Returns how many servers remain reachable after all partitions that start at `at`, or `None`
+/// unless `server` is the first server partitioned.
 fn reachable_server_count(
     run: &Run,
     client: &ClientAttempt,
     server: ServerId,
     at: Time,
 ) -> Option<usize> {
-    let cuts = client.partitions.iter().filter(|cut| cut.span.from == at);
-    let ends: Vec<ServerId> = cuts.filter_map(|cut| cut.server).collect();
+    let partitions = client.partitions.iter().filter(|partition| partition.span.from == at);
+    let unreachable: Vec<ServerId> = partitions.filter_map(|partition| partition.server).collect();
     run.multi_server_count()
-        .filter(|_| ends.first() == Some(&server))
-        .map(|all| all.saturating_sub(ends.len()))
+        .filter(|_| unreachable.first() == Some(&server))
+        .map(|total| total.saturating_sub(unreachable.len()))
 }
 
-/// The single servers from which a client is cut off after some events.
+/// Returns the individual servers that a client is still partitioned from after `events`.
 fn unreachable_servers(events: &[Event], me: ClientId) -> Vec<ServerId> {
-    let mut cut = Vec::new();
+    let mut unreachable = Vec::new();
     for event in events.iter().filter(|event| event.client() == Some(me)) {
         match event.kind {
-            EventKind::Partitioned { server: Some(server), .. } => cut.push(server),
+            EventKind::Partitioned { server: Some(server), .. } => unreachable.push(server),
             EventKind::PartitionHealed { server: Some(server) } => {
-                cut.retain(|&other| other != server)
+                unreachable.retain(|&other| other != server)
             }
             _ => {}
         }
     }
-    cut
+    unreachable
 }

@@ -1,134 +1,136 @@
-//! What a client knows of its lock.
+//! Annotations for what a client knows about its lock.
 
 use locksim_model::{AbortPolicy, ClientId, Event, EventKind, LockValue, Time, Token};
 
 use super::cursor::{AcquireFailure, TraceCursor};
 
-/// A client asks for the lock, or learns something about it.
+/// An event in which a client requests the lock or learns about its state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum LockAnnotation {
-    /// It asks for the first time in this attempt.
+    /// The client requests the lock for the first time in this attempt.
     Requested,
-    /// A try comes to nothing.
+    /// The client fails to acquire the lock.
     AcquireFailed {
-        /// The reason for this refusal.
+        /// Why the request failed.
         reason: AcquireFailure,
-        /// How many of its tries fail for that reason, in the whole run.
+        /// The number of the client's requests that fail for this reason in the whole run.
         count: usize,
     },
-    /// It hears that it has the lock.
+    /// The client learns that it has acquired the lock.
     Acquired {
-        /// The token that came with the lock.
+        /// The fencing token issued with the lock.
         token: Option<Token>,
-        /// The random value under which it holds the lock, if the service has such values.
+        /// The random value that identifies the holder, if the service uses one.
         value: Option<LockValue>,
-        /// Until when it may rely on the lock, by its own clock.
+        /// The client's local lease deadline.
         until: Time,
-        /// Whether the service has taken the lock back already.
+        /// Whether the lock has already ended on the service.
         is_lost: bool,
-        /// Whether this news was held up or lost at first.
+        /// Whether the grant message was delayed or initially lost.
         is_delayed: bool,
     },
-    /// Its program hears that it has the lock. Behind the veil, the lease is left to its library.
+    /// The application code learns that it has acquired the lock. The client view omits the lease
+    /// because the library manages it.
     AcquiredInClientView {
-        /// The token that came with the lock.
+        /// The fencing token issued with the lock.
         token: Option<Token>,
     },
-    /// It hears that its lease is renewed.
+    /// The client learns that its lease was renewed.
     Renewed(RenewalSeries),
-    /// Its lease is over, by its own clock.
+    /// The client's local lease deadline passes.
     LocalLeaseExpired(ExpiryAwareness),
-    /// Its library learns that the lock is lost.
+    /// The client's library detects that the lock is lost.
     LossDetected {
-        /// Whether the client asks its library about that.
+        /// Whether the application code checks for lock loss.
         handled: bool,
-        /// Whether the library concludes that from a timeout.
+        /// Whether the library infers the loss from a timeout.
         assumed: bool,
     },
-    /// Its library has lost touch with the service.
+    /// The client's library loses contact with the service.
     SessionSuspended {
-        /// How often that happens from here on, including this time.
+        /// The number of suspensions from here on, including this one.
         count: usize,
     },
-    /// Its library is in touch again.
+    /// The client's library regains contact with the service.
     SessionResumed,
-    /// It looks at its lease before it writes, and finds it good.
+    /// The client checks its lease before writing and finds it valid.
     LeaseChecked {
-        /// Whether that is true. It is not if the client's clock is wrong.
+        /// Whether the lease really is valid. It may not be if the client's clock is wrong.
         is_clock_correct: bool,
-        /// Whether it will have lost the lock when it writes.
+        /// Whether the client loses the lock before it sends the write.
         is_lost_before_write: bool,
     },
-    /// It is done, and keeps the lock for its minimum hold.
+    /// The client has finished but keeps the lock for the minimum hold.
     ReleaseDeferred {
-        /// The end of the hold.
+        /// The end of the minimum hold.
         until: Time,
     },
-    /// It releases the lock before its write is confirmed.
+    /// The client releases the lock before its write is acknowledged.
     ReleasedEarly,
-    /// It goes on asking in vain, and the model skips these tries.
+    /// The client keeps polling without success, and the simulation skips those requests.
     PollingSkipped {
-        /// When its tries are simulated again.
+        /// When the simulation of the requests resumes.
         until: Time,
     },
 }
 
-/// A renewal, and those that follow it in the same attempt.
+/// A renewal and the later renewals in the same attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RenewalSeries {
-    /// The new end of the lease, by the client's clock.
+    /// The new local lease deadline.
     pub until: Time,
-    /// Whether the service has taken the lock back already.
+    /// Whether the lock has already ended on the service.
     pub is_lost: bool,
-    /// Whether it is the first that adds much to a lease. etcd also renews right after the grant.
+    /// Whether this is the first periodic renewal. etcd's renewal right after the grant does not
+    /// count.
     pub is_first: bool,
-    /// How many renewals follow.
+    /// The number of later renewals.
     pub later_renewals: usize,
-    /// The end of the lease after the last of them.
+    /// The local lease deadline after the last renewal.
     pub last_deadline: Time,
-    /// Whether the lease runs out between two of them.
+    /// Whether the local lease expires between two renewals.
     pub has_gaps: bool,
 }
 
-/// Whether a client can know that its lease is over.
+/// Whether a client can tell that its lease has expired.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExpiryAwareness {
-    /// It watches the clock, is in doubt anyway, or is dead.
+    /// The client watches its deadline, already doubts its session, or is dead.
     Expected,
-    /// It is frozen.
+    /// The client is paused.
     Paused,
-    /// It does not look at the clock.
+    /// The client does not watch its deadline.
     Unaware,
 }
 
 impl LockAnnotation {
-    pub(super) fn of(history: &TraceCursor, index: usize, me: ClientId) -> Option<LockAnnotation> {
-        let Event { at, kind, .. } = history.events()[index];
-        let (run, judge, setup) = (history.run, &history.tracker, history.setup());
+    pub(super) fn of(cursor: &TraceCursor, index: usize, me: ClientId) -> Option<LockAnnotation> {
+        let Event { at, kind, .. } = cursor.events()[index];
+        let (run, tracker, setup) = (cursor.run, &cursor.tracker, cursor.setup());
         let client = || run.attempt_at(me, at);
         Some(match kind {
             EventKind::LockRequested => LockAnnotation::Requested,
             EventKind::AcquireFailed { .. } => {
-                let refusals = history.failures_starting_at(index)?;
-                LockAnnotation::AcquireFailed { reason: refusals.reason, count: refusals.count }
+                let failures = cursor.failures_starting_at(index)?;
+                LockAnnotation::AcquireFailed { reason: failures.reason, count: failures.count }
             }
             EventKind::Acquired { token, value, until } => LockAnnotation::Acquired {
                 token,
                 value: value.filter(|_| setup.profile().has_lock_values),
                 until,
-                is_lost: !judge.holds(me),
+                is_lost: !tracker.holds(me),
                 is_delayed: client()
                     .tenure
                     .is_some_and(|it| run.delayed_grant(client(), it).is_some()),
             },
             EventKind::Renewed { until } => {
-                LockAnnotation::Renewed(renewal_series(history, index, me, until))
+                LockAnnotation::Renewed(renewal_series(cursor, index, me, until))
             }
             EventKind::LocalLeaseExpired => {
-                let known = history.client_state(me);
+                let state = cursor.client_state(me);
                 LockAnnotation::LocalLeaseExpired(match setup.abort_policy(me) {
-                    _ if known.dead || known.in_doubt => ExpiryAwareness::Expected,
-                    _ if known.paused => ExpiryAwareness::Paused,
+                    _ if state.dead || state.in_doubt => ExpiryAwareness::Expected,
+                    _ if state.paused => ExpiryAwareness::Paused,
                     AbortPolicy::OnLocalExpiry => ExpiryAwareness::Expected,
                     _ => ExpiryAwareness::Unaware,
                 })
@@ -137,7 +139,7 @@ impl LockAnnotation {
                 LockAnnotation::LossDetected { handled, assumed }
             }
             EventKind::SessionSuspended => LockAnnotation::SessionSuspended {
-                count: 1 + history.count_after(
+                count: 1 + cursor.count_after(
                     index,
                     me,
                     |it| *it == EventKind::SessionSuspended,
@@ -146,7 +148,7 @@ impl LockAnnotation {
             },
             EventKind::SessionResumed => LockAnnotation::SessionResumed,
             EventKind::LeaseChecked { valid: true } => LockAnnotation::LeaseChecked {
-                is_clock_correct: judge.has_local_lease(me),
+                is_clock_correct: tracker.has_local_lease(me),
                 is_lost_before_write: client()
                     .lock_lost_at
                     .zip(client().write_sent_at)
@@ -156,7 +158,7 @@ impl LockAnnotation {
             EventKind::Releasing
                 if setup.workload.releases_early()
                     && matches!(
-                        history.events()[..index].last()?.kind,
+                        cursor.events()[..index].last()?.kind,
                         EventKind::WriteSent { .. }
                     ) =>
             {
@@ -168,11 +170,11 @@ impl LockAnnotation {
     }
 }
 
-fn renewal_series(history: &TraceCursor, index: usize, me: ClientId, until: Time) -> RenewalSeries {
-    let at = history.events()[index].at;
-    let is_first = history.run.attempt_at(me, at).renewals.first() == Some(&at);
-    let is_lost = !history.tracker.holds(me);
-    let mut renewed = RenewalSeries {
+fn renewal_series(cursor: &TraceCursor, index: usize, me: ClientId, until: Time) -> RenewalSeries {
+    let at = cursor.events()[index].at;
+    let is_first = cursor.run.attempt_at(me, at).renewals.first() == Some(&at);
+    let is_lost = !cursor.tracker.holds(me);
+    let mut series = RenewalSeries {
         until,
         is_lost,
         is_first,
@@ -180,18 +182,19 @@ fn renewal_series(history: &TraceCursor, index: usize, me: ClientId, until: Time
         last_deadline: until,
         has_gaps: false,
     };
-    let mut has_lapsed = false;
-    let own = history.events()[index + 1..].iter().filter(|event| event.client() == Some(me));
-    for event in own.take_while(|event| !event.kind.begins_attempt()) {
+    let mut has_expired = false;
+    let client_events =
+        cursor.events()[index + 1..].iter().filter(|event| event.client() == Some(me));
+    for event in client_events.take_while(|event| !event.kind.begins_attempt()) {
         match event.kind {
             EventKind::Renewed { until } => {
-                renewed.later_renewals += 1;
-                renewed.last_deadline = until;
-                renewed.has_gaps |= has_lapsed;
+                series.later_renewals += 1;
+                series.last_deadline = until;
+                series.has_gaps |= has_expired;
             }
-            EventKind::LocalLeaseExpired => has_lapsed = true,
+            EventKind::LocalLeaseExpired => has_expired = true,
             _ => {}
         }
     }
-    renewed
+    series
 }

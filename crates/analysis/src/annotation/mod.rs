@@ -1,7 +1,9 @@
-//! What each event of a run means to a reader. The log and the captions word the same moments.
+//! Annotates the events of a run. The step log and the captions are both generated from these
+//! annotations.
 //!
-//! A moment knows what its event does not: that a client which wakes up has lost its lock, or how
-//! often a refusal recurs. Each part of this module has the moments of one kind, and finds them.
+//! An annotation adds context that the raw event lacks, such as whether a resuming client has lost
+//! its lock or how often a failed attempt recurs. Each submodule defines and derives one kind of
+//! annotation.
 
 mod client_view;
 mod cursor;
@@ -29,62 +31,64 @@ pub use super::repetition::Repetition;
 use super::repetition::RepetitionIndex;
 use super::run::{Overlap, Run};
 
-/// How many steps a run has at the most.
+/// The maximum number of steps in the log before the rest is omitted.
 const MAX_STEPS: usize = 500;
 
-/// An event, and what it means.
+/// A trace event and its annotation.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AnnotatedEvent {
-    /// The place of the event in [`Trace::events`](locksim_model::Trace::events). If the moment stands
-    /// for several events, it is the first.
+    /// The index of the event in [`Trace::events`](locksim_model::Trace::events). If the annotation
+    /// covers several events, this is the first.
     pub event: usize,
-    /// When it happens.
+    /// When the event occurs.
     pub at: Time,
-    /// Who acts, or to whom it happens.
+    /// The node that acts or is affected.
     pub actor: Node,
-    /// What it means.
+    /// The interpretation of the event.
     pub annotation: Annotation,
-    /// Whether it is a step of the log. If not, the steps around it tell enough, but a story that
-    /// leaves those out may need it.
+    /// Whether the event appears in the step log. If not, the surrounding steps already cover it,
+    /// but a story that omits those steps may still need it.
     pub is_step: bool,
 }
 
-/// What an event means.
+/// The interpretation of an event in the context of its run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Annotation {
-    /// A client asks for the lock, or learns something about it.
+    /// A client requests the lock or learns about its state.
     Lock(ClientId, LockAnnotation),
-    /// A client gets on with its work, or gives it up.
+    /// A client makes progress on its work or aborts it.
     Work(ClientId, WorkAnnotation),
-    /// A fault of a client begins or ends.
+    /// A client fault starts or ends.
     Fault(ClientId, FaultAnnotation),
-    /// The service changes its mind about a client.
+    /// A client's lock state changes on the service.
     Tenure(ClientId, TenureAnnotation),
-    /// A fault of a lock server begins or ends.
+    /// A lock server fault starts or ends.
     Server(ServerId, ServerAnnotation),
-    /// The storage expects a write, or decides about one.
+    /// A job becomes due, or a write reaches storage.
     Storage(StorageAnnotation),
-    /// Several jobs or leaders are at work from now on. Only the longest such time is told.
+    /// Several jobs or leaders start working at the same time. Only the longest overlap is
+    /// reported.
     WorkOverlap(Overlap),
-    /// The events from here on repeat earlier ones for a while.
+    /// A sequence of repeated events starts here.
     Repetition(Repetition),
-    /// The run has too many steps. After this moment, only its first harm follows.
+    /// The step limit is reached. The only later event that is annotated is the first violating
+    /// write.
     StepsOmitted,
-    /// The run has reached a limit of the model, so its end is not known.
+    /// The run hit a simulation limit, so its outcome is unknown.
     Truncated,
 }
 
-/// The moments of a run, in order. The same thing at several servers at once is one moment, and so
-/// are repeated tries, periods and updates.
+/// Returns the annotated events of a run in order. Identical simultaneous events on several servers
+/// are merged into one annotation, as are repeated attempts, periods and updates.
 pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
     if run.is_client_view {
         return client_view::annotate(run);
     }
-    let (trace, folds, mut history) =
+    let (trace, repetitions, mut cursor) =
         (&run.trace, RepetitionIndex::of(&run.trace), TraceCursor::new(run));
-    let harm = run.first_violating_write().map(|saved| saved.event);
+    let violation = run.first_violating_write().map(|write| write.event);
     let overlap = run.longest_work_overlap();
-    let (mut moments, mut steps) = (Vec::new(), 0);
+    let (mut annotated, mut steps) = (Vec::new(), 0);
     for (index, event) in trace.events.iter().enumerate() {
         let summary = match steps {
             _ if index + 1 == trace.events.len()
@@ -93,22 +97,23 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
                 Some(Annotation::Truncated)
             }
             MAX_STEPS => Some(Annotation::StepsOmitted),
-            ..MAX_STEPS => folds.repetition_starting_at(index).map(Annotation::Repetition),
+            ..MAX_STEPS => repetitions.repetition_starting_at(index).map(Annotation::Repetition),
             _ => None,
         };
-        let is_shown = steps < MAX_STEPS && !folds.is_repeat(index);
-        let is_news = is_shown && history.is_informative(index);
-        let is_wanted = is_news || Some(index) == harm || is_shown && is_key_event(run, event);
-        let own = is_wanted.then(|| annotate_event(&history, index)).flatten();
-        let is_step = is_news && summary.is_none();
+        let is_shown = steps < MAX_STEPS && !repetitions.is_repeat(index);
+        let is_informative = is_shown && cursor.is_informative(index);
+        let is_wanted =
+            is_informative || Some(index) == violation || is_shown && is_key_event(run, event);
+        let own = is_wanted.then(|| annotate_event(&cursor, index)).flatten();
+        let is_step = is_informative && summary.is_none();
         let is_last_of_instant = trace.events.get(index + 1).is_none_or(|next| next.at > event.at);
-        let at_once = overlap
+        let overlap_start = overlap
             .filter(|it| it.span.from == event.at && is_last_of_instant)
             .cloned()
             .map(Annotation::WorkOverlap);
-        for (meaning, is_step) in [(own, is_step), (at_once, true), (summary, true)] {
-            if let Some(annotation) = meaning {
-                moments.push(AnnotatedEvent {
+        for (annotation, is_step) in [(own, is_step), (overlap_start, true), (summary, true)] {
+            if let Some(annotation) = annotation {
+                annotated.push(AnnotatedEvent {
                     event: index,
                     at: event.at,
                     actor: event.actor,
@@ -118,12 +123,12 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
                 steps += usize::from(is_step);
             }
         }
-        history.advance_past(index);
+        cursor.advance_past(index);
     }
-    moments
+    annotated
 }
 
-/// Whether a story may need an event that the log tells along with others.
+/// Returns whether a story may need an event even if the step log merges it into other steps.
 fn is_key_event(run: &Run, event: &Event) -> bool {
     match (event.kind, event.client()) {
         (
@@ -137,17 +142,17 @@ fn is_key_event(run: &Run, event: &Event) -> bool {
     }
 }
 
-fn annotate_event(history: &TraceCursor, index: usize) -> Option<Annotation> {
-    match history.events()[index].actor {
-        Node::Client(me) => (LockAnnotation::of(history, index, me)
+fn annotate_event(cursor: &TraceCursor, index: usize) -> Option<Annotation> {
+    match cursor.events()[index].actor {
+        Node::Client(me) => (LockAnnotation::of(cursor, index, me)
             .map(|it| Annotation::Lock(me, it)))
-        .or_else(|| WorkAnnotation::of(history, index, me).map(|it| Annotation::Work(me, it)))
-        .or_else(|| FaultAnnotation::of(history, index, me).map(|it| Annotation::Fault(me, it))),
-        Node::Server(server) => TenureAnnotation::of(history, index)
+        .or_else(|| WorkAnnotation::of(cursor, index, me).map(|it| Annotation::Work(me, it)))
+        .or_else(|| FaultAnnotation::of(cursor, index, me).map(|it| Annotation::Fault(me, it))),
+        Node::Server(server) => TenureAnnotation::of(cursor, index)
             .map(|(client, it)| Annotation::Tenure(client, it))
             .or_else(|| {
-                ServerAnnotation::of(history, index).map(|it| Annotation::Server(server, it))
+                ServerAnnotation::of(cursor, index).map(|it| Annotation::Server(server, it))
             }),
-        Node::Storage => StorageAnnotation::of(history, index).map(Annotation::Storage),
+        Node::Storage => StorageAnnotation::of(cursor, index).map(Annotation::Storage),
     }
 }

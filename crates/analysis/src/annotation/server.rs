@@ -1,79 +1,79 @@
-//! What happens to the lock service.
+//! Annotations for faults of the lock service.
 
 use locksim_model::{ClientId, Duration, Event, EventKind, LockEndReason, OutageMode, Ppm};
 
 use super::cursor::TraceCursor;
 use crate::run::DisplacedHolder;
 
-/// A fault of a lock server begins or ends.
+/// The start or end of a lock server fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ServerAnnotation {
-    /// Its clock steps forward.
+    /// The server's clock jumps forward.
     ClockJumped {
-        /// The size of the step.
+        /// The size of the jump.
         by: Duration,
-        /// Who loses the lock by it.
+        /// The client that loses the lock as a result.
         displaced: Option<DisplacedHolder>,
     },
-    /// Its clock runs fast from now on.
+    /// The server's clock starts running fast.
     ClockSlewed {
-        /// How much it gains in the end.
+        /// The total time that the clock gains.
         by: Duration,
-        /// How much too fast it runs.
+        /// The rate at which the clock gains time.
         rate: Ppm,
     },
-    /// The service has no leader, and answers nobody.
+    /// The service loses its leader and stops replying.
     LeaderLost,
-    /// Another leader answers from now on.
+    /// The service elects a new leader.
     LeaderElected {
-        /// Whether somebody has had the lock through the election.
+        /// Whether a client held the lock throughout the election.
         lock_survived: bool,
     },
-    /// A replica takes the place of the primary.
+    /// A replica is promoted to primary.
     ReplicaPromoted {
-        /// How far the replica is behind.
+        /// The replication lag.
         lag: Duration,
-        /// The holder that it knows of.
+        /// The holder according to the replica.
         holder: Option<ClientId>,
-        /// The holder that it has never heard of.
+        /// The holder whose lock was never replicated.
         displaced: Option<DisplacedHolder>,
     },
-    /// The old primary lives on.
+    /// The old primary keeps serving after a failover.
     SplitBrainBegan {
-        /// The client that still talks to it.
+        /// The client that is still connected to the old primary.
         client: ClientId,
-        /// For how long, if not until the run ends.
+        /// How long the split brain lasts, or `None` if it lasts until the run ends.
         duration: Option<Duration>,
     },
-    /// The old primary is gone.
+    /// The old primary stops serving.
     SplitBrainEnded {
-        /// The client that talked to it.
+        /// The client that was connected to the old primary.
         client: ClientId,
     },
-    /// It dies, and forgets everything.
+    /// The server crashes and loses its state.
     Down {
-        /// The time until it is back, if it ever is.
+        /// The time until the server is back up, or `None` if it stays down.
         duration: Option<Duration>,
     },
-    /// It takes part again.
+    /// The server is back up.
     Up,
-    /// The service serves nobody.
+    /// The service becomes unavailable.
     OutageBegan {
-        /// What that does to requests and to locks.
+        /// How the outage affects requests and locks.
         mode: OutageMode,
-        /// Who loses the lock by it.
+        /// The client that loses the lock as a result.
         displaced: Option<DisplacedHolder>,
-        /// The time until it answers again, if it ever does.
+        /// The time until the service recovers, or `None` if it never does.
         duration: Option<Duration>,
     },
-    /// The service answers again.
+    /// The service becomes available again.
     OutageEnded,
 }
 
 impl ServerAnnotation {
-    pub(super) fn of(history: &TraceCursor, index: usize) -> Option<ServerAnnotation> {
-        let (Event { at, kind, .. }, run) = (history.events()[index], history.run);
-        let until = |end: EventKind| history.time_until(index, |kind| kind == end);
+    pub(super) fn of(cursor: &TraceCursor, index: usize) -> Option<ServerAnnotation> {
+        let (Event { at, kind, .. }, run) = (cursor.events()[index], cursor.run);
+        let time_until = |end: EventKind| cursor.time_until(index, |kind| kind == end);
         Some(match kind {
             EventKind::ServerClockJumped { by } => {
                 ServerAnnotation::ClockJumped { by, displaced: run.displaced_holder(at) }
@@ -84,14 +84,14 @@ impl ServerAnnotation {
                 lock_survived: run
                     .tenures
                     .iter()
-                    .any(|turn| turn.span.from < at && turn.span.to >= at),
+                    .any(|tenure| tenure.span.from < at && tenure.span.to >= at),
             },
             EventKind::ReplicaPromoted { lag } => {
-                let forgets = history.simultaneous_events(index).any(|it| {
+                let loses_state = cursor.simultaneous_events(index).any(|it| {
                     matches!(it.kind, EventKind::LockEnded { reason: LockEndReason::StateLost, .. })
                 });
                 let holder =
-                    run.setup().client_ids().find(|&it| history.tracker.holds(it) && !forgets);
+                    run.setup().client_ids().find(|&it| cursor.tracker.holds(it) && !loses_state);
                 ServerAnnotation::ReplicaPromoted {
                     lag,
                     holder,
@@ -103,13 +103,13 @@ impl ServerAnnotation {
             }
             EventKind::SplitBrainEnded { client } => ServerAnnotation::SplitBrainEnded { client },
             EventKind::ServerDown { .. } => {
-                ServerAnnotation::Down { duration: until(EventKind::ServerUp) }
+                ServerAnnotation::Down { duration: time_until(EventKind::ServerUp) }
             }
             EventKind::ServerUp => ServerAnnotation::Up,
             EventKind::OutageBegan { mode } => ServerAnnotation::OutageBegan {
                 mode,
                 displaced: run.displaced_holder(at),
-                duration: until(EventKind::OutageEnded),
+                duration: time_until(EventKind::OutageEnded),
             },
             EventKind::OutageEnded => ServerAnnotation::OutageEnded,
             _ => return None,

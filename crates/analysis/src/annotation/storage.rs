@@ -1,81 +1,81 @@
-//! What the storage does.
+//! Annotations for storage events.
 
 use locksim_model::{ClientId, Event, EventKind, Period, RejectReason, Write};
 
 use super::cursor::TraceCursor;
 
-/// The storage expects a write, or decides about one.
+/// An event in which a job becomes due or a write reaches storage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StorageAnnotation {
-    /// A period of the scheduled job begins.
+    /// A period of the scheduled job starts.
     JobDue(Period),
-    /// This client's write has arrived, and waits because the lock service is down.
+    /// This client's write has arrived but is blocked because the lock service is unavailable.
     WriteBlocked(ClientId),
-    /// It takes a write.
+    /// Storage accepts a write.
     Accepted(WriteAcceptance),
-    /// It refuses a write.
+    /// Storage rejects a write.
     Rejected(WriteRejection),
 }
 
-/// A write that the storage takes.
+/// The details of an accepted write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WriteAcceptance {
-    /// The write as it arrives.
+    /// The write as it arrived.
     pub write: Write,
-    /// Whether its sender has lost the lock by now.
+    /// Whether the sender had lost the lock when the write arrived.
     pub is_late: bool,
-    /// Whether it took much longer than messages do.
+    /// Whether the write took much longer than the normal message latency.
     pub is_slow: bool,
-    /// Whether its sender released the lock as it sent it.
+    /// Whether the sender released the lock as soon as it sent the write.
     pub released_early: bool,
-    /// Whether it is an e-mail that has arrived before.
+    /// Whether the write is an email that has already been delivered.
     pub is_duplicate: bool,
-    /// Whether it keeps the lines of other clients.
+    /// Whether the write preserves other clients' lines.
     pub preserves_other_data: bool,
-    /// Whose value it replaces without having read it.
+    /// The client whose value is replaced without having been read.
     pub unread_writer: Option<ClientId>,
-    /// Whose line disappears by it. Of several, it is the one that was saved last.
+    /// The client whose line is lost. If several lines are lost, this is the most recent writer.
     pub overwritten_client: Option<ClientId>,
 }
 
-/// A write that the storage refuses.
+/// The details of a rejected write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WriteRejection {
-    /// The write as it arrives.
+    /// The write as it arrived.
     pub write: Write,
-    /// What the storage's check has found.
+    /// Why the storage check failed.
     pub reason: RejectReason,
-    /// Whether it comes too late. If not, it is refused in spite of a good lock or lease.
+    /// Whether the write is late. If not, it is rejected despite a valid lock or lease.
     pub is_late: bool,
-    /// Whether it took much longer than messages do.
+    /// Whether the write took much longer than the normal message latency.
     pub is_slow: bool,
-    /// Whether its sender has the lock, by the account of the service.
+    /// Whether the sender holds the lock, according to the service.
     pub has_lock: bool,
-    /// Who has saved last.
+    /// The sender of the most recent accepted write.
     pub last_writer: Option<ClientId>,
 }
 
 impl StorageAnnotation {
-    pub(super) fn of(history: &TraceCursor, index: usize) -> Option<StorageAnnotation> {
-        let (Event { at, kind, .. }, run) = (history.events()[index], history.run);
-        let (judge, last_writer) = (&history.tracker, history.tracker.last_writer());
+    pub(super) fn of(cursor: &TraceCursor, index: usize) -> Option<StorageAnnotation> {
+        let (Event { at, kind, .. }, run) = (cursor.events()[index], cursor.run);
+        let (tracker, last_writer) = (&cursor.tracker, cursor.tracker.last_writer());
         Some(match kind {
             EventKind::PeriodBegan { period } => StorageAnnotation::JobDue(period),
             EventKind::WriteBlocked { client } => StorageAnnotation::WriteBlocked(client),
             EventKind::WriteAccepted { write, .. } => {
-                let saved = &run.accepted_writes
+                let accepted = &run.accepted_writes
                     [run.accepted_writes.binary_search_by_key(&index, |it| it.event).ok()?];
-                let victim = last_writer.filter(|it| saved.overwritten.contains(it));
+                let last_overwritten = last_writer.filter(|it| accepted.overwritten.contains(it));
                 StorageAnnotation::Accepted(WriteAcceptance {
                     write,
-                    is_late: saved.is_late,
+                    is_late: accepted.is_late,
                     is_slow: run.is_slow_write(&write, at),
                     released_early: run.attempt_at(write.client, write.sent_at).released_at
                         == Some(write.sent_at),
-                    is_duplicate: saved.is_duplicate,
-                    preserves_other_data: saved.authors.len() > 1,
-                    unread_writer: last_writer.filter(|_| write.base_version < judge.version()),
-                    overwritten_client: victim.or(saved.overwritten.last().copied()),
+                    is_duplicate: accepted.is_duplicate,
+                    preserves_other_data: accepted.authors.len() > 1,
+                    unread_writer: last_writer.filter(|_| write.base_version < tracker.version()),
+                    overwritten_client: last_overwritten.or(accepted.overwritten.last().copied()),
                 })
             }
             EventKind::WriteRejected { write, reason } => {
@@ -84,7 +84,7 @@ impl StorageAnnotation {
                     reason,
                     is_late: run.rejected_writes.iter().find(|it| it.event == index)?.is_late,
                     is_slow: run.is_slow_write(&write, at),
-                    has_lock: judge.holds(write.client),
+                    has_lock: tracker.holds(write.client),
                     last_writer,
                 })
             }

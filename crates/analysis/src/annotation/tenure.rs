@@ -1,4 +1,4 @@
-//! Who has the lock, by the account of the service.
+//! Annotations for who holds the lock, according to the service.
 
 use locksim_model::{
     ClientId, Duration, Event, EventKind, LockEndReason, LockValue, Node, Period, Time, Token,
@@ -7,201 +7,204 @@ use locksim_model::{
 use super::cursor::{TraceCursor, is_same_key_change};
 use crate::run::{ClientAttempt, Interval, Run, Tenure};
 
-/// The service changes its mind about a client.
+/// A change to a client's lock state on the service.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TenureAnnotation {
-    /// The client stands in the queue, with this token if it gets one before the lock.
+    /// The client joins the wait queue, with its fencing token if the service assigns one that
+    /// early.
     Queued(Option<Token>),
-    /// Its turn with the lock begins.
+    /// The client's tenure starts.
     Granted(Grant),
-    /// Its turn ends.
+    /// The client's tenure ends.
     Ended(TenureEnd),
-    /// It has unlocked, and a connection of the pool still has the lock.
+    /// The client has unlocked, but a pooled connection still holds the lock.
     UnlockIneffective {
-        /// Whether the unlock ran on another connection. Otherwise the lock was taken several times.
+        /// Whether the unlock ran on a different connection. If not, the lock was acquired
+        /// reentrantly.
         wrong_connection: bool,
     },
-    /// A promoted replica has not heard that its lock has ended.
+    /// A promoted replica restores the client's lock because it never saw the lock end.
     StaleLockRestored,
-    /// Its lock has ended without a release, so nobody gets it for a while.
+    /// The client's lock ended without a release, so nobody can acquire it during the lock-delay.
     LockDelayBegan {
         /// The end of the lock-delay.
         until: Time,
     },
-    /// It is not in the queue any more.
+    /// The client is removed from the wait queue.
     WaiterRemoved {
-        /// Whether it left by itself. Otherwise its session is over.
+        /// Whether the client left voluntarily. If not, its session ended.
         has_left: bool,
     },
-    /// It releases a lock that it does not have.
+    /// The client releases a lock that it does not hold.
     NothingToRelease,
-    /// Another client renews its key, and takes it for its own.
+    /// Another client renews this client's key, mistaking it for its own.
     RenewedByOther {
-        /// The other client.
+        /// The renewing client.
         by: ClientId,
-        /// How often that happens in the whole run.
+        /// The number of such renewals in the whole run.
         count: usize,
     },
-    /// Some of several servers store its key.
+    /// Servers of a multi-server lock store the client's key.
     KeysSet {
-        /// The servers that do so at this moment.
+        /// The servers that store the key at this instant.
         servers: Vec<Node>,
         /// The random value of the key.
         value: LockValue,
     },
-    /// Its key is gone from some of several servers.
+    /// Servers of a multi-server lock remove the client's key.
     KeysRemoved {
-        /// The servers from which it goes at this moment.
+        /// The servers that remove the key at this instant.
         servers: Vec<Node>,
-        /// What has ended the key on the first of them.
+        /// Why the first of these servers removed the key.
         reason: LockEndReason,
     },
 }
 
-/// The beginning of a turn.
+/// The start of a tenure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Grant {
-    /// The token that comes with it.
+    /// The fencing token issued with the grant.
     pub token: Option<Token>,
-    /// On how many of several servers the client has its key.
+    /// The number of servers that store the client's key, for a multi-server lock.
     pub server_count: usize,
-    /// What it is to the client's library.
+    /// How the grant relates to the client's requests.
     pub kind: GrantKind,
-    /// What follows for the client's work. `None`: nothing, since this try fails all the same.
+    /// The effect on the client's work, or `None` if the attempt fails despite the grant.
     pub effect: Option<GrantEffect>,
 }
 
-/// What a grant is to the library of the client.
+/// How a grant relates to the requests of the client's library.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GrantKind {
-    /// The answer to its request.
+    /// The grant answers a lock request.
     Requested,
-    /// It does not hear of it, and finds its own key when it asks again.
+    /// The client misses the grant and finds its own key when it retries.
     Unnoticed,
-    /// A renewal has brought back a lock that was gone.
+    /// A renewal recreated a lock that had been lost.
     RecreatedByRenewal,
 }
 
-/// What follows a grant.
+/// The effect of a grant on the client's work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GrantEffect {
-    /// The news of it is held up for this long, or lost.
+    /// The reply is delayed by this duration, or lost if `None`.
     ReplyDelayed(Option<Duration>),
-    /// The client is at work already, and never learns that its lock was gone.
+    /// The client is already working and never learns that it had lost the lock.
     Reacquired,
-    /// The client hears of it, and begins.
+    /// The client learns of the grant and starts working.
     WorkStarted {
-        /// When it hears of it.
+        /// When the client learns of the grant.
         at: Time,
-        /// The period, if it begins a scheduled job.
+        /// The period, if the work is a scheduled job.
         period: Option<Period>,
-        /// Whether another client has begun the job of that period before.
+        /// Whether another client has already started the job for this period.
         is_duplicate_job: bool,
-        /// Whether its token is no higher than that of the turn before.
+        /// Whether the token is no higher than the previous tenure's token.
         is_token_reused: bool,
-        /// How the lock came to be free.
+        /// How the lock became available.
         handover: Handover,
     },
 }
 
-/// How a lock came to be free.
+/// The way in which the lock became available to a new holder.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Handover {
-    /// Nobody has had it yet.
+    /// The lock has never been held.
     FirstGrant,
-    /// The same client had it last.
+    /// The same client was the previous holder.
     SameClient,
-    /// This client has done its work, and released it.
+    /// This client finished its work and released the lock.
     Released(ClientId),
-    /// A client has given back a lock that it never got to use.
+    /// The previous holder released the lock without using it.
     ReleasedUnused,
-    /// The lock-delay is over.
+    /// The lock-delay has elapsed.
     AfterLockDelay,
-    /// The last holder has lost it.
+    /// The previous holder lost the lock.
     Lost {
-        /// Whether that one goes on as if it had the lock.
+        /// Whether the previous holder continues as if it still held the lock.
         holder_continues: bool,
-        /// Whether its lease ran out, without any fault of the service.
+        /// Whether the lease expired on its own, without a service fault.
         lease_expired: bool,
     },
 }
 
-/// The end of a turn.
+/// The end of a tenure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TenureEnd {
-    /// What has ended it.
+    /// Why the tenure ended.
     pub reason: LockEndReason,
-    /// On how many of several servers the client still has its key.
+    /// The number of servers that still store the client's key, for a multi-server lock.
     pub server_count: usize,
-    /// Whether the client still believes that it has the lock.
+    /// Whether the client still believes that it holds the lock.
     pub believes_held: bool,
-    /// What it means for the client's work. `None`: the client never heard of this turn.
+    /// How the end relates to the client's work, or `None` if the client never learned of the
+    /// grant.
     pub kind: Option<TenureEndKind>,
 }
 
-/// What the end of a turn means for the work of its client.
+/// How the end of a tenure relates to the holder's work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TenureEndKind {
-    /// [`TenureEnd::reason`] says all.
+    /// There is nothing to add to [`TenureEnd::reason`].
     Ordinary,
-    /// It has released the lock before its write is confirmed.
+    /// The holder released the lock before its write was acknowledged.
     ReleasedEarly,
-    /// Its lease is good, but looks over by another client's clock.
+    /// The lease is valid but appears expired by another client's clock.
     ClockSkew,
-    /// A fault of the service has ended its lease early.
+    /// A service fault ended the lease early.
     ServiceFault,
-    /// Its lease has run out.
+    /// The lease expired.
     Expired {
-        /// When it did. The service may notice that later.
+        /// When the lease expired. The service may notice only later.
         at: Time,
-        /// What the client was doing then.
+        /// The holder's state at that time.
         state: StateAtExpiry,
     },
 }
 
-/// What a client is doing when its lease runs out.
+/// A client's state when its lease expires.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StateAtExpiry {
-    /// It is dead, or done.
+    /// The client has crashed or finished.
     Inactive,
-    /// It has given up.
+    /// The client has aborted.
     Aborted,
-    /// It is frozen.
+    /// The client is paused.
     Paused,
-    /// Its write is on its way.
+    /// The client's write is in flight.
     Writing,
-    /// It works on.
+    /// The client is still working.
     Working,
 }
 
-/// A length that only separates two things that happen at once.
+/// A small offset that orders two otherwise simultaneous events.
 const TIME_EPSILON: Duration = Duration::from_millis(1);
 
 impl TenureAnnotation {
-    /// The client that an event of a server is about, and what it means for that client.
-    pub(super) fn of(history: &TraceCursor, index: usize) -> Option<(ClientId, TenureAnnotation)> {
-        let (Event { at, kind, .. }, run) = (history.events()[index], history.run);
+    /// Returns the client that a server event concerns, and the annotation for that client.
+    pub(super) fn of(cursor: &TraceCursor, index: usize) -> Option<(ClientId, TenureAnnotation)> {
+        let (Event { at, kind, .. }, run) = (cursor.events()[index], cursor.run);
         let servers = || {
-            let alike = history
+            let same_changes = cursor
                 .simultaneous_events(index)
                 .filter(|other| is_same_key_change(other.kind, kind));
-            alike.map(|event| event.actor).collect()
+            same_changes.map(|event| event.actor).collect()
         };
         Some(match kind {
             EventKind::Queued { client, token } => (client, TenureAnnotation::Queued(token)),
             EventKind::Granted { client, token } => {
-                let kind = match history.client_state(client).acquired {
-                    _ if history.is_grant_unnoticed(index, client) => GrantKind::Unnoticed,
+                let kind = match cursor.client_state(client).acquired {
+                    _ if cursor.is_grant_unnoticed(index, client) => GrantKind::Unnoticed,
                     true => GrantKind::RecreatedByRenewal,
                     false => GrantKind::Requested,
                 };
                 let (server_count, effect) =
-                    (key_count(history, index, client), grant_effect(run, index));
+                    (key_count(cursor, index, client), grant_effect(run, index));
                 (client, TenureAnnotation::Granted(Grant { token, server_count, kind, effect }))
             }
             EventKind::LockEnded { client, reason } => {
                 let (server_count, believes_held) =
-                    (key_count(history, index, client), history.tracker.believes(client));
+                    (key_count(cursor, index, client), cursor.tracker.believes(client));
                 let end = classify_end(run, client, at);
                 (
                     client,
@@ -220,7 +223,7 @@ impl TenureAnnotation {
                 (client, TenureAnnotation::StaleLockRestored)
             }
             EventKind::LockDelayBegan { until } => (
-                run.tenures.iter().rfind(|turn| turn.span.to <= at)?.client,
+                run.tenures.iter().rfind(|tenure| tenure.span.to <= at)?.client,
                 TenureAnnotation::LockDelayBegan { until },
             ),
             EventKind::WaiterRemoved { client, reason } => (
@@ -229,7 +232,7 @@ impl TenureAnnotation {
             ),
             EventKind::NothingToRelease { client } => (client, TenureAnnotation::NothingToRelease),
             EventKind::RenewedByOther { client, by } => {
-                let count = history.events()[index..].iter().filter(|it| it.kind == kind).count();
+                let count = cursor.events()[index..].iter().filter(|it| it.kind == kind).count();
                 (client, TenureAnnotation::RenewedByOther { by, count })
             }
             EventKind::KeySet { client, value } => {
@@ -243,9 +246,9 @@ impl TenureAnnotation {
     }
 }
 
-/// How many servers store a client's key after all that happens at the time of an event.
-fn key_count(history: &TraceCursor, index: usize, me: ClientId) -> usize {
-    history.simultaneous_events(index).fold(history.client_state(me).key_count, |keys, event| {
+/// Returns how many servers store a client's key after all events simultaneous with `index`.
+fn key_count(cursor: &TraceCursor, index: usize, me: ClientId) -> usize {
+    cursor.simultaneous_events(index).fold(cursor.client_state(me).key_count, |keys, event| {
         match event.kind {
             EventKind::KeySet { client, .. } if client == me => keys + 1,
             EventKind::KeyRemoved { client, .. } if client == me => keys.saturating_sub(1),
@@ -255,72 +258,80 @@ fn key_count(history: &TraceCursor, index: usize, me: ClientId) -> usize {
 }
 
 fn grant_effect(run: &Run, event: usize) -> Option<GrantEffect> {
-    let place = run.tenures.iter().position(|turn| turn.event == event)?;
-    let (turn, client) = (&run.tenures[place], run.attempt_for_tenure(place));
-    if let Some(news) = run.delayed_grant(client, place) {
-        return Some(GrantEffect::ReplyDelayed(news.delay));
+    let index = run.tenures.iter().position(|tenure| tenure.event == event)?;
+    let (tenure, client) = (&run.tenures[index], run.attempt_for_tenure(index));
+    if let Some(message) = run.delayed_grant(client, index) {
+        return Some(GrantEffect::ReplyDelayed(message.delay));
     }
-    if run.is_reacquired_by_renewal(turn) {
+    if run.is_reacquired_by_renewal(tenure) {
         return Some(GrantEffect::Reacquired);
     }
     let (at, period) =
-        (client.acquired_at.filter(|_| client.tenure == Some(place))?, client.period);
-    let before = place.checked_sub(1);
-    let was_first =
-        |it: &ClientAttempt| it.period == period && it.acquired_at.is_some_and(|got| got < at);
+        (client.acquired_at.filter(|_| client.tenure == Some(index))?, client.period);
+    let previous = index.checked_sub(1);
+    let started_earlier = |it: &ClientAttempt| {
+        it.period == period && it.acquired_at.is_some_and(|acquired| acquired < at)
+    };
     Some(GrantEffect::WorkStarted {
         at,
         period,
-        is_duplicate_job: period.is_some() && run.attempts().any(was_first),
-        is_token_reused: before.is_some_and(|before| run.tenures[before].token >= turn.token),
-        handover: before
-            .map_or(Handover::FirstGrant, |before| classify_handover(run, before, turn)),
+        is_duplicate_job: period.is_some() && run.attempts().any(started_earlier),
+        is_token_reused: previous
+            .is_some_and(|previous| run.tenures[previous].token >= tenure.token),
+        handover: previous
+            .map_or(Handover::FirstGrant, |previous| classify_handover(run, previous, tenure)),
     })
 }
 
-fn classify_handover(run: &Run, place_before: usize, turn: &Tenure) -> Handover {
-    let (before, last, from) =
-        (&run.tenures[place_before], run.attempt_for_tenure(place_before), turn.span.from);
+fn classify_handover(run: &Run, previous_index: usize, tenure: &Tenure) -> Handover {
+    let (previous, previous_holder, from) =
+        (&run.tenures[previous_index], run.attempt_for_tenure(previous_index), tenure.span.from);
     let ends_now = |span: &Interval| from >= span.to && from.since(span.to) < TIME_EPSILON * 100;
-    match before.end_reason {
-        _ if before.client == turn.client => Handover::SameClient,
-        Some(LockEndReason::Released) if last.tenure != Some(place_before) => {
+    match previous.end_reason {
+        _ if previous.client == tenure.client => Handover::SameClient,
+        Some(LockEndReason::Released) if previous_holder.tenure != Some(previous_index) => {
             Handover::ReleasedUnused
         }
-        Some(LockEndReason::Released) => Handover::Released(before.client),
+        Some(LockEndReason::Released) => Handover::Released(previous.client),
         _ if run.lock_delays.iter().any(ends_now) => Handover::AfterLockDelay,
-        why => Handover::Lost {
-            holder_continues: last.continues_without_lock() && last.hold_ended_at > from,
-            lease_expired: why == Some(LockEndReason::Expired)
-                && run.service_fault_at(before.span.to).is_none(),
+        reason => Handover::Lost {
+            holder_continues: previous_holder.continues_without_lock()
+                && previous_holder.hold_ended_at > from,
+            lease_expired: reason == Some(LockEndReason::Expired)
+                && run.service_fault_at(previous.span.to).is_none(),
         },
     }
 }
 
 fn classify_end(run: &Run, id: ClientId, at: Time) -> Option<TenureEndKind> {
-    let place = run.tenures.iter().position(|turn| turn.client == id && turn.span.to == at)?;
-    let (turn, client) = (&run.tenures[place], run.attempts().find(|it| it.tenure == Some(place))?);
-    let is_unconfirmed = client.write_sent_at.is_some() && client.write_reply_at.is_none();
-    Some(match turn.end_reason? {
-        LockEndReason::Released if is_unconfirmed && client.write_sent_at == client.released_at => {
+    let index =
+        run.tenures.iter().position(|tenure| tenure.client == id && tenure.span.to == at)?;
+    let (tenure, client) =
+        (&run.tenures[index], run.attempts().find(|it| it.tenure == Some(index))?);
+    let is_unacknowledged = client.write_sent_at.is_some() && client.write_reply_at.is_none();
+    Some(match tenure.end_reason? {
+        LockEndReason::Released
+            if is_unacknowledged && client.write_sent_at == client.released_at =>
+        {
             TenureEndKind::ReleasedEarly
         }
-        LockEndReason::Expired if run.expired_by_clock_skew(turn) => TenureEndKind::ClockSkew,
+        LockEndReason::Expired if run.expired_by_clock_skew(tenure) => TenureEndKind::ClockSkew,
         LockEndReason::Expired if run.service_fault_at(at).is_some() => TenureEndKind::ServiceFault,
-        LockEndReason::Expired => classify_expiry(client, turn),
+        LockEndReason::Expired => classify_expiry(client, tenure),
         _ => TenureEndKind::Ordinary,
     })
 }
 
-fn classify_expiry(client: &ClientAttempt, turn: &Tenure) -> TenureEndKind {
-    let noticed = turn.span.to;
-    let gave_up = client.aborted.is_some_and(|(at, _)| at <= noticed);
-    let at = if gave_up { noticed } else { turn.lease_expired_at }.min(noticed - TIME_EPSILON);
+fn classify_expiry(client: &ClientAttempt, tenure: &Tenure) -> TenureEndKind {
+    let noticed = tenure.span.to;
+    let has_aborted = client.aborted.is_some_and(|(at, _)| at <= noticed);
+    let at =
+        if has_aborted { noticed } else { tenure.lease_expired_at }.min(noticed - TIME_EPSILON);
     let is_writing = client.write_sent_at.is_some_and(|sent| sent < at)
-        && client.write_reply_at.is_none_or(|answered| answered > noticed + TIME_EPSILON * 100);
+        && client.write_reply_at.is_none_or(|reply_at| reply_at > noticed + TIME_EPSILON * 100);
     let state = if client.crashed_at.is_some_and(|crashed| crashed < noticed) {
         StateAtExpiry::Inactive
-    } else if gave_up {
+    } else if has_aborted {
         StateAtExpiry::Aborted
     } else if client.hold_ended_at <= at {
         StateAtExpiry::Inactive

@@ -1,4 +1,4 @@
-//! What a client does with the lock.
+//! Annotations for the work that a client does under the lock.
 
 use locksim_model::{
     AbortReason, ClientId, Event, EventKind, Period, RejectReason, SkipReason, Time, Token,
@@ -7,70 +7,71 @@ use locksim_model::{
 use super::cursor::TraceCursor;
 use crate::run::{Run, Tenure};
 
-/// A client gets on with its work, or gives it up.
+/// An event in which a client makes progress on its work or aborts it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum WorkAnnotation {
-    /// It has read the storage, and begins its work.
+    /// The client has read from storage and starts its work.
     Read {
-        /// Whose value it found.
+        /// The client whose value was read.
         value: Option<ClientId>,
-        /// How this read decides the run, if it does.
+        /// How this read affects the outcome, if it does.
         role: Option<ReadRole>,
     },
-    /// It sends its write, or its e-mail.
+    /// The client sends its write or email.
     WriteSent {
-        /// The token that goes with it.
+        /// The fencing token sent with the write.
         token: Option<Token>,
-        /// Whether it will take much longer than messages do.
+        /// Whether the write will take much longer than the normal message latency.
         is_slow: bool,
     },
-    /// It hears what became of its write.
+    /// The client receives the reply to its write.
     WriteReplyReceived {
-        /// Whether the storage took it.
+        /// Whether storage accepted the write.
         accepted: bool,
     },
-    /// It stops without knowing that it has written.
+    /// The client aborts without an acknowledged write.
     Aborted {
-        /// What made it stop.
+        /// Why the client aborted.
         reason: AbortReason,
-        /// Whether its lease was still good.
+        /// Whether the client's local lease was still valid.
         has_lease: bool,
-        /// Whether the lock is still its own, by the account of the service.
+        /// Whether the client still holds the lock, according to the service.
         has_lock: bool,
     },
-    /// It begins another attempt.
+    /// The client starts another attempt.
     Retrying,
-    /// It leaves out a scheduled job.
+    /// The client skips a scheduled job.
     JobSkipped {
-        /// The period of that job.
+        /// The period of the skipped job.
         period: Period,
-        /// What kept it from the job.
+        /// Why the client skipped the job.
         reason: SkipReason,
-        /// Whether it had the lock, and heard of that only after the lease.
+        /// Whether the lock was granted but the client learned of it only after the lease had
+        /// expired.
         was_too_late: bool,
     },
 }
 
-/// How a read decides a run.
+/// The way in which a read affects the outcome of a run.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum ReadRole {
-    /// It shows a token, because of which the storage will refuse a write.
+    /// The read carries a fencing token that later causes storage to reject a write.
     Fences(Token),
-    /// Another client has saved while the answer was on its way.
+    /// Another client wrote while the reply was in flight.
     StaleOnArrival,
-    /// It finds the lines of these clients. Another client saves before the reader does.
+    /// The read returns these clients' lines, but another client writes before the reader does.
     Stale(Vec<ClientId>),
 }
 
 impl WorkAnnotation {
-    pub(super) fn of(history: &TraceCursor, index: usize, me: ClientId) -> Option<WorkAnnotation> {
-        let (Event { at, kind, .. }, run) = (history.events()[index], history.run);
+    pub(super) fn of(cursor: &TraceCursor, index: usize, me: ClientId) -> Option<WorkAnnotation> {
+        let (Event { at, kind, .. }, run) = (cursor.events()[index], cursor.run);
         Some(match kind {
             EventKind::Read { value, .. } => {
                 WorkAnnotation::Read { value, role: read_role(run, me, at) }
             }
             EventKind::WriteSent { token, .. } => {
-                let arrival = history.events()[index..].iter().find_map(|event| match event.kind {
+                let arrival = cursor.events()[index..].iter().find_map(|event| match event.kind {
                     EventKind::WriteAccepted { write, .. }
                     | EventKind::WriteRejected { write, .. }
                         if (write.client, write.sent_at) == (me, at) =>
@@ -86,14 +87,15 @@ impl WorkAnnotation {
             }
             EventKind::Aborted { reason } => WorkAnnotation::Aborted {
                 reason,
-                has_lease: history.tracker.has_local_lease(me),
-                has_lock: history.tracker.holds(me),
+                has_lease: cursor.tracker.has_local_lease(me),
+                has_lock: cursor.tracker.holds(me),
             },
             EventKind::Retrying => WorkAnnotation::Retrying,
             EventKind::JobSkipped { period, reason } => {
-                let asked = run.attempt_at(me, at).started_at;
-                let is_own =
-                    |it: &Tenure| it.client == me && asked <= it.span.from && it.span.from < at;
+                let started_at = run.attempt_at(me, at).started_at;
+                let is_own = |it: &Tenure| {
+                    it.client == me && started_at <= it.span.from && it.span.from < at
+                };
                 WorkAnnotation::JobSkipped {
                     period,
                     reason,
@@ -108,16 +110,16 @@ impl WorkAnnotation {
 
 fn read_role(run: &Run, me: ClientId, at: Time) -> Option<ReadRole> {
     let read = run.reads.iter().find(|read| (read.client, read.received_at) == (me, at))?;
-    let refuses = |&highest: &Token| {
+    let causes_rejection = |&highest: &Token| {
         run.rejected_writes.iter().any(|it| it.reason == RejectReason::StaleToken { highest })
     };
-    match read.token.filter(refuses) {
+    match read.token.filter(causes_rejection) {
         Some(token) => Some(ReadRole::Fences(token)),
         None if !run.is_stale_read(read) => None,
         None if run
             .accepted_writes
             .iter()
-            .any(|saved| read.served_at < saved.at && saved.at <= at) =>
+            .any(|write| read.served_at < write.at && write.at <= at) =>
         {
             Some(ReadRole::StaleOnArrival)
         }

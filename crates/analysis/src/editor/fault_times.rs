@@ -1,30 +1,30 @@
-//! When each fault of a run begins and ends.
+//! Determines when each fault of a run starts.
 
 use locksim_model::{
     Duration, Event, Extent, Fault, FaultKind, FaultList, Node, Observer, Time, World,
 };
 use locksim_params::{Resolved, ranges};
 
-/// A run and its faults.
+/// A run with the start times of its faults, and the faults that can be added to it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FaultTimes {
     run: Resolved,
-    /// The faults, and when each of them begins, if it does.
+    /// Each fault with its start time, or `None` if it never starts.
     faults: Vec<(Fault, Option<Time>)>,
-    /// The faults that a reader can choose from.
+    /// The faults that the user can choose from.
     pub(super) available: Vec<Fault>,
-    /// How many faults the run may have.
+    /// The maximum number of faults in the run.
     max_faults: usize,
 }
 
 impl FaultTimes {
-    /// Runs a link and notes when each of its faults begins.
+    /// Simulates a run and records when each of its faults starts.
     pub fn of(run: &Resolved) -> FaultTimes {
         let faults = run.setup().faults;
-        let mut look = FaultObserver { start_times: vec![None; faults.len()] };
+        let mut observer = FaultObserver { start_times: vec![None; faults.len()] };
         let mut world = World::new(*run.setup());
-        while look.start_times.contains(&None) && world.step(&mut look) {}
-        let faults = faults.iter().copied().zip(look.start_times).collect();
+        while observer.start_times.contains(&None) && world.step(&mut observer) {}
+        let faults = faults.iter().copied().zip(observer.start_times).collect();
         FaultTimes {
             run: *run,
             faults,
@@ -33,7 +33,8 @@ impl FaultTimes {
         }
     }
 
-    /// The same, but a reader can add only some kinds of faults, up to a number.
+    /// Restricts the user to the fault kinds that `allows` accepts, and to `max_faults` faults in
+    /// total.
     #[must_use]
     pub fn with_limits(
         mut self,
@@ -44,23 +45,23 @@ impl FaultTimes {
         FaultTimes { max_faults, ..self }
     }
 
-    /// Returns the run whose faults these are.
+    /// Returns the run that the faults belong to.
     pub fn run(&self) -> &Resolved {
         &self.run
     }
 
-    /// Its faults, as a custom run lists them.
+    /// Returns the faults in the order in which a custom run lists them.
     pub fn faults(&self) -> impl Iterator<Item = &Fault> {
         self.faults.iter().map(|(fault, _)| fault)
     }
 
-    /// Its faults, and when each of them begins, if it does.
+    /// Returns each fault with its start time, or `None` if it never starts.
     pub fn faults_with_start_times(&self) -> impl Iterator<Item = &(Fault, Option<Time>)> {
         self.faults.iter()
     }
 
-    /// The custom run with one more fault. `None`: the fault is not possible, or there is no room
-    /// for it.
+    /// Returns a custom run with `fault` added, or `None` if the fault is unsupported or out of
+    /// range, or if the list is full.
     pub fn with_fault(&self, fault: Fault) -> Option<Resolved> {
         let setup = self.run.setup();
         let fits = self.faults.len() < self.max_faults
@@ -69,31 +70,31 @@ impl FaultTimes {
         setup.faults.with(fault).filter(|_| fits).map(|faults| self.with_faults(faults))
     }
 
-    /// Returns the custom run that has `faults` in place of its own.
+    /// Returns a custom run with the fault list replaced by `faults`.
     pub fn with_faults(&self, faults: FaultList) -> Resolved {
         self.run.to_custom().edit(|params| params.faults = faults)
     }
 
-    /// The custom run without one of the faults.
-    pub fn without_fault(&self, place: usize) -> Resolved {
+    /// Returns a custom run without the fault at `index`.
+    pub fn without_fault(&self, index: usize) -> Resolved {
         self.with_faults(
-            self.run.setup().faults.filter_map(|index, fault| (index != place).then_some(fault)),
+            self.run.setup().faults.filter_map(|i, fault| (i != index).then_some(fault)),
         )
     }
 
-    /// The custom run with one of the faults replaced.
-    pub fn with_fault_replaced(&self, place: usize, by: Fault) -> Resolved {
+    /// Returns a custom run with the fault at `index` replaced.
+    pub fn with_fault_replaced(&self, index: usize, replacement: Fault) -> Resolved {
         self.with_faults(
             self.run
                 .setup()
                 .faults
-                .filter_map(|index, fault| Some(if index == place { by } else { fault })),
+                .filter_map(|i, fault| Some(if i == index { replacement } else { fault })),
         )
     }
 }
 
-/// Every fault of the table that can happen in a run, by its victim. Each is long enough to show an
-/// effect.
+/// Returns every fault that the run supports, sorted by affected node. Each fault is long enough to
+/// have a visible effect.
 fn possible_faults(run: &Resolved) -> Vec<Fault> {
     let (second, setup) = (Duration::from_secs(1), run.setup());
     let mut faults = Vec::new();
@@ -108,15 +109,16 @@ fn possible_faults(run: &Resolved) -> Vec<Fault> {
             }));
         }
     }
-    // Clients come first. A press on a server's lane adds its first fault, which needs no length.
+    // Clients sort first. Clicking a server's lane adds its first fault, so instantaneous faults,
+    // which need no duration, sort first for each node.
     faults.sort_by_key(|fault| {
-        let victim = fault.target.affected_node();
-        (matches!(victim, Node::Server(_)), victim, fault.extent != Extent::Instant)
+        let node = fault.target.affected_node();
+        (matches!(node, Node::Server(_)), node, fault.extent != Extent::Instant)
     });
     faults
 }
 
-/// Notes when each fault of a run begins.
+/// An observer that records when each fault starts.
 struct FaultObserver {
     start_times: Vec<Option<Time>>,
 }
@@ -124,9 +126,9 @@ struct FaultObserver {
 impl Observer for FaultObserver {
     fn observe(&mut self, _: Event) {}
 
-    fn on_fault_start(&mut self, number: usize, at: Time) {
-        if let Some(begins) = self.start_times.get_mut(number) {
-            *begins = Some(at);
+    fn on_fault_start(&mut self, index: usize, at: Time) {
+        if let Some(start) = self.start_times.get_mut(index) {
+            *start = Some(at);
         }
     }
 }

@@ -1,6 +1,6 @@
-//! Changes the faults of a run.
+//! Edits the fault list of a run.
 //!
-//! Each change takes the settings of one run and returns those of another.
+//! Each edit takes the parameters of one run and returns the parameters of the edited run.
 
 mod fault_times;
 mod fields;

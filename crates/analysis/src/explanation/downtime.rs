@@ -1,49 +1,51 @@
-//! For how long nobody worked, and why that long. Like all causes, these are found by running again.
+//! Measures downtime and finds its causes by counterfactual reruns.
 
 use locksim_model::{ClientId, Duration, Fault, LockEndReason, StepBudget, WhatIf, World};
 
 use crate::diagnosis::{Cause, without_causes};
 use crate::run::{NEVER, Run};
 
-/// The longest time in a run in which a live client wanted to work, and nobody did.
+/// The longest interval of a run in which a live client wanted to work but no client did.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Downtime {
-    /// How long it lasted.
+    /// The duration of the downtime.
     pub duration: Duration,
-    /// The faults without each of which it would have been much shorter, or not have begun then.
+    /// The responsible faults. Without any one of them, the downtime would have been much shorter
+    /// or would not have started when it did.
     pub faults: Vec<Fault>,
-    /// The client that had the lock meanwhile.
+    /// The client that held the lock during the downtime.
     pub holder: Option<ClientId>,
-    /// The last client that had begun to work before it.
+    /// The last client that started working before the downtime.
     pub predecessor: Option<ClientId>,
-    /// The client that has taken over at its end. `None`: the predecessor has only gone on.
+    /// The client that took over when the downtime ended, or `None` if the predecessor resumed.
     pub successor: Option<ClientId>,
-    /// What ended the holder's lock, if the next one had to wait for that.
+    /// Why the holder's lock ended, if the next client had to wait for that.
     pub awaited_lock_end: Option<LockEndReason>,
-    /// The rules without each of which it would have been shorter, in the order in which they act.
+    /// The mechanisms that each prolonged the downtime, in the order in which they take effect.
     pub causes: Vec<DowntimeCause>,
-    /// Whether it is longer than a lease, and those rules account for most of it.
+    /// Whether the downtime exceeds one lease period and `causes`, apart from polling, account for
+    /// most of it.
     pub is_mostly_explained: bool,
 }
 
-/// A rule that keeps the next client waiting.
+/// A mechanism that keeps the next client waiting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DowntimeCause {
-    /// A client that stops does not release its lock.
+    /// A client does not release its lock on shutdown.
     NoRelease,
-    /// The lock has a minimum hold.
+    /// The lock has a minimum hold time.
     MinimumHold,
-    /// The service keeps a session for twice its lease.
+    /// The service keeps a session for up to twice its TTL.
     SessionGrace,
-    /// Only TCP keepalive notices a silent host.
+    /// Only TCP keepalive detects an unresponsive host.
     Keepalive,
-    /// The lock is held back after its holder has failed.
+    /// The service withholds the lock after its holder fails.
     LockDelay,
-    /// A waiter asks only now and then.
+    /// Waiters only poll periodically.
     Polling,
 }
 
-/// Each rule, and how to run without it.
+/// Each cause, paired with the counterfactual that disables it.
 const CAUSE_COUNTERFACTUALS: [(DowntimeCause, WhatIf); 6] = [
     (DowntimeCause::NoRelease, WhatIf::ReleaseOnShutdown),
     (DowntimeCause::MinimumHold, WhatIf::NoMinHold),
@@ -53,50 +55,55 @@ const CAUSE_COUNTERFACTUALS: [(DowntimeCause, WhatIf); 6] = [
     (DowntimeCause::Polling, WhatIf::EagerWaiters),
 ];
 
-/// A rule that costs less than this is not worth a sentence.
+/// The minimum delay that a cause must add to be reported.
 const MIN_REPORTED_DELAY: Duration = Duration::from_millis(500);
 
 impl Downtime {
-    /// `None` if somebody always worked, or if the end of that time is not in the run. Everything is
-    /// about that one time, however many others a run has.
+    /// Analyzes the longest idle interval of a run, ignoring all others. Returns `None` if there is
+    /// no idle interval or the longest one does not end within the run.
     pub(super) fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
         let span =
             run.longest_idle_interval().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
         let (setup, duration) = (*run.setup(), span.duration());
-        let saving = |world: World| {
+        let time_saved = |world: World| {
             duration.saturating_sub(world.downtime_between(span.from, span.to, budget))
         };
-        let turn =
-            run.tenures.iter().find(|turn| turn.span.to > span.from && turn.span.from < span.to);
-        let why = turn.filter(|turn| turn.span.to <= span.to).and_then(|turn| turn.end_reason);
-        // Without a rule, a lock can also end that has not ended in this run. That is not its cost.
-        let has_acted = |(holdup, _): &(DowntimeCause, WhatIf)| match holdup {
+        let tenure = run
+            .tenures
+            .iter()
+            .find(|tenure| tenure.span.to > span.from && tenure.span.from < span.to);
+        let end_reason =
+            tenure.filter(|tenure| tenure.span.to <= span.to).and_then(|tenure| tenure.end_reason);
+        // A counterfactual can end a lock that never ended in this run, so consider only the
+        // mechanisms that actually took effect.
+        let took_effect = |(cause, _): &(DowntimeCause, WhatIf)| match cause {
             DowntimeCause::NoRelease | DowntimeCause::SessionGrace => {
-                why == Some(LockEndReason::Expired)
+                end_reason == Some(LockEndReason::Expired)
             }
             DowntimeCause::Keepalive => {
-                why == Some(LockEndReason::Disconnected) && run.has_keepalive_timeout()
+                end_reason == Some(LockEndReason::Disconnected) && run.has_keepalive_timeout()
             }
             DowntimeCause::LockDelay => {
                 run.lock_delays.iter().any(|it| it.to > span.from && it.from < span.to)
             }
             DowntimeCause::MinimumHold | DowntimeCause::Polling => true,
         };
-        let matters = |saved: Duration| saved * 20 > duration && saved >= MIN_REPORTED_DELAY;
-        let is_to_blame = |fault: &Fault| {
+        let is_significant = |saved: Duration| saved * 20 > duration && saved >= MIN_REPORTED_DELAY;
+        let is_responsible = |fault: &Fault| {
             let world = World::new(*without_causes(&run.resolved, &[Cause::Fault(*fault)]).setup());
             let onset = span.from + duration.min(MIN_REPORTED_DELAY);
-            let has_begun_it = world.clone().downtime_between(span.from, onset, budget).is_zero();
-            // Any fault can change what a waiter draws, so a small saving proves nothing.
-            has_begun_it || saving(world) * 4 > duration
+            let triggers_downtime =
+                world.clone().downtime_between(span.from, onset, budget).is_zero();
+            // Any fault can change a waiter's random backoff, so a small saving proves nothing.
+            triggers_downtime || time_saved(world) * 4 > duration
         };
-        let cost = |(holdup, what_if): (DowntimeCause, WhatIf)| {
-            let saved = saving(what_if.build_world(setup)?);
-            matters(saved).then_some((holdup, saved))
+        let cost = |(cause, what_if): (DowntimeCause, WhatIf)| {
+            let saved = time_saved(what_if.build_world(setup)?);
+            is_significant(saved).then_some((cause, saved))
         };
         let costs: Vec<(DowntimeCause, Duration)> =
-            CAUSE_COUNTERFACTUALS.into_iter().filter(has_acted).filter_map(cost).collect();
-        // What the polls cost is a matter of luck, so they never head a verdict.
+            CAUSE_COUNTERFACTUALS.into_iter().filter(took_effect).filter_map(cost).collect();
+        // The polling delay is random, so it never becomes the headline of a verdict.
         let total = costs
             .iter()
             .filter(|(it, _)| *it != DowntimeCause::Polling)
@@ -104,20 +111,24 @@ impl Downtime {
 
         Some(Downtime {
             duration,
-            faults: setup.faults.iter().copied().filter(is_to_blame).collect(),
-            holder: turn.map(|turn| turn.client),
+            faults: setup.faults.iter().copied().filter(is_responsible).collect(),
+            holder: tenure.map(|tenure| tenure.client),
             predecessor: run
                 .attempts()
-                .filter(|it| it.acquired_at.is_some_and(|got| got <= span.from))
+                .filter(|it| it.acquired_at.is_some_and(|acquired_at| acquired_at <= span.from))
                 .max_by_key(|it| it.acquired_at)
                 .map(|it| it.id),
             successor: run
                 .attempts()
-                .find(|it| it.acquired_at.is_some_and(|got| span.from < got && got <= span.to))
+                .find(|it| {
+                    it.acquired_at.is_some_and(|acquired_at| {
+                        span.from < acquired_at && acquired_at <= span.to
+                    })
+                })
                 .map(|it| it.id),
-            awaited_lock_end: why
-                .filter(|_| turn.is_some_and(|it| matters(it.span.to.since(span.from)))),
-            causes: costs.into_iter().map(|(holdup, _)| holdup).collect(),
+            awaited_lock_end: end_reason
+                .filter(|_| tenure.is_some_and(|it| is_significant(it.span.to.since(span.from)))),
+            causes: costs.into_iter().map(|(cause, _)| cause).collect(),
             is_mostly_explained: duration > setup.profile().finite_lease() && total * 2 > duration,
         })
     }

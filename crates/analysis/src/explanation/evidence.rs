@@ -1,4 +1,4 @@
-//! What a run shows of each harm.
+//! Collects the evidence for each violation from a run.
 
 use locksim_model::{
     AbortReason, ClientId, Duration, Property, StepBudget, StorageCheckKind, Token, WhatIf,
@@ -9,126 +9,126 @@ use super::attribution::{UncheckedRenewal, find_unchecked_renewal};
 use crate::diagnosis::{Cause, Finding};
 use crate::run::{AcceptedWrite, NEVER, Overlap, Run, Tenure};
 
-/// What a run shows of a harm, besides its victims.
+/// The details of a violation, other than the affected clients.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Evidence {
-    /// For [`Property::LostUpdate`].
+    /// Evidence for [`Property::LostUpdate`].
     LostUpdate {
-        /// The victims whose line stays lost.
+        /// The clients whose lines are permanently lost.
         lost: Vec<ClientId>,
-        /// Those whose line a later write brought back.
+        /// The clients whose lines a later write restored.
         restored: Vec<ClientId>,
-        /// How the last loss came about.
+        /// How the last lost update occurred.
         overwrite: Option<OverwriteCause>,
     },
-    /// For [`Property::LeaseOverlap`].
+    /// Evidence for [`Property::LeaseOverlap`].
     LeaseOverlap,
-    /// For [`Property::WorkOverlap`]: the longest time in which several were at work.
+    /// Evidence for [`Property::WorkOverlap`]: the longest overlap.
     WorkOverlap(Overlap),
-    /// For [`Property::LateWrite`].
+    /// Evidence for [`Property::LateWrite`].
     LateWrite(NearMissReason),
-    /// For [`Property::Duplicate`].
+    /// Evidence for [`Property::Duplicate`].
     Duplicate {
-        /// How often the e-mail of one period arrived at the most.
+        /// The highest number of deliveries of any one period's email.
         deliveries: usize,
-        /// How the second sender of the first duplicate came by the lock.
+        /// How the second sender of the first duplicate acquired the lock.
         reacquisition: Option<DuplicateAcquisition>,
     },
-    /// For [`Property::MissedJob`].
+    /// Evidence for [`Property::MissedJob`].
     MissedJob {
-        /// The most periods in a row without a job.
+        /// The highest number of consecutive missed periods.
         consecutive: usize,
-        /// The turn that stood in their way, if it ever ended.
+        /// The tenure that blocked those periods, if it ever ended.
         blocking_tenure: Option<Tenure>,
-
-        /// Whether it needs no fault, so that it goes on for ever.
+        /// Whether jobs are missed even without a fault, so the problem recurs forever.
         recurs: bool,
-        /// Whether the job of that turn was done.
+        /// Whether the blocking tenure's own job was completed.
         blocking_job_done: bool,
-        /// Whether a connection of the pool keeps the lock in the end.
+        /// Whether a pooled connection still holds the lock when the run ends.
         stays_in_pool: bool,
     },
-    /// For [`Property::Stepdown`].
+    /// Evidence for [`Property::Stepdown`].
     Stepdown {
-        /// Whether no victim ever froze or hung.
+        /// Whether none of the affected clients ever paused or hung.
         were_healthy: bool,
-        /// What giving up achieved.
+        /// What stepping down achieved.
         effect: StepdownEffect,
     },
-    /// For [`Property::Stuck`]: why the lock never becomes free, if it does not.
+    /// Evidence for [`Property::Stuck`]: why the lock is never freed, if known.
     Stuck(Option<StuckReason>),
-    /// For any other property.
+    /// No further evidence is available.
     None,
 }
 
-/// How a write came to replace data that it had not read.
+/// The way in which a write overwrote data that its sender had not read.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum OverwriteCause {
-    /// The storage checks tokens, and took both writes.
+    /// Storage checks fencing tokens but accepted both writes.
     BothTokensAccepted {
-        /// The write that was lost.
+        /// The sender and token of the lost write.
         replaced: (ClientId, Token),
-        /// The write that replaced it.
+        /// The sender and token of the write that replaced it.
         replacing: (ClientId, Token),
     },
-    /// A leader of client-go worked on for so long after a freeze, though another had the lock.
+    /// A client-go leader kept working for this long after a pause, although another client held
+    /// the lock.
     StaleLeader(ClientId, Duration),
-    /// The writer had read an old copy.
+    /// The writer had read stale data.
     StaleRead {
         /// The client that wrote last.
         writer: ClientId,
-        /// The client whose write it replaced, which may be the writer itself.
+        /// The client whose write was replaced, which may be the writer itself.
         replaced: ClientId,
-        /// A careless renewal that played a part, though it is no cause.
+        /// An unchecked renewal that contributed but is not among the causes.
         renewal: Option<UncheckedRenewal>,
     },
 }
 
-/// Why a late write did no damage.
+/// The reason why a late write did not cause a lost update.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NearMissReason {
-    /// It came during the lock-delay.
+    /// The write arrived during the lock-delay.
     LockDelay,
-    /// Its sender had read the newest data.
+    /// The sender had read the latest data.
     ReadLatestData,
 }
 
-/// How the second sender of an e-mail found the lock free.
+/// How the second sender of a duplicate email acquired the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DuplicateAcquisition {
-    /// The turn of the first sender.
+    /// The first sender's tenure.
     pub first_tenure: Tenure,
-    /// Whether that turn only looked expired, by the second sender's clock.
+    /// Whether the first tenure only appeared expired, by the second sender's clock.
     pub expired_by_clock_skew: bool,
-    /// Whether that turn ended before the first sender was done.
+    /// Whether the first tenure ended before its holder had finished.
     pub was_working: bool,
     /// The second sender.
     pub second_sender: ClientId,
 }
 
-/// What a leader achieved by giving up.
+/// What a leader achieved by stepping down.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StepdownEffect {
-    /// Nothing this time: the run in which it holds on is safe.
+    /// The run would also have been safe if the leader had continued.
     Unnecessary,
-    /// Too little: the run is not safe all the same.
+    /// The run is unsafe even though the leader stepped down.
     Insufficient,
-    /// Nothing, since its lease was over long before.
+    /// The leader stepped down long after its lease had expired.
     TooLate,
-    /// The run in which it holds on is not safe.
+    /// The run would have been unsafe if the leader had continued.
     PreservedSafety,
 }
 
-/// Why a lock never becomes free.
+/// The reason why a lock is never freed.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StuckReason {
-    /// A connection of the pool has it.
+    /// A pooled connection holds the lock.
     HeldByPool,
-    /// The lock of this client has no expiry.
+    /// This client's lock never expires.
     NoExpiry(ClientId),
-    /// The release of this client has failed, and its library keeps the lock alive.
+    /// This client's release failed, and its library keeps the lock alive.
     Leaked(ClientId),
-    /// This client hangs, and its library renews the lease.
+    /// This client hangs while its library keeps renewing the lease.
     RenewedWhileHung(ClientId),
 }
 
@@ -148,10 +148,10 @@ impl Evidence {
                 run.longest_work_overlap().cloned().map_or(Evidence::None, Evidence::WorkOverlap)
             }
             Property::LateWrite => {
-                let is_held_back =
+                let is_in_lock_delay =
                     |it: &AcceptedWrite| run.lock_delays.iter().any(|span| span.contains(it.at));
-                let was_lucky = run.first_accepted_late_write().is_some_and(is_held_back);
-                Evidence::LateWrite(if was_lucky {
+                let hit_lock_delay = run.first_accepted_late_write().is_some_and(is_in_lock_delay);
+                Evidence::LateWrite(if hit_lock_delay {
                     NearMissReason::LockDelay
                 } else {
                     NearMissReason::ReadLatestData
@@ -163,8 +163,8 @@ impl Evidence {
             },
             Property::MissedJob => {
                 let blocking_tenure = blocking_tenure(run).copied();
-                let is_done = |turn: Tenure| {
-                    run.attempt_at(turn.client, turn.span.from).write_sent_at.is_some()
+                let is_done = |tenure: Tenure| {
+                    run.attempt_at(tenure.client, tenure.span.from).write_sent_at.is_some()
                 };
 
                 Evidence::MissedJob {
@@ -176,8 +176,8 @@ impl Evidence {
                 }
             }
             Property::Stepdown => {
-                let mut own = run.attempts().filter(|it| affected_clients.contains(&it.id));
-                let were_healthy = own.all(|it| it.pauses.is_empty() && it.hangs.is_empty());
+                let mut attempts = run.attempts().filter(|it| affected_clients.contains(&it.id));
+                let were_healthy = attempts.all(|it| it.pauses.is_empty() && it.hangs.is_empty());
                 Evidence::Stepdown { were_healthy, effect: stepdown_effect(run, budget) }
             }
             Property::Stuck => Evidence::Stuck(stuck_reason(run)),
@@ -186,50 +186,55 @@ impl Evidence {
     }
 }
 
-/// The victims whose line stays lost, and those whose line a later write brought back at their cost.
-fn split_lost_and_restored(run: &Run, victims: &[ClientId]) -> (Vec<ClientId>, Vec<ClientId>) {
-    // A leader has many lines in the file, so its name there proves nothing.
+/// Splits the affected clients into those whose lines stay lost and those whose lines a later write
+/// restored by overwriting the others.
+fn split_lost_and_restored(run: &Run, affected: &[ClientId]) -> (Vec<ClientId>, Vec<ClientId>) {
+    // A leader writes many lines, so `authors` cannot show that a lost line was restored.
     let last = run.accepted_writes.last().filter(|_| !run.is_recurring());
-    let (gone, restored): (Vec<ClientId>, Vec<ClientId>) =
-        victims.iter().partition(|it| last.is_none_or(|last| !last.authors.contains(it)));
-    if gone.is_empty() { (victims.to_vec(), Vec::new()) } else { (gone, restored) }
+    let (lost, restored): (Vec<ClientId>, Vec<ClientId>) =
+        affected.iter().partition(|it| last.is_none_or(|last| !last.authors.contains(it)));
+    if lost.is_empty() { (affected.to_vec(), Vec::new()) } else { (lost, restored) }
 }
 
-/// The lock that stood in the way of the longest row of missed jobs, if it ever ended.
+/// Returns the tenure that blocked the longest streak of missed jobs, if it ever ended.
 fn blocking_tenure(run: &Run) -> Option<&Tenure> {
     let due = run.longest_missed_streak().last()?.due;
-    run.tenures.iter().find(|turn| turn.span.contains(due) && turn.span.to != NEVER)
+    run.tenures.iter().find(|tenure| tenure.span.contains(due) && tenure.span.to != NEVER)
 }
 
 fn overwrite_cause(run: &Run, causes: &[Cause]) -> Option<OverwriteCause> {
     let loss = run.last_lost_update()?;
-    let replaced =
-        run.accepted_writes.iter().rfind(|saved| saved.event < loss.event).unwrap_or(loss).write;
-    let (writer, victim) = (loss.write.client, replaced.client);
+    let replaced = run
+        .accepted_writes
+        .iter()
+        .rfind(|accepted| accepted.event < loss.event)
+        .unwrap_or(loss)
+        .write;
+    let (writer, overwritten) = (loss.write.client, replaced.client);
     if let (StorageCheckKind::Fencing, Some(old), Some(new)) =
         (run.setup().check.kind(), replaced.token, loss.write.token)
     {
         return Some(OverwriteCause::BothTokensAccepted {
-            replaced: (victim, old),
+            replaced: (overwritten, old),
             replacing: (writer, new),
         });
     }
-    let is_elected = run.setup().profile().is_timed_by_waiters() && run.is_recurring();
-    let overtime = run.attempts().filter(|_| is_elected).find_map(|it| {
-        let (lost, learned) = (it.lock_lost_at?, it.loss_detected_at?);
-        let woke = it.pauses.last().filter(|freeze| freeze.contains(lost))?.to;
-        (woke < learned).then(|| OverwriteCause::StaleLeader(it.id, learned.since(woke)))
+    let is_client_go_leader = run.setup().profile().is_timed_by_waiters() && run.is_recurring();
+    let stale_leader = run.attempts().filter(|_| is_client_go_leader).find_map(|it| {
+        let (lost, detected) = (it.lock_lost_at?, it.loss_detected_at?);
+        let resumed = it.pauses.last().filter(|pause| pause.contains(lost))?.to;
+        (resumed < detected).then(|| OverwriteCause::StaleLeader(it.id, detected.since(resumed)))
     });
     let renewal =
         find_unchecked_renewal(run).filter(|_| !causes.contains(&Cause::Setting(&schema::EXTEND)));
-    overtime.or(Some(OverwriteCause::StaleRead { writer, replaced: victim, renewal }))
+    stale_leader.or(Some(OverwriteCause::StaleRead { writer, replaced: overwritten, renewal }))
 }
 
 fn duplicate_acquisition(run: &Run) -> Option<DuplicateAcquisition> {
-    let period = run.accepted_writes.iter().find(|saved| saved.is_duplicate)?.write.period;
-    let mails = run.accepted_writes.iter().filter(|saved| saved.write.period == period);
+    let period = run.accepted_writes.iter().find(|accepted| accepted.is_duplicate)?.write.period;
+    let emails = run.accepted_writes.iter().filter(|accepted| accepted.write.period == period);
     let mut senders: Vec<_> =
-        mails.map(|it| run.attempt_at(it.write.client, it.write.sent_at)).collect();
+        emails.map(|it| run.attempt_at(it.write.client, it.write.sent_at)).collect();
     senders.sort_by_key(|sender| sender.tenure);
     let (first, second_sender) = (senders.first()?, senders.get(1)?.id);
     let first_tenure = run.tenures[first.tenure?];
@@ -243,12 +248,11 @@ fn duplicate_acquisition(run: &Run) -> Option<DuplicateAcquisition> {
     })
 }
 
-/// What a leader gained by giving up.
 fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
-    // Libraries look at their timers about once a second.
+    // Libraries check their timers about once a second, so allow some slack.
     let is_late = run.attempts().any(|it| {
-        it.aborted.is_some_and(|(at, why)| {
-            why == AbortReason::SteppedDown
+        it.aborted.is_some_and(|(at, reason)| {
+            reason == AbortReason::SteppedDown
                 && run
                     .local_deadline(it.id, at)
                     .is_some_and(|end| at.since(end) > Duration::from_secs(2))
@@ -270,9 +274,9 @@ fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
     }
 }
 
-/// Why the lock never becomes free, if it does not.
+/// Returns why the lock is never freed, or `None` if it is freed or no known reason applies.
 fn stuck_reason(run: &Run) -> Option<StuckReason> {
-    let id = run.tenures.last().filter(|turn| turn.span.to == NEVER)?.client;
+    let id = run.tenures.last().filter(|tenure| tenure.span.to == NEVER)?.client;
     if run.setup().profile().is_pooled() {
         return Some(StuckReason::HeldByPool);
     }

@@ -1,4 +1,4 @@
-//! How a run came to its end: the diagnosis, with the evidence that the run has for it.
+//! Explains the outcome of a run by combining its diagnosis with evidence from the trace.
 
 mod attribution;
 mod downtime;
@@ -19,54 +19,55 @@ pub use safe_outcome::{
 use super::diagnosis::{Cause, Diagnosis, Finding, diagnose_within};
 use super::run::Run;
 
-/// All that the verdict of a run says.
+/// All facts that the verdict of a run reports.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Explanation {
-    /// The harms of the run, and their causes.
+    /// The violations and their causes.
     pub diagnosis: Diagnosis,
-    /// What decides the class of the run.
+    /// The finding that determines the outcome class.
     pub conclusion: Conclusion,
-    /// Its other harms, the worst first.
+    /// The remaining violations, most severe first.
     pub other_violations: Vec<ViolationReport>,
-    /// The longest time without work. `None` if there is none that matters.
+    /// The longest downtime, or `None` if there is none worth reporting.
     pub downtime: Option<Downtime>,
 }
 
-/// What decides the class of a run.
+/// The finding that determines the outcome class of a run.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Conclusion {
-    /// A harm was done.
+    /// A violation occurred.
     Violation {
-        /// The harm, and what caused it.
+        /// The violation and its causes.
         report: Box<ViolationReport>,
-        /// What else it needed, if a reader would be misled without that.
+        /// Other necessary conditions, if omitting them would mislead the user.
         conditions: Option<Attribution>,
     },
-    /// The run is cut short before any harm that counts.
+    /// The run was truncated before any violation that determines its class.
     Unknown,
-    /// Nothing went wrong, and this is why.
+    /// No violation occurred, for this reason.
     Safe(SafeOutcome),
 }
 
-/// One harm of a run.
+/// A violation with its supporting evidence.
 #[derive(Clone, PartialEq, Debug)]
 pub struct ViolationReport {
-    /// The harm, its victims and its causes.
+    /// The violated property, the affected clients and the causes.
     pub finding: Finding,
-    /// What the run shows of it.
+    /// The evidence for the violation.
     pub evidence: Evidence,
-    /// What the run shows of its causes.
+    /// The evidence for the causes.
     pub attribution: Attribution,
-    /// Whether all its causes are lengths of time that a lease did not cover.
+    /// Whether every cause is a duration that exceeded the lease.
     pub outlasts_lease: bool,
 }
 
-/// Diagnoses a run, and collects the evidence. That runs the model again, without each suspect.
+/// Diagnoses a run and collects the evidence. This reruns the simulation without each candidate
+/// cause.
 pub fn explain(run: &Run) -> Explanation {
     build_explanation(run, &StepBudget::unlimited())
 }
 
-/// The same, if a budget is enough for all those runs.
+/// Explains a run like [`explain`], but returns `None` if the reruns exhaust `budget`.
 pub fn explain_within(run: &Run, budget: &StepBudget) -> Option<Explanation> {
     Some(build_explanation(run, budget)).filter(|_| !budget.is_exhausted())
 }
@@ -78,7 +79,8 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let conclusion = match worst {
         Some(finding) => {
             let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());
-            // A fault at a fixed time needs work that lasts until then. That is no reason to miss a job.
+            // A fault at a fixed time only hits work that lasts until then, but that does not make
+            // the work duration a cause of a liveness violation.
             conditions.retain(|it| {
                 !finding.property.is_liveness() || *it != Cause::Setting(&schema::WORK)
             });
@@ -98,8 +100,9 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
         .filter(|it| Some(*it) != worst)
         .map(|it| report_violation(run, it, budget))
         .collect();
-    // A leader is there to work all the time. Others wait anyway, and a job only counts if it is missed.
-    let counts = match run.workload().is_scheduled() {
+    // A leader should work continuously, so its downtime always matters. Other clients expect to
+    // wait, and for a scheduled job downtime matters only if a job is missed.
+    let reports_downtime = match run.workload().is_scheduled() {
         true => run.trace.outcome.missed > 0,
         false => {
             run.workload().is_leader() && !run.trace.outcome.is_stuck()
@@ -107,7 +110,7 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
         }
     };
     Explanation {
-        downtime: counts.then(|| Downtime::of(run, budget)).flatten(),
+        downtime: reports_downtime.then(|| Downtime::of(run, budget)).flatten(),
         diagnosis,
         conclusion,
         other_violations,
@@ -128,7 +131,7 @@ fn report_violation(run: &Run, finding: &Finding, budget: &StepBudget) -> Violat
     }
 }
 
-/// Whether a cause is about a length of time, which readers compare with the lease.
+/// Returns whether a cause is a duration that the user would compare with the lease.
 fn is_duration_related(cause: &Cause) -> bool {
     match cause {
         Cause::Fault(fault) => {
@@ -138,8 +141,8 @@ fn is_duration_related(cause: &Cause) -> bool {
     }
 }
 
-/// Whether a reader would be misled without this condition. The verdict has the lease and the number
-/// of a client's servers anyway.
+/// Returns whether omitting a condition would mislead the user. The verdict already states the
+/// lease and the number of servers that a client can reach.
 fn is_notable_condition(run: &Resolved, condition: &Cause) -> bool {
     match *condition {
         Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),

@@ -1,4 +1,4 @@
-//! Why nothing went wrong in a run.
+//! Explains why a run had no violation.
 
 use locksim_model::{AbortReason, ClientId, Duration, LockEndReason, OutcomeClass, RejectReason};
 
@@ -6,157 +6,156 @@ use crate::run::{
     ClientAttempt, NEVER, RejectedWrite, Run, ServiceFault, ServiceFaultKind, Tenure,
 };
 
-/// Why a run has no harm.
+/// The explanation for a run without a violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SafeOutcome {
-    /// Each job was done once.
+    /// Every scheduled job ran exactly once.
     JobsDone {
-        /// The first client whose e-mail was dropped.
+        /// The first client whose email was dropped as a duplicate.
         deduplicated: Option<ClientId>,
-        /// The first client that had lost the lock when it sent its e-mail.
+        /// The first client that sent its email after losing the lock.
         sent_without_lock: Option<ClientId>,
-        /// The first client that did not get the lock.
+        /// The first client that skipped a job because it could not acquire the lock.
         skipped: Option<ClientId>,
     },
-    /// One leader worked at a time.
+    /// Only one leader worked at a time.
     SingleLeader(Leadership),
-    /// The storage refused a write.
+    /// Storage rejected a write.
     WriteRejected {
-        /// The first refusal of a client that had the lock, or else the first of all.
+        /// The first rejection of a legitimate holder, or else the first rejection.
         rejection: RejectedWrite,
-        /// The client whose read had left the token that was too high for it.
+        /// The client whose fenced read recorded the higher token.
         reader: Option<ClientId>,
-        /// What became of its sender.
+        /// The result of the sender's retries.
         retry: RetryOutcome,
-        /// Whether its sender saved after that.
+        /// Whether a later write from the sender was accepted.
         wrote_later: bool,
     },
-    /// The lock failed, but the storage's check had nothing to refuse.
+    /// The lock failed, but the storage check had nothing to reject.
     NothingToReject {
-        /// The first client that wrote late.
+        /// The first client whose write was late.
         late_writer: Option<ClientId>,
     },
-    /// A client crashed with the lock, and the next one had to wait.
+    /// A client crashed while holding the lock, and the next client had to wait.
     WaitedAfterCrash {
         /// The next holder.
         waiter: ClientId,
-        /// From its request until it had the lock.
+        /// The time from the waiter's request until it acquired the lock.
         duration: Duration,
     },
-    /// A client crashed, and nobody waited for its lease.
+    /// A client crashed, but no other client waited for its lock.
     Crashed {
-        /// The dead client.
+        /// The crashed client.
         client: ClientId,
-        /// Whether it had saved by then.
+        /// Whether storage accepted a write from the client.
         has_written: bool,
     },
-    /// The work of a client ended for good before it had saved.
+    /// A client stopped permanently without an accepted write.
     TerminatedBeforeWrite(ClientId, Termination),
-    /// A client gave up.
+    /// A client aborted its work.
     Aborted {
-        /// The first that did.
+        /// The first client that aborted.
         client: ClientId,
-        /// What made it stop.
+        /// Why the client aborted.
         reason: AbortReason,
-        /// What was left of its lease. `None`: it was over.
+        /// The time remaining on the client's lease, or `None` if it had expired.
         lease_remaining: Option<Duration>,
-        /// What became of the client.
+        /// The result of the client's retries.
         retry: RetryOutcome,
     },
-    /// All clients did their work.
+    /// All clients completed their work.
     Completed {
-        /// Whether each of them has saved.
+        /// Whether storage accepted a write from every client.
         all_written: bool,
-        /// What might have gone wrong, and did not.
+        /// The hazard that the run survived.
         reason: SafetyReason,
     },
 }
 
-/// What becomes of a client that has failed once.
+/// The result of a client's retries after a failed attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RetryOutcome {
-    /// It makes no other attempt in this run.
+    /// The client does not retry in this run.
     NotRetried,
-    /// It begins again, and saves.
+    /// The client retries, and its write is accepted.
     Succeeded,
-    /// It saves nothing in this many attempts.
+    /// The client makes this many attempts without an accepted write.
     Failed(usize),
 }
 
-/// What has ended a client's work for good.
+/// The reason why a client's work stopped permanently.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Termination {
-    /// Its work hangs for ever.
+    /// The work hangs forever.
     Hung,
-    /// It is dead.
+    /// The client crashed.
     Crashed,
-    /// It was shut down.
+    /// The client was shut down.
     ShutDown,
 }
 
-/// What might have gone wrong, and did not.
+/// The reason why a completed run was safe despite a hazard.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SafetyReason {
-    /// The pool happened to choose the right connections.
+    /// The pool happened to hand out the right connections.
     PoolReusedConnection,
-    /// A client lost the lock before it could release it, but no write came late.
+    /// A client lost the lock before releasing it, but no write was late.
     NoLateWrite {
-        /// The first such client.
+        /// The first client that lost the lock.
         client: ClientId,
-        /// Whether it had saved by then.
+        /// Whether the client's write had been accepted by then.
         had_written: bool,
     },
-    /// A froze, and woke up in time.
+    /// Client A paused but resumed in time.
     ResumedInTime {
-        /// Whether a write was slow too.
+        /// Whether a write was also slow.
         has_slow_write: bool,
     },
-    /// A write was slow, and came in time.
+    /// A write was slow but arrived in time.
     SlowWrite,
-    /// A's lease ran out, and nobody else got the lock.
+    /// Client A's lease expired, but no other client acquired the lock.
     NoTakeover,
-    /// A worked for longer than a lease, and renewed it.
+    /// Client A worked for longer than one lease period and renewed its lease.
     Renewed,
-    /// A was cut off, and kept the lock.
+    /// Client A was partitioned but kept the lock.
     Partitioned,
-    /// The service had a fault, and kept the lock.
+    /// The service had a fault but preserved the lock.
     ServiceFault,
-    /// Nothing happened at all.
+    /// No fault affected the holder.
     NoFault,
 }
 
-/// Who has led in a run without harm.
+/// A summary of leadership in a run without a violation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Leadership {
     /// The first leader.
     pub first_leader: ClientId,
-    /// What became of its term.
+    /// The outcome of the first leader's term.
     pub term: TermOutcome,
-
-    /// The first client whose write was refused.
+    /// The first client whose write was rejected.
     pub rejected_client: Option<ClientId>,
 }
 
-/// What became of the first leader's term.
+/// The outcome of the first leader's term.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TermOutcome {
     /// Another term followed.
     Ended {
-        /// What ended the first leader's work. `None`: it only lost the lock.
+        /// Why the first leader stopped, or `None` if it only lost the lock.
         termination: Option<Termination>,
         /// The next leader.
         successor: ClientId,
     },
-    /// It stood still for a while.
+    /// The leader made no progress for a while but kept its term.
     Paused,
-    /// It went on through an outage.
+    /// The leader kept working through an outage.
     Outage {
-        /// How long the service was down.
+        /// The duration of the outage.
         duration: Duration,
-        /// Whether the leader's own lease ran out.
+        /// Whether the leader's local lease expired.
         lease_expired: bool,
     },
-    /// Nothing happened to it.
+    /// No fault affected the term.
     Undisturbed,
 }
 
@@ -173,8 +172,9 @@ impl SafeOutcome {
             }
         } else if run.workload().is_leader() {
             SafeOutcome::SingleLeader(summarize_leadership(run))
-        } else if let Some(refusal) = run.first_holder_rejection().or(run.rejected_writes.first()) {
-            explain_rejection(run, *refusal)
+        } else if let Some(rejection) = run.first_holder_rejection().or(run.rejected_writes.first())
+        {
+            explain_rejection(run, *rejection)
         } else if run.trace.outcome.class() == OutcomeClass::Protected {
             SafeOutcome::NothingToReject {
                 late_writer: run.first_accepted_late_write().map(|it| it.write.client),
@@ -184,10 +184,10 @@ impl SafeOutcome {
             explain_crash_wait(run, dead)
                 .unwrap_or(SafeOutcome::Crashed { client: dead.id, has_written })
         } else {
-            let mut unsaved = run.attempts().filter(|it| !has_accepted_write(run, it.id));
+            let mut without_write = run.attempts().filter(|it| !has_accepted_write(run, it.id));
             let all_written =
                 run.setup().client_ids().all(|client| has_accepted_write(run, client));
-            (unsaved.find_map(|it| {
+            (without_write.find_map(|it| {
                 Some(SafeOutcome::TerminatedBeforeWrite(it.id, termination_of(it)?))
             }))
             .or_else(|| run.attempts().find_map(|it| explain_abort(run, it)))
@@ -197,14 +197,14 @@ impl SafeOutcome {
 }
 
 fn has_accepted_write(run: &Run, client: ClientId) -> bool {
-    run.accepted_writes.iter().any(|saved| saved.write.client == client)
+    run.accepted_writes.iter().any(|accepted| accepted.write.client == client)
 }
 
 fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {
     match run.attempts().filter(|attempt| attempt.id == client).count() {
         1 => RetryOutcome::NotRetried,
         _ if has_accepted_write(run, client) => RetryOutcome::Succeeded,
-        many => RetryOutcome::Failed(many),
+        attempts => RetryOutcome::Failed(attempts),
     }
 }
 
@@ -216,13 +216,13 @@ fn termination_of(client: &ClientAttempt) -> Option<Termination> {
 
 fn explain_rejection(run: &Run, rejection: RejectedWrite) -> SafeOutcome {
     let client = rejection.write.client;
-    let has_highest = |turn: &&Tenure| {
-        turn.token.is_some_and(|highest| rejection.reason == RejectReason::StaleToken { highest })
+    let has_highest = |tenure: &&Tenure| {
+        tenure.token.is_some_and(|highest| rejection.reason == RejectReason::StaleToken { highest })
     };
     let reader = run.tenures.iter().find(has_highest).filter(|_| run.setup().check.fences_reads());
     SafeOutcome::WriteRejected {
         rejection,
-        reader: reader.map(|turn| turn.client),
+        reader: reader.map(|tenure| tenure.client),
         retry: retry_outcome(run, client),
         wrote_later: run
             .accepted_writes
@@ -243,49 +243,53 @@ fn explain_abort(run: &Run, attempt: &ClientAttempt) -> Option<SafeOutcome> {
     })
 }
 
-/// The next holder counts only if it waited for the lock of the dead client.
+/// Returns the next holder's wait, but only if that client was waiting for the crashed client's
+/// lock.
 fn explain_crash_wait(run: &Run, dead: &ClientAttempt) -> Option<SafeOutcome> {
     let crashed = dead.crashed_at?;
-    let place = run.tenures.iter().position(|turn| {
-        turn.client == dead.id
-            && turn.span.to > crashed
+    let index = run.tenures.iter().position(|tenure| {
+        tenure.client == dead.id
+            && tenure.span.to > crashed
             && matches!(
-                turn.end_reason,
+                tenure.end_reason,
                 Some(LockEndReason::Expired | LockEndReason::Disconnected | LockEndReason::Revoked)
             )
     })?;
-    let next = run.attempts().find(|client| client.tenure == Some(place + 1))?;
-    let asked = next.requested_at.filter(|asked| *asked < run.tenures[place].span.to)?;
+    let next = run.attempts().find(|client| client.tenure == Some(index + 1))?;
+    let requested_at =
+        next.requested_at.filter(|requested_at| *requested_at < run.tenures[index].span.to)?;
     Some(SafeOutcome::WaitedAfterCrash {
         waiter: next.id,
-        duration: next.acquired_at?.since(asked),
+        duration: next.acquired_at?.since(requested_at),
     })
 }
 
 fn safety_reason(run: &Run) -> SafetyReason {
     let a = run.first_attempt(ClientId::A);
-    let got = a.acquired_at.unwrap_or_default();
-    let is_held = |from| (got..a.hold_ended_at).contains(&from);
+    let acquired_at = a.acquired_at.unwrap_or_default();
+    let is_held = |from| (acquired_at..a.hold_ended_at).contains(&from);
     let has_slow_write = run.arrivals().iter().any(|arrival| arrival.is_slow);
     if run.setup().profile().is_pooled() {
         SafetyReason::PoolReusedConnection
     } else if let Some(&Tenure { client, span, .. }) = run
         .tenures
         .iter()
-        .find(|turn| turn.end_reason.is_some_and(|why| why != LockEndReason::Released))
+        .find(|tenure| tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released))
     {
         let had_written =
             run.accepted_writes.iter().any(|it| it.write.client == client && it.at <= span.to);
         SafetyReason::NoLateWrite { client, had_written }
-    } else if a.pauses.iter().any(|freeze| is_held(freeze.from)) {
+    } else if a.pauses.iter().any(|pause| is_held(pause.from)) {
         SafetyReason::ResumedInTime { has_slow_write }
     } else if has_slow_write {
         SafetyReason::SlowWrite
     } else if a.lease_expired_at.is_some_and(is_held) {
         SafetyReason::NoTakeover
-    } else if !a.renewals.is_empty() && a.hold_ended_at.since(got) > run.setup().granted_lease() {
+    } else if !a.renewals.is_empty()
+        && a.hold_ended_at.since(acquired_at) > run.setup().granted_lease()
+    {
         SafetyReason::Renewed
-    } else if a.first_full_partition().is_some_and(|cut| is_held(cut.span.from)) {
+    } else if a.first_full_partition().is_some_and(|partition| is_held(partition.span.from)) {
         SafetyReason::Partitioned
     } else if run.service_faults.iter().any(|fault| is_held(fault.span.from)) {
         SafetyReason::ServiceFault

@@ -1,4 +1,4 @@
-//! A run as client A knows it.
+//! The client view: a run as client A observes it.
 
 use locksim_model::{ClientId, Duration, Event, EventKind, Outcome, StorageCheckKind, Time, Trace};
 use locksim_params::{Params, Scenario};
@@ -6,10 +6,11 @@ use locksim_params::{Params, Scenario};
 use super::{Run, StorageRead, events};
 
 impl Run {
-    /// Only what A's program does and hears, without the other clients, the faults, or what A's library
-    /// does unasked. The time of a freeze is left out, until A next looks at its clock.
+    /// Returns the run as client A's application code observes it, without other clients, faults,
+    /// or background activity of the lock library. Time spent paused is omitted until A next reads
+    /// its clock.
     ///
-    /// Its parameters have only what A is configured with. Its outcome is blank.
+    /// The parameters of the result contain only A's own configuration, and its outcome is empty.
     #[must_use]
     pub fn client_view(&self) -> Run {
         let Params { service, workload, storage, fence_reads, lease, every, .. } = *self.params();
@@ -27,14 +28,14 @@ impl Run {
 
         let readings: Vec<Time> =
             self.client_a_events().filter(|it| reads_clock(it.kind)).map(|it| it.at).collect();
-        let known = |event: &Event| {
+        let observe = |event: &Event| {
             Some(Event {
                 at: self.perceived_time(event.at, &readings),
                 kind: self.visible_event(event.kind)?,
                 ..*event
             })
         };
-        let events: Vec<Event> = self.client_a_events().filter_map(known).collect();
+        let events: Vec<Event> = self.client_a_events().filter_map(observe).collect();
         let end = events.last().map_or(Time::ZERO, |event| event.at).max(events::MIN_DISPLAY_END);
         let trace = Trace { setup: *resolved.setup(), events, end, outcome: Outcome::default() };
         let (mut a, mut later_attempts) = events::client_attempts(ClientId::A, &trace);
@@ -69,7 +70,8 @@ impl Run {
         self.trace.events.iter().filter(|event| event.client() == Some(ClientId::A))
     }
 
-    /// An event of A as its program knows it, if it does.
+    /// Returns one of A's events as its application code sees it, or `None` if the event is
+    /// invisible.
     fn visible_event(&self, kind: EventKind) -> Option<EventKind> {
         use EventKind::*;
         let checked = |token: Option<_>| {
@@ -93,25 +95,26 @@ impl Run {
             | JobSkipped { .. }
             | ShutDown { .. }
             | Crashed) => kind,
-            // Whatever is not listed stays hidden.
+            // Events are hidden by default.
             _ => return None,
         })
     }
 
-    /// The time that A takes a moment for. `readings` are the moments at which it looks at its clock.
+    /// Converts `at` to the time that A perceives. `readings` are the times when A reads its clock.
     fn perceived_time(&self, at: Time, readings: &[Time]) -> Time {
         let reading = readings[..readings.partition_point(|&it| it <= at)].last();
-        let own = self.attempts().filter(|it| it.id == ClientId::A);
-        let (mut frozen, mut counted) = (Duration::ZERO, reading.copied().unwrap_or_default());
-        // Freezes can overlap.
-        for freeze in own.flat_map(|it| &it.pauses) {
-            frozen += freeze.to.min(at).since(freeze.from.max(counted));
-            counted = counted.max(freeze.to);
+        let attempts = self.attempts().filter(|it| it.id == ClientId::A);
+        let (mut paused, mut counted_until) =
+            (Duration::ZERO, reading.copied().unwrap_or_default());
+        // Pauses can overlap, so avoid counting any time twice.
+        for pause in attempts.flat_map(|it| &it.pauses) {
+            paused += pause.to.min(at).since(pause.from.max(counted_until));
+            counted_until = counted_until.max(pause.to);
         }
-        at - frozen
+        at - paused
     }
 
-    /// When A sends each of its writes.
+    /// Returns the times at which client A sends its writes.
     pub fn write_send_times(&self) -> Vec<Time> {
         self.client_a_events()
             .filter(|it| matches!(it.kind, EventKind::WriteSent { .. }))
@@ -119,7 +122,7 @@ impl Run {
             .collect()
     }
 
-    /// When A last hears what became of a write, and whether the storage took it.
+    /// Returns when client A receives its last write reply, and whether that write was accepted.
     pub fn last_write_reply(&self) -> Option<(Time, bool)> {
         self.client_a_events().rev().find_map(|event| match event.kind {
             EventKind::WriteReplyReceived { accepted } => Some((event.at, accepted)),
@@ -128,7 +131,7 @@ impl Run {
     }
 }
 
-/// Whether a client learns the time with an event: a timer fires, or it judges its lease.
+/// Returns whether an event reveals the time to the client: a timer fires, or it checks its lease.
 fn reads_clock(kind: EventKind) -> bool {
     matches!(
         kind,

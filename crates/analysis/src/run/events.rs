@@ -1,4 +1,4 @@
-//! Reads the events of a run one after the other.
+//! Extracts attempts, tenures, keys and service faults from a trace.
 
 use locksim_model::{
     ClientId, Event, EventKind, LockEndReason, Node, RunEndReason, SkipReason, Span, SpanKind,
@@ -12,15 +12,15 @@ use super::types::{
     ServiceFaultKind, Tenure,
 };
 
-/// The shortest time that a picture shows.
+/// The minimum time span that a diagram shows.
 pub const MIN_DISPLAY_END: Time = Time::from_micros(200_000);
 
-/// What a client did, as far as its own events say so, and what it did when it began again.
+/// Returns a client's first attempt and its later attempts, based only on the client's own events.
 pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<ClientAttempt>) {
     let mut client = new_attempt(id, Time::ZERO);
-    let mut tries = Vec::new();
-    // A client of etcd renews once when it hears that it has the lock, which is no news.
-    let soon = trace.setup.renewal_interval() * 3 / 4;
+    let mut attempts = Vec::new();
+    // An etcd client renews right after it acquires the lock. That renewal is not worth reporting.
+    let min_renewal_gap = trace.setup.renewal_interval() * 3 / 4;
     for Event { at, kind, .. } in trace.events.iter().filter(|event| event.client() == Some(id)) {
         let at = *at;
         match *kind {
@@ -29,7 +29,9 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
             }
             EventKind::Acquired { .. } => client.acquired_at = Some(at),
             EventKind::Renewed { .. }
-                if client.acquired_at.is_some_and(|got| at.since(got) > soon) =>
+                if client
+                    .acquired_at
+                    .is_some_and(|acquired_at| at.since(acquired_at) > min_renewal_gap) =>
             {
                 client.renewals.push(at);
             }
@@ -56,7 +58,7 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
             }
             EventKind::JobDue { period } => {
                 if client.period.is_some() {
-                    tries.push(std::mem::replace(&mut client, new_attempt(id, at)));
+                    attempts.push(std::mem::replace(&mut client, new_attempt(id, at)));
                 }
                 client.period = Some(period);
             }
@@ -78,26 +80,27 @@ pub fn client_attempts(id: ClientId, trace: &Trace) -> (ClientAttempt, Vec<Clien
             }
             EventKind::ReleaseFailed { keeps_lock: true } => client.leaked_at = Some(at),
             EventKind::Finished => client.finished_at = at,
-            EventKind::Retrying => tries.push(std::mem::replace(&mut client, new_attempt(id, at))),
+            EventKind::Retrying => {
+                attempts.push(std::mem::replace(&mut client, new_attempt(id, at)))
+            }
             EventKind::MessageDelayed { route, topic, by: delay } => {
                 client.delayed_messages.push(DelayedMessage { at, route, topic, delay });
             }
             EventKind::Partitioned { server, duration } => {
-                let to = duration.map_or(NEVER, |length| at + length);
+                let to = duration.map_or(NEVER, |duration| at + duration);
                 client.partitions.push(Partition { span: Interval { from: at, to }, server });
             }
             _ => {}
         }
     }
-    if tries.is_empty() {
-        return (client, tries);
+    if attempts.is_empty() {
+        return (client, attempts);
     }
     let finished_at = client.finished_at;
-    tries.push(client);
-    (ClientAttempt { finished_at, ..tries.remove(0) }, tries)
+    attempts.push(client);
+    (ClientAttempt { finished_at, ..attempts.remove(0) }, attempts)
 }
 
-/// A client that has not done anything yet.
 fn new_attempt(id: ClientId, started_at: Time) -> ClientAttempt {
     ClientAttempt {
         id,
@@ -130,17 +133,18 @@ fn new_attempt(id: ClientId, started_at: Time) -> ClientAttempt {
     }
 }
 
-/// The turns with the lock.
+/// Returns all tenures in the order of their grants.
 pub fn tenures(trace: &Trace) -> Vec<Tenure> {
-    let mut turns: Vec<Tenure> = Vec::new();
+    let mut tenures: Vec<Tenure> = Vec::new();
     for (event, Event { at, kind, .. }) in trace.events.iter().enumerate() {
         let (client, token) = match *kind {
             EventKind::Granted { client, token } => (client, token),
             EventKind::StaleLockRestored { client } => (client, None),
             EventKind::LockEnded { client, reason } => {
-                let open = |turn: &&mut Tenure| turn.client == client && turn.span.to == NEVER;
-                if let Some(turn) = turns.iter_mut().rev().find(open) {
-                    (turn.span.to, turn.lease_expired_at, turn.end_reason) =
+                let is_open =
+                    |tenure: &&mut Tenure| tenure.client == client && tenure.span.to == NEVER;
+                if let Some(tenure) = tenures.iter_mut().rev().find(is_open) {
+                    (tenure.span.to, tenure.lease_expired_at, tenure.end_reason) =
                         (*at, *at, Some(reason));
                 }
                 continue;
@@ -148,7 +152,7 @@ pub fn tenures(trace: &Trace) -> Vec<Tenure> {
             _ => continue,
         };
         let span = Interval { from: *at, to: NEVER };
-        turns.push(Tenure {
+        tenures.push(Tenure {
             client,
             token,
             event,
@@ -158,14 +162,14 @@ pub fn tenures(trace: &Trace) -> Vec<Tenure> {
             server_count: 0,
         });
     }
-    turns
+    tenures
 }
 
-/// The keys on the servers.
+/// Returns the lifetime of every key on every server.
 pub fn server_keys(trace: &Trace) -> Vec<ServerKey> {
     let key = |span: Span| match span.kind {
         SpanKind::Key(server) => {
-            // What lasts to the end of the run goes on after it.
+            // A key that still exists when the run ends is treated as never removed.
             let to = if span.to == trace.end { NEVER } else { span.to };
             Some(ServerKey { server, client: span.client, span: Interval { from: span.from, to } })
         }
@@ -174,7 +178,7 @@ pub fn server_keys(trace: &Trace) -> Vec<ServerKey> {
     trace.spans().into_iter().filter_map(key).collect()
 }
 
-/// What happened to the lock service.
+/// Returns the faults of the lock service in chronological order.
 pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
     let mut service_faults: Vec<ServiceFault> = Vec::new();
     let is_open_outage =
@@ -185,19 +189,21 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
         };
         let (kind, to) = match *kind {
             EventKind::LeaderLost => (ServiceFaultKind::Leaderless, NEVER),
-            // Outages that overlap end together.
+            // Overlapping outages are merged into one.
             EventKind::OutageBegan { .. } if service_faults.iter().any(is_open_outage) => continue,
             EventKind::OutageBegan { .. } => (ServiceFaultKind::Outage, NEVER),
             EventKind::LockEnded { reason: LockEndReason::Revoked, .. } => {
                 (ServiceFaultKind::Revoked, *at)
             }
             EventKind::LeaderElected | EventKind::OutageEnded => {
-                let ends = if *kind == EventKind::OutageEnded {
+                let ended_kind = if *kind == EventKind::OutageEnded {
                     ServiceFaultKind::Outage
                 } else {
                     ServiceFaultKind::Leaderless
                 };
-                if let Some(fault) = service_faults.iter_mut().rfind(|fault| fault.kind == ends) {
+                if let Some(fault) =
+                    service_faults.iter_mut().rfind(|fault| fault.kind == ended_kind)
+                {
                     fault.span.to = *at;
                 }
                 continue;
@@ -206,7 +212,7 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
             EventKind::ServerClockJumped { .. } => (ServiceFaultKind::ClockJumped, *at),
             EventKind::ServerClockSlewed { rate, .. } => (ServiceFaultKind::ClockSlewed(rate), *at),
             EventKind::ServerDown { downtime } => {
-                (ServiceFaultKind::Restarted, downtime.map_or(NEVER, |down| *at + down))
+                (ServiceFaultKind::Restarted, downtime.map_or(NEVER, |downtime| *at + downtime))
             }
             _ => continue,
         };
@@ -215,20 +221,20 @@ pub fn service_faults(trace: &Trace) -> Vec<ServiceFault> {
     service_faults
 }
 
-/// When the last thing happens that is worth a look.
+/// Returns the time at which the diagram's timeline ends.
 pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
-    let counts = |event: &&Event| extends_timeline(&event.kind);
-    let last = trace.events.iter().rfind(counts).map_or(Time::ZERO, |event| event.at);
-    // A cut that the scenario is about is shown to its end.
-    let shows_cut = scenario == Scenario::Partition;
-    let cuts = trace.events.iter().filter_map(|event| match event.kind {
-        EventKind::Partitioned { server: None, duration: Some(length) } if shows_cut => {
-            Some(event.at + length)
+    let is_relevant = |event: &&Event| extends_timeline(&event.kind);
+    let last = trace.events.iter().rfind(is_relevant).map_or(Time::ZERO, |event| event.at);
+    // In the partition scenario, the timeline extends until the partition heals.
+    let shows_partition = scenario == Scenario::Partition;
+    let heal_times = trace.events.iter().filter_map(|event| match event.kind {
+        EventKind::Partitioned { server: None, duration: Some(duration) } if shows_partition => {
+            Some(event.at + duration)
         }
         _ => None,
     });
-    let end = cuts.chain([last, MIN_DISPLAY_END]).max().unwrap_or(MIN_DISPLAY_END);
-    // A lock that stays with an idle holder is shown for longer than a lease.
+    let end = heal_times.chain([last, MIN_DISPLAY_END]).max().unwrap_or(MIN_DISPLAY_END);
+    // If an idle holder keeps the lock forever, show more than one lease period.
     let is_stranded = !trace.setup.profile().expires()
         || trace
             .events
@@ -241,8 +247,8 @@ pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
     if trace.outcome.waiting.is_empty() { end } else { end + end.since(Time::ZERO) * 3 / 20 }
 }
 
-/// Whether a picture has to show when an event happens. Clients that ask again and again, and a
-/// service that cleans up, can go on for long after the story is over.
+/// Returns whether the timeline must extend to include an event. Client polling and server cleanup
+/// can continue long after the outcome is decided.
 fn extends_timeline(kind: &EventKind) -> bool {
     !matches!(
         kind,

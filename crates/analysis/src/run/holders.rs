@@ -1,55 +1,55 @@
-//! What a holder of the lock is busy with, and why it goes on when the lock is gone.
+//! Classifies what a lock holder is doing, and why it continues after losing the lock.
 
 use locksim_model::{Duration, Event, EventKind, LockEndReason, Period};
 
 use super::Run;
 use super::types::ClientAttempt;
 
-/// What a client mostly does while it has the lock.
+/// A client's main activity while it holds the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HolderActivity {
-    /// The job of this period.
+    /// Running the scheduled job for this period.
     Job(Period),
-    /// One update after another.
+    /// Writing repeatedly as the leader.
     Leading,
-    /// It works, and cannot reach the lock service.
+    /// Working while partitioned from the lock service.
     Partitioned,
-    /// It waits for the answer to its write.
+    /// Waiting for the reply to a slow write.
     AwaitingReply,
-    /// It works, for this long if that is worth a word.
+    /// Working. The duration is present only if it is long enough to report.
     Working(Option<Duration>),
 }
 
-/// Why a client goes on without the lock.
+/// The reason why a client continues after losing the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StaleHolderReason {
-    /// It talks to an old primary, which says that it has the lock.
+    /// The client is connected to an old primary, which still reports it as the holder.
     OldPrimary,
-    /// A pool has lent its connection to another client.
+    /// A pool has handed the client's connection to another client.
     SharedConnection,
-    /// It knows, and does not stop.
+    /// The client knows about the loss but does not abort.
     IgnoresLoss,
-    /// Its lease is good, but the service has forgotten it.
+    /// The client's lease is valid, but the service has lost the lock's state.
     ServiceLostLock,
-    /// Nothing has told it.
+    /// The client has not been notified.
     Unaware,
 }
 
 impl Run {
-    /// What a client mostly does while it has the lock.
+    /// Returns a client's main activity while it holds the lock.
     pub fn holder_activity(&self, client: &ClientAttempt) -> HolderActivity {
-        let usual = (self.setup().latency * 5).max(Duration::from_millis(300));
+        let threshold = (self.setup().latency * 5).max(Duration::from_millis(300));
         let is_slow = client
             .write_sent_at
             .zip(client.write_reply_at)
-            .is_some_and(|(sent, at)| at.since(sent) > usual);
+            .is_some_and(|(sent, at)| at.since(sent) > threshold);
         let is_long = |work: &Duration| *work > Duration::from_secs(1) && client.pauses.is_empty();
         match client.period {
             Some(period) => HolderActivity::Job(period),
             None if self.is_recurring() => HolderActivity::Leading,
             None if client
                 .first_full_partition()
-                .is_some_and(|cut| Some(cut.span.to) > client.acquired_at) =>
+                .is_some_and(|partition| Some(partition.span.to) > client.acquired_at) =>
             {
                 HolderActivity::Partitioned
             }
@@ -58,7 +58,7 @@ impl Run {
         }
     }
 
-    /// Why a client that has lost the lock goes on.
+    /// Returns why a client continues after losing the lock.
     pub fn stale_holder_reason(&self, client: &ClientAttempt) -> StaleHolderReason {
         let mut events = self.trace.events.iter();
         if events.any(|event| event.kind.client_on_old_primary() == Some(client.id)) {
@@ -78,7 +78,7 @@ impl Run {
         self.tenures[client.tenure?].end_reason
     }
 
-    /// Whether a client's lease overlaps another one, and nothing but the service is to blame.
+    /// Returns whether a client's lease overlaps another lease solely because of the service.
     fn service_lost_lock(&self, client: &ClientAttempt) -> bool {
         let overlaps =
             self.lease_overlap.as_ref().is_some_and(|it| it.clients.contains(&client.id));

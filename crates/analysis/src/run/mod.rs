@@ -1,4 +1,4 @@
-//! Sorts the events of a run by client and by meaning, for all that is shown or said about it.
+//! Groups the events of a run by client, tenure and write, as input for diagrams and text.
 
 mod client_view;
 mod events;
@@ -21,60 +21,62 @@ pub use types::{
     Partition, RejectedWrite, ServerKey, ServiceFault, ServiceFaultKind, Tenure, WriteArrival,
 };
 
-/// Later than everything: the end of what does not end.
+/// The end time of an unbounded interval. It is later than every other time.
 pub const NEVER: Time = Time::NEVER;
 
-/// A run, sorted by what it means.
+/// A simulated run with its events grouped for analysis.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Run {
-    /// Whether it has only what A knows: see [`Run::client_view`].
+    /// Whether the run contains only what client A observes. See [`Run::client_view`].
     pub is_client_view: bool,
     /// The validated URL parameters of the run.
     pub resolved: Resolved,
-    /// What the model made of them.
+    /// The trace that the simulation produced.
     pub trace: Trace,
-    /// The clients, from A on.
+    /// The first attempt of each client, indexed by client.
     pub first_attempts: Vec<ClientAttempt>,
-    /// What clients did when they began again, with an entry for each time.
+    /// All subsequent attempts: retries, and later periods of a scheduled job.
     pub later_attempts: Vec<ClientAttempt>,
-    /// The turns with the lock, in order.
+    /// The tenures in chronological order.
     pub tenures: Vec<Tenure>,
-    /// The keys, if there are several servers.
+    /// The per-server keys of a multi-server lock.
     pub keys: Vec<ServerKey>,
-    /// When nobody could get the lock, since its last holder had failed.
+    /// The lock-delay intervals, during which nobody can acquire the lock after its holder has
+    /// failed.
     pub lock_delays: Vec<Interval>,
-    /// What happened to the lock service.
+    /// The faults of the lock service.
     pub service_faults: Vec<ServiceFault>,
-    /// What the clients read.
+    /// The storage reads. Empty for recurring workloads.
     pub reads: Vec<StorageRead>,
     /// The periods of a scheduled job.
     pub jobs: Vec<ScheduledJob>,
-    /// When a live client wanted to work and nobody did, from the first turn with the lock on.
+    /// The intervals after the first grant in which a live client wanted to work but no client did.
     pub idle_intervals: Vec<Interval>,
-    /// The writes that the storage took.
+    /// The writes that storage accepted.
     pub accepted_writes: Vec<AcceptedWrite>,
-    /// Those that it refused.
+    /// The writes that storage rejected.
     pub rejected_writes: Vec<RejectedWrite>,
-    /// The first time that two clients could both count on the lock.
+    /// The first interval in which two clients both had a valid local lease.
     pub lease_overlap: Option<Overlap>,
-    /// Each time that two jobs or two leaders were at work.
+    /// The intervals in which several jobs or leaders were working at the same time.
     pub work_overlaps: Vec<Overlap>,
-    /// The last moment at which something happens that is worth a look.
+    /// The end of the displayed timeline, which covers all relevant events.
     pub end: Time,
 }
 
 impl Run {
-    /// Simulates a run, and sorts its events.
+    /// Simulates a run and groups its events.
     pub fn of(resolved: &Resolved) -> Run {
         Run::from_trace(resolved, Trace::of(*resolved.setup()))
     }
 
-    /// Returns the URL parameters, for code that shows or edits them. [`Run::setup`] has the facts.
+    /// Returns the URL parameters, for display and editing. Use [`Run::setup`] for the values that
+    /// were simulated.
     pub fn params(&self) -> &Params {
         self.resolved.params()
     }
 
-    /// Sorts the events of a run that was made with these parameters.
+    /// Builds a run from a trace that was simulated with `resolved`.
     pub fn from_trace(resolved: &Resolved, trace: Trace) -> Run {
         let (mut first_attempts, mut later_attempts) = (Vec::new(), Vec::new());
         for id in trace.setup.client_ids() {
@@ -109,21 +111,24 @@ impl Run {
                 run.lock_delays.push(Interval { from: event.at, to: until });
             }
         }
-        for turn in &mut run.tenures {
-            turn.server_count = run.keys.iter().filter(|key| is_held_at_grant(key, turn)).count();
-            let own = run.first_attempts.iter().chain(&run.later_attempts);
-            let mut own = own.filter(|client| client.id == turn.client);
-            let is_within = |over: &Time| turn.span.contains(*over) && *over > turn.span.from;
-            if turn.end_reason == Some(LockEndReason::Expired)
-                && let Some(over) = own.find_map(|client| client.lease_expired_at.filter(is_within))
+        for tenure in &mut run.tenures {
+            tenure.server_count =
+                run.keys.iter().filter(|key| is_held_at_grant(key, tenure)).count();
+            let attempts = run.first_attempts.iter().chain(&run.later_attempts);
+            let mut attempts = attempts.filter(|client| client.id == tenure.client);
+            let is_within =
+                |expiry: &Time| tenure.span.contains(*expiry) && *expiry > tenure.span.from;
+            if tenure.end_reason == Some(LockEndReason::Expired)
+                && let Some(expiry) =
+                    attempts.find_map(|client| client.lease_expired_at.filter(is_within))
             {
-                turn.lease_expired_at = over;
+                tenure.lease_expired_at = expiry;
             }
         }
         for client in run.first_attempts.iter_mut().chain(&mut run.later_attempts) {
             client.resolve_tenure(&run.tenures);
         }
-        // A leader reads too often to show it.
+        // Recurring workloads read too often for the reads to be shown.
         if !run.is_recurring() {
             run.reads = run.find_reads();
         }
@@ -131,82 +136,88 @@ impl Run {
         run
     }
 
-    /// The setup of the run.
+    /// Returns the simulated setup.
     pub fn setup(&self) -> &Setup {
         &self.trace.setup
     }
 
-    /// What the clients do with the lock.
+    /// Returns the kind of workload that the clients run.
     pub fn workload(&self) -> WorkloadKind {
         self.setup().workload.kind()
     }
 
-    /// Whether the clients do their work again and again.
+    /// Returns whether the workload repeats, as scheduled jobs and leaders do.
     pub fn is_recurring(&self) -> bool {
         self.workload().repeats()
     }
 
-    /// What a client did.
+    /// Returns a client's first attempt.
     pub fn first_attempt(&self, id: ClientId) -> &ClientAttempt {
         &self.first_attempts[id.index()]
     }
 
-    /// Everything that clients did, with an entry for each time that one began.
+    /// Returns all attempts of all clients, starting with the first attempts.
     pub fn attempts(&self) -> impl Iterator<Item = &ClientAttempt> {
         self.first_attempts.iter().chain(&self.later_attempts)
     }
 
-    /// What a client did at a moment.
+    /// Returns the attempt that a client is making at `at`.
     pub fn attempt_at(&self, id: ClientId, at: Time) -> &ClientAttempt {
         let later =
             self.later_attempts.iter().rfind(|client| client.id == id && client.started_at <= at);
         later.unwrap_or(self.first_attempt(id))
     }
 
-    /// Who has a turn with the lock, by its place.
-    pub fn attempt_for_tenure(&self, turn: usize) -> &ClientAttempt {
-        let own = self.attempts().find(|client| client.tenure == Some(turn));
-        own.unwrap_or(self.first_attempt(self.tenures[turn].client))
+    /// Returns the attempt that owns the tenure at `index`, or else the holder's first attempt.
+    pub fn attempt_for_tenure(&self, index: usize) -> &ClientAttempt {
+        let owner = self.attempts().find(|client| client.tenure == Some(index));
+        owner.unwrap_or(self.first_attempt(self.tenures[index].client))
     }
 
-    /// Whether a turn began with a renewal of client-go that took a lost lock again.
-    pub(crate) fn is_reacquired_by_renewal(&self, turn: &Tenure) -> bool {
-        let client = self.attempt_at(turn.client, turn.span.from);
+    /// Returns whether a tenure started because a client-go renewal reacquired a lost lock.
+    pub(crate) fn is_reacquired_by_renewal(&self, tenure: &Tenure) -> bool {
+        let client = self.attempt_at(tenure.client, tenure.span.from);
         self.setup().profile().is_timed_by_waiters()
-            && client.lock_lost_at.is_some_and(|lost| lost < turn.span.from)
-            && turn.span.from < client.hold_ended_at
+            && client.lock_lost_at.is_some_and(|lost| lost < tenure.span.from)
+            && tenure.span.from < client.hold_ended_at
     }
 
-    /// Whether a lock ended because TCP keepalive gave up on its holder.
+    /// Returns whether a lock ended because TCP keepalive timed out on the holder's connection.
     pub fn has_keepalive_timeout(&self) -> bool {
         let keepalive = self.setup().profile().keepalive();
-        self.tenures.iter().filter(|turn| turn.end_reason == Some(LockEndReason::Disconnected)).any(
-            |turn| {
-                let mut cuts =
-                    self.attempts().filter(|it| it.id == turn.client).flat_map(|it| &it.partitions);
-                cuts.any(|cut| cut.span.from + keepalive == turn.span.to)
-            },
-        )
+        self.tenures
+            .iter()
+            .filter(|tenure| tenure.end_reason == Some(LockEndReason::Disconnected))
+            .any(|tenure| {
+                let mut partitions = self
+                    .attempts()
+                    .filter(|it| it.id == tenure.client)
+                    .flat_map(|it| &it.partitions);
+                partitions.any(|partition| partition.span.from + keepalive == tenure.span.to)
+            })
     }
 
-    /// How many servers there are, if there are several.
+    /// Returns the number of lock servers, or `None` if there is only one.
     pub fn multi_server_count(&self) -> Option<usize> {
         Some(usize::from(self.setup().servers())).filter(|&servers| servers > 1)
     }
 
-    /// Whether there are several servers, and something happens to single ones.
+    /// Returns whether this is a multi-server lock with faults that affect individual servers.
     pub fn has_per_server_faults(&self) -> bool {
-        let is_cut =
-            self.attempts().flat_map(|client| &client.partitions).any(|cut| cut.server.is_some());
-        self.multi_server_count().is_some() && (is_cut || !self.service_faults.is_empty())
+        let is_partitioned = self
+            .attempts()
+            .flat_map(|client| &client.partitions)
+            .any(|partition| partition.server.is_some());
+        self.multi_server_count().is_some() && (is_partitioned || !self.service_faults.is_empty())
     }
 
-    /// The token of a turn, if the storage checks tokens. Otherwise it would only distract.
-    pub fn checked_token(&self, turn: &Tenure) -> Option<Token> {
-        turn.token.filter(|_| self.setup().check.kind() == StorageCheckKind::Fencing)
+    /// Returns a tenure's token if storage checks fencing tokens. Otherwise the token is
+    /// irrelevant.
+    pub fn checked_token(&self, tenure: &Tenure) -> Option<Token> {
+        tenure.token.filter(|_| self.setup().check.kind() == StorageCheckKind::Fencing)
     }
 
-    /// All writes that arrived at the storage, in order.
+    /// Returns all writes that reached storage, in order of arrival.
     pub fn arrivals(&self) -> Vec<WriteArrival> {
         let arrival = |at: Time, write: Write, is_decisive: bool| WriteArrival {
             at,
@@ -214,18 +225,22 @@ impl Run {
             is_decisive,
             is_slow: self.is_slow_write(&write, at),
         };
-        let saved = self.accepted_writes.iter().map(|saved| {
-            arrival(saved.at, saved.write, !saved.overwritten.is_empty() || saved.is_duplicate)
+        let accepted = self.accepted_writes.iter().map(|accepted| {
+            arrival(
+                accepted.at,
+                accepted.write,
+                !accepted.overwritten.is_empty() || accepted.is_duplicate,
+            )
         });
-        let refused =
-            self.rejected_writes.iter().map(|refused| arrival(refused.at, refused.write, true));
-        let mut all: Vec<WriteArrival> = saved.chain(refused).collect();
+        let rejected =
+            self.rejected_writes.iter().map(|rejected| arrival(rejected.at, rejected.write, true));
+        let mut all: Vec<WriteArrival> = accepted.chain(rejected).collect();
         all.sort_by_key(|arrival| arrival.at);
         all
     }
 
-    /// The writes that the picture makes room for. Of a leader's, those are the late ones, the first
-    /// refusal and the last loss.
+    /// Returns the writes that the diagram features. For a leader workload, these are only the slow
+    /// writes, the first rejection and the last lost update.
     pub fn featured_arrivals(&self) -> Vec<WriteArrival> {
         let decisive = [
             self.rejected_writes.first().map(|it| it.write),
@@ -238,98 +253,104 @@ impl Run {
         all
     }
 
-    /// Whether a write took much longer than messages do.
+    /// Returns whether a write took much longer than the normal message latency.
     pub fn is_slow_write(&self, write: &Write, arrived: Time) -> bool {
-        let usual = self.setup().max_latency() * 3;
-        arrived.since(write.sent_at) > usual.max(Duration::from_millis(300))
+        let threshold = self.setup().max_latency() * 3;
+        arrived.since(write.sent_at) > threshold.max(Duration::from_millis(300))
     }
 
-    /// The last write that made data disappear.
+    /// Returns the last write that caused a lost update.
     pub fn last_lost_update(&self) -> Option<&AcceptedWrite> {
-        self.accepted_writes.iter().rev().find(|saved| !saved.overwritten.is_empty())
+        self.accepted_writes.iter().rev().find(|accepted| !accepted.overwritten.is_empty())
     }
 
-    /// Everybody whose data disappeared, in order.
+    /// Returns all clients whose data was overwritten, in alphabetical order.
     pub fn overwritten_clients(&self) -> Vec<ClientId> {
         sorted_unique(
-            self.accepted_writes.iter().flat_map(|saved| saved.overwritten.iter().copied()),
+            self.accepted_writes.iter().flat_map(|accepted| accepted.overwritten.iter().copied()),
         )
     }
 
-    /// The first late write that was refused.
+    /// Returns the first late write that storage rejected.
     pub fn first_late_rejection(&self) -> Option<&RejectedWrite> {
-        self.rejected_writes.iter().find(|refused| refused.is_late)
+        self.rejected_writes.iter().find(|rejected| rejected.is_late)
     }
 
-    /// The first write that was refused though its sender had the lock.
+    /// Returns the first write that storage rejected even though its sender held the lock.
     pub fn first_holder_rejection(&self) -> Option<&RejectedWrite> {
-        self.rejected_writes.iter().find(|refused| !refused.is_late)
+        self.rejected_writes.iter().find(|rejected| !rejected.is_late)
     }
 
-    /// Whether a client has the lock at a moment, by the account of the service.
+    /// Returns whether a client holds the lock at `at`, according to the service.
     pub(crate) fn holds_lock(&self, client: ClientId, at: Time) -> bool {
-        self.tenures.iter().any(|turn| turn.client == client && turn.span.contains(at))
+        self.tenures.iter().any(|tenure| tenure.client == client && tenure.span.contains(at))
     }
 
-    /// The turn of the client that has the lock at a moment, by the account of the service.
+    /// Returns the tenure that is active at `at`.
     pub fn tenure_at(&self, at: Time) -> Option<&Tenure> {
-        self.tenures.iter().find(|turn| turn.span.contains(at))
+        self.tenures.iter().find(|tenure| tenure.span.contains(at))
     }
 
-    /// The clients that think at a moment that they have the lock, whether they do or not.
+    /// Returns the clients that act as the holder at `at`, whether or not they really hold the
+    /// lock.
     pub fn presumed_holders(&self, at: Time) -> impl Iterator<Item = ClientId> {
         self.attempts()
-            .filter(move |it| it.acquired_at.is_some_and(|got| got <= at) && at < it.hold_ended_at)
+            .filter(move |it| {
+                it.acquired_at.is_some_and(|acquired| acquired <= at) && at < it.hold_ended_at
+            })
             .map(|it| it.id)
     }
 
-    /// Whether the last lease that a client knew of was over at a moment.
+    /// Returns whether a client's local lease deadline has passed at `at`.
     pub(crate) fn is_local_lease_expired(&self, client: ClientId, at: Time) -> bool {
         self.local_deadline(client, at).is_some_and(|end| end <= at)
     }
 
-    /// The end of the last lease that a client knew of at a moment.
+    /// Returns a client's most recent local lease deadline as of `at`.
     pub(crate) fn local_deadline(&self, client: ClientId, at: Time) -> Option<Time> {
         let events = self.trace.events.iter().rev();
-        let mut own = events.filter(|event| event.at <= at && event.client() == Some(client));
-        own.find_map(|event| match event.kind {
+        let mut client_events =
+            events.filter(|event| event.at <= at && event.client() == Some(client));
+        client_events.find_map(|event| match event.kind {
             EventKind::Acquired { until, .. } | EventKind::Renewed { until } => Some(until),
             _ => None,
         })
     }
 
-    /// The first turn of a single update, and the end of its lease, if the lock ends before that.
+    /// Returns the first tenure and its lease deadline if the lock ended before that deadline.
+    /// Applies only to a single update on a single server.
     pub fn unused_lease(&self) -> Option<(&Tenure, Time)> {
-        let turn = self
+        let tenure = self
             .tenures
             .first()
             .filter(|_| !self.is_recurring() && self.multi_server_count().is_none())?;
-        let until = self.local_deadline(turn.client, turn.span.to)?;
-        (turn.span.to < until && until != NEVER).then_some((turn, until))
+        let until = self.local_deadline(tenure.client, tenure.span.to)?;
+        (tenure.span.to < until && until != NEVER).then_some((tenure, until))
     }
 
-    /// The first late write that was accepted.
+    /// Returns the first late write that storage accepted.
     pub(crate) fn first_accepted_late_write(&self) -> Option<&AcceptedWrite> {
-        self.accepted_writes.iter().find(|saved| saved.is_late)
+        self.accepted_writes.iter().find(|accepted| accepted.is_late)
     }
 
-    /// The first write that made data disappear, or was a duplicate.
+    /// Returns the first write that caused a lost update or was a duplicate.
     pub fn first_violating_write(&self) -> Option<&AcceptedWrite> {
         self.accepted_writes
             .iter()
-            .find(|saved| saved.is_duplicate || !saved.overwritten.is_empty())
+            .find(|accepted| accepted.is_duplicate || !accepted.overwritten.is_empty())
     }
 
-    /// Who loses the lock at a moment without releasing it.
+    /// Returns the client that loses the lock at `at` without releasing it.
     pub fn displaced_holder(&self, at: Time) -> Option<DisplacedHolder> {
-        let is_lost =
-            |turn: &&Tenure| turn.span.to == at && turn.end_reason != Some(LockEndReason::Released);
+        let is_lost = |tenure: &&Tenure| {
+            tenure.span.to == at && tenure.end_reason != Some(LockEndReason::Released)
+        };
         let client = self.tenures.iter().find(is_lost)?.client;
         let is_left = |key: &&ServerKey| key.client == client && key.span.contains(at);
         Some(DisplacedHolder { client, servers_left: self.keys.iter().filter(is_left).count() })
     }
 
-    /// The client that stays with the old primary in a failover at a moment.
+    /// Returns the client that stays connected to the old primary in a failover at `at`.
     pub fn client_on_old_primary(&self, at: Time) -> Option<ClientId> {
         self.trace
             .events
@@ -338,30 +359,36 @@ impl Run {
             .find_map(|event| event.kind.client_on_old_primary())
     }
 
-    /// The message that tells a client of its turn, if it is held up or lost. `None` with several
-    /// servers, because each sends its own.
+    /// Returns the message that notifies a client of the grant for the tenure at `index`, if that
+    /// message is delayed or lost. Returns `None` for a multi-server lock, because each server
+    /// sends its own reply.
     pub(crate) fn delayed_grant<'a>(
         &self,
         client: &'a ClientAttempt,
-        turn: usize,
+        index: usize,
     ) -> Option<&'a DelayedMessage> {
-        let turn = self.tenures.get(turn).filter(|turn| turn.client == client.id)?;
-        let is_news = |delayed: &&DelayedMessage| {
-            delayed.at == turn.span.from
+        let tenure = self.tenures.get(index).filter(|tenure| tenure.client == client.id)?;
+        let is_grant = |delayed: &&DelayedMessage| {
+            delayed.at == tenure.span.from
                 && matches!(delayed.route, Route::FromService(_))
                 && matches!(delayed.topic, MessageTopic::Grant | MessageTopic::Notification)
         };
-        client.delayed_messages.iter().find(is_news).filter(|_| self.multi_server_count().is_none())
+        client
+            .delayed_messages
+            .iter()
+            .find(is_grant)
+            .filter(|_| self.multi_server_count().is_none())
     }
 
-    /// Whether a turn expired by the clock of another client, while its lease was still good.
-    pub(crate) fn expired_by_clock_skew(&self, turn: &Tenure) -> bool {
-        turn.end_reason == Some(LockEndReason::Expired)
+    /// Returns whether a tenure expired by another client's clock while the holder's lease was
+    /// valid.
+    pub(crate) fn expired_by_clock_skew(&self, tenure: &Tenure) -> bool {
+        tenure.end_reason == Some(LockEndReason::Expired)
             && self.setup().profile().uses_client_clocks()
-            && !self.is_local_lease_expired(turn.client, turn.span.to)
+            && !self.is_local_lease_expired(tenure.client, tenure.span.to)
     }
 
-    /// What happened to the lock service at the moment at which a turn ended.
+    /// Returns the service fault that starts exactly at `at`.
     pub(crate) fn service_fault_at(&self, at: Time) -> Option<&ServiceFault> {
         self.service_faults.iter().find(|fault| fault.span.from == at)
     }
@@ -378,19 +405,22 @@ impl Run {
                     let (read, unread) = self.accepted_writes.split_at(
                         self.accepted_writes.partition_point(|it| it.version <= write.base_version),
                     );
-                    let parts_of = |saved: &[AcceptedWrite]| {
-                        saved.last().map(|it| it.authors.clone()).unwrap_or_default()
+                    let authors_of = |writes: &[AcceptedWrite]| {
+                        writes.last().map(|it| it.authors.clone()).unwrap_or_default()
                     };
-                    let authors = sorted_unique(parts_of(read).into_iter().chain([write.client]));
+                    let authors = sorted_unique(authors_of(read).into_iter().chain([write.client]));
                     let overwritten = if write.period.is_some() {
-                        // An e-mail replaces nothing.
+                        // An email does not overwrite anything.
                         Vec::new()
                     } else if self.is_recurring() {
-                        // A leader has many lines in the file, so its name there proves nothing.
+                        // A leader writes many lines, so `authors` cannot show that none of them
+                        // was lost.
                         sorted_unique(unread.iter().map(|it| it.write.client))
                     } else {
                         sorted_unique(
-                            parts_of(unread).into_iter().filter(|part| !authors.contains(part)),
+                            authors_of(unread)
+                                .into_iter()
+                                .filter(|author| !authors.contains(author)),
                         )
                     };
                     let is_late = proves(Property::LateWrite, index);
@@ -422,19 +452,19 @@ impl Run {
 
     fn find_lease_overlap(&self, proofs: &[Proof]) -> Option<Overlap> {
         let proof = proofs.iter().find(|proof| proof.property == Property::LeaseOverlap)?;
-        let at = |place: usize| proof.events.get(place).map(|&event| self.trace.events[event].at);
+        let at = |index: usize| proof.events.get(index).map(|&event| self.trace.events[event].at);
         let (from, to) = (at(0)?, at(1).unwrap_or(self.end));
-        let had = |client: &&ClientAttempt| {
-            client.acquired_at.is_some_and(|got| got <= from) && client.hold_ended_at > from
+        let is_holder = |client: &&ClientAttempt| {
+            client.acquired_at.is_some_and(|acquired| acquired <= from)
+                && client.hold_ended_at > from
         };
         let clients: Vec<ClientId> =
-            sorted_unique(self.attempts().filter(had).map(|client| client.id));
+            sorted_unique(self.attempts().filter(is_holder).map(|client| client.id));
         let clients = clients[clients.len().saturating_sub(2)..].to_vec();
         (clients.len() == 2).then_some(Overlap { span: Interval { from, to }, clients })
     }
 }
 
-/// Several clients in order, each once.
 fn sorted_unique(clients: impl Iterator<Item = ClientId>) -> Vec<ClientId> {
     let mut all: Vec<ClientId> = clients.collect();
     all.sort_unstable();
@@ -442,7 +472,9 @@ fn sorted_unique(clients: impl Iterator<Item = ClientId>) -> Vec<ClientId> {
     all
 }
 
-/// Whether a client had a key when its turn began.
-fn is_held_at_grant(key: &ServerKey, turn: &Tenure) -> bool {
-    key.client == turn.client && key.span.from <= turn.span.from && key.span.to > turn.span.from
+/// Returns whether `key` belonged to the holder and existed when the tenure started.
+fn is_held_at_grant(key: &ServerKey, tenure: &Tenure) -> bool {
+    key.client == tenure.client
+        && key.span.from <= tenure.span.from
+        && key.span.to > tenure.span.from
 }

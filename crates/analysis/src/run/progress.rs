@@ -1,4 +1,4 @@
-//! Whether the work got done: the periods of a scheduled job, and the times when nobody worked.
+//! Tracks progress: the periods of a scheduled job, downtime, and overlapping work.
 
 use locksim_model::{
     Event, EventKind, Observer as _, OutcomeClass, OutcomeTracker, Period, RunEndReason, Time,
@@ -9,7 +9,7 @@ use super::types::{Interval, Overlap};
 use super::{NEVER, Run, sorted_unique};
 use crate::repetition::RepetitionIndex;
 
-/// How many periods a picture makes room for, besides the last ones that differ.
+/// The number of leading periods that the diagram features, besides the last two distinct ones.
 const FEATURED_LEADING_PERIODS: usize = 3;
 
 /// One period of a scheduled job.
@@ -17,22 +17,22 @@ const FEATURED_LEADING_PERIODS: usize = 3;
 pub struct ScheduledJob {
     /// The number of the period.
     pub period: Period,
-    /// When it was due.
+    /// When the job was due.
     pub due: Time,
-    /// How often its e-mail was accepted.
+    /// The number of times that the job's email was delivered.
     pub deliveries: usize,
-    /// Whether it is certain that nobody did it.
+    /// Whether the job was definitely missed, as opposed to still pending when the run ended.
     pub is_missed: bool,
-    /// Whether the picture makes room for it. The others repeat what it shows.
+    /// Whether the diagram features this period. The other periods repeat a featured one.
     pub is_featured: bool,
 }
 
-/// The periods of a run, in order.
+/// Returns the periods of a scheduled job in chronological order.
 pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> {
-    let (folds, mut jobs) = (RepetitionIndex::of(trace), Vec::new());
+    let (repetitions, mut jobs) = (RepetitionIndex::of(trace), Vec::new());
     for (index, event) in trace.events.iter().enumerate() {
         if let EventKind::PeriodBegan { period } = event.kind {
-            let is_featured = jobs.len() < 2 || !folds.is_repeat(index);
+            let is_featured = jobs.len() < 2 || !repetitions.is_repeat(index);
             jobs.push(ScheduledJob {
                 period,
                 due: event.at,
@@ -46,7 +46,7 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
             job.deliveries += 1;
         }
     }
-    // In a run that is cut short, the last periods are still open.
+    // In a truncated run, the last periods are still undecided.
     jobs.iter_mut()
         .filter(|job| job.deliveries == 0)
         .take(trace.outcome.missed as usize)
@@ -61,17 +61,21 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
     if let Some(overlap) =
         longest_overlap(overlaps).filter(|_| trace.outcome.class() == OutcomeClass::Concurrent)
     {
-        // Two long jobs make the story: from the start of the first to the e-mail of the second.
-        let is_later_mail = |it: &&Event| {
+        // Feature the two overlapping jobs, from the start of the first to the email of the second.
+        let is_later_email = |it: &&Event| {
             it.at > overlap.span.to && matches!(it.kind, EventKind::WriteAccepted { .. })
         };
-        let mail = trace.events.iter().find(is_later_mail).map(|it| it.at);
-        let moments =
-            [Some(trace.setup.first_start()), Some(overlap.span.from), Some(overlap.span.to), mail];
-        let every = trace.setup.workload.period().unwrap_or_default();
+        let email_at = trace.events.iter().find(is_later_email).map(|it| it.at);
+        let key_times = [
+            Some(trace.setup.first_start()),
+            Some(overlap.span.from),
+            Some(overlap.span.to),
+            email_at,
+        ];
+        let period = trace.setup.workload.period().unwrap_or_default();
         for job in &mut jobs {
             job.is_featured =
-                moments.iter().flatten().any(|at| (job.due..job.due + every).contains(at));
+                key_times.iter().flatten().any(|at| (job.due..job.due + period).contains(at));
         }
     }
     if let Some(last) = jobs.last_mut() {
@@ -80,43 +84,43 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
     jobs
 }
 
-/// The times without work. The wait for the very first grant is left out.
+/// Returns the intervals in which no client works, excluding the wait for the first grant.
 pub fn idle_intervals(trace: &Trace) -> Vec<Interval> {
-    let (mut judge, mut idle) = (OutcomeTracker::default(), Vec::new());
+    let (mut tracker, mut idle) = (OutcomeTracker::default(), Vec::new());
     for event in &trace.events {
-        let before = judge
+        let before = tracker
             .downtime_since()
             .filter(|from| *from > trace.setup.first_start() && *from < event.at);
-        judge.observe(*event);
-        if let (Some(from), None) = (before, judge.downtime_since()) {
+        tracker.observe(*event);
+        if let (Some(from), None) = (before, tracker.downtime_since()) {
             idle.push(Interval { from, to: event.at });
         }
     }
     let to = if trace.outcome.ending == RunEndReason::Deadlock { NEVER } else { trace.end };
-    idle.extend(judge.downtime_since().map(|from| Interval { from, to }));
+    idle.extend(tracker.downtime_since().map(|from| Interval { from, to }));
     idle
 }
 
-/// The times in which several jobs or leaders were at work.
+/// Returns the intervals in which several jobs or leaders work at the same time.
 pub fn work_overlaps(trace: &Trace) -> Vec<Overlap> {
-    let (mut judge, mut overlaps) = (OutcomeTracker::default(), Vec::<Overlap>::new());
+    let (mut tracker, mut overlaps) = (OutcomeTracker::default(), Vec::<Overlap>::new());
     let ends = trace.events.iter().skip(1).map(|next| next.at).chain([trace.end]);
     for (event, to) in
         trace.events.iter().zip(ends).filter(|_| !trace.outcome.work_overlap.is_zero())
     {
-        judge.observe(*event);
-        if judge.working_clients().count() < 2 || to == event.at {
+        tracker.observe(*event);
+        if tracker.working_clients().count() < 2 || to == event.at {
             continue;
         }
         match overlaps.last_mut().filter(|last| last.span.to == event.at) {
             Some(last) => {
                 last.span.to = to;
                 last.clients =
-                    sorted_unique(judge.working_clients().chain(last.clients.iter().copied()));
+                    sorted_unique(tracker.working_clients().chain(last.clients.iter().copied()));
             }
             None => overlaps.push(Overlap {
                 span: Interval { from: event.at, to },
-                clients: judge.working_clients().collect(),
+                clients: tracker.working_clients().collect(),
             }),
         }
     }
@@ -129,22 +133,23 @@ fn longest_overlap(overlaps: &[Overlap]) -> Option<&Overlap> {
 }
 
 impl Run {
-    /// The longest time in which several clients were at work; of nearly equal ones, the first.
+    /// Returns the longest work overlap. Among overlaps within 10% of the longest, the first wins.
     pub fn longest_work_overlap(&self) -> Option<&Overlap> {
         longest_overlap(&self.work_overlaps)
     }
 
-    /// The longest time without work.
+    /// Returns the longest interval in which no client works.
     pub fn longest_idle_interval(&self) -> Option<Interval> {
         self.idle_intervals.iter().copied().max_by_key(Interval::duration)
     }
 
-    /// The most periods in a row without a job.
+    /// Returns the longest sequence of consecutive missed periods.
     pub fn longest_missed_streak(&self) -> &[ScheduledJob] {
         self.jobs.rsplit(|job| !job.is_missed).max_by_key(|jobs| jobs.len()).unwrap_or_default()
     }
 
-    /// Whether the picture makes room for a moment.
+    /// Returns whether the diagram features the period that contains `at`. Always true without
+    /// periods.
     pub fn is_featured(&self, at: Time) -> bool {
         self.jobs[..self.jobs.partition_point(|job| job.due <= at)]
             .last()

@@ -1,68 +1,75 @@
-//! What each client found when it read the file.
+//! Reconstructs what each client read from storage.
 
 use locksim_model::{ClientId, Duration, Event, EventKind, StorageCheck, Time, Token, Version};
 
 use super::{NEVER, Run};
 
-/// A read whose answer reached its client.
+/// A storage read whose reply reached the client.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct StorageRead {
-    /// Who read.
+    /// The reader.
     pub client: ClientId,
-    /// About when the storage answered. It is in the right order with every save.
+    /// The estimated time at which storage served the read. It is ordered correctly relative to
+    /// every accepted write.
     pub served_at: Time,
-    /// When the client got the answer.
+    /// When the client received the reply.
     pub received_at: Time,
-    /// Whose lines the file had.
+    /// The clients that had a line in the file.
     pub authors: Vec<ClientId>,
-    /// The fencing token that the client showed.
+    /// The fencing token sent with the read, if storage fences reads.
     pub token: Option<Token>,
-    /// The version of the file, if the storage checks that.
+    /// The version of the file, if storage uses conditional writes.
     pub version: Option<Version>,
 }
 
 impl Run {
-    /// The reads, in the order in which they were heard.
+    /// Returns the reads in the order in which their replies were received.
     pub(super) fn find_reads(&self) -> Vec<StorageRead> {
         let setup = self.setup();
-        let shows_token = matches!(setup.check, StorageCheck::Fencing { on_reads: true, .. });
+        let fences_reads = matches!(setup.check, StorageCheck::Fencing { on_reads: true, .. });
         let read = |event: &Event| {
             let EventKind::Read { version, .. } = event.kind else { return None };
             let client = self.attempt_at(event.client()?, event.at);
-            let saves = self.accepted_writes.partition_point(|saved| saved.version <= version);
+            let seen_writes =
+                self.accepted_writes.partition_point(|accepted| accepted.version <= version);
             let (last, next) =
-                (self.accepted_writes[..saves].last(), self.accepted_writes.get(saves));
-            // The storage reports no reads. The version tells between which saves this one was.
+                (self.accepted_writes[..seen_writes].last(), self.accepted_writes.get(seen_writes));
+            // Storage emits no read events, so use the version to place the read between two
+            // writes.
             let served = (event.at - setup.latency)
                 .min(next.map_or(NEVER, |next| next.at - Duration::from_micros(1)))
                 .max(last.map_or(Time::ZERO, |last| last.at));
-            // An answer that waited for its client was given right after the client had the lock.
+            // If the reply waited for a paused client, the read was served right after the
+            // acquisition.
             let has_waited = next.is_some_and(|next| next.at + setup.latency < event.at);
-            let soonest =
+            let earliest =
                 (client.acquired_at? + setup.latency).max(last.map_or(Time::ZERO, |it| it.at));
             Some(StorageRead {
                 client: client.id,
-                served_at: if has_waited { served.min(soonest) } else { served },
+                served_at: if has_waited { served.min(earliest) } else { served },
                 received_at: event.at,
                 version: (setup.check == StorageCheck::Conditional).then_some(version),
                 authors: last.map(|last| last.authors.clone()).unwrap_or_default(),
                 token: client
                     .tenure
-                    .and_then(|turn| self.tenures[turn].token)
-                    .filter(|_| shows_token),
+                    .and_then(|index| self.tenures[index].token)
+                    .filter(|_| fences_reads),
             })
         };
         self.trace.events.iter().filter_map(read).collect()
     }
 
-    /// Whether a client later overwrites data because of what it read here.
+    /// Returns whether the write based on `read` causes a lost update.
     pub(crate) fn is_stale_read(&self, read: &StorageRead) -> bool {
-        let mut own = self.accepted_writes.iter().filter(|saved| saved.write.client == read.client);
-        own.find(|saved| saved.write.sent_at >= read.received_at)
-            .is_some_and(|saved| !saved.overwritten.is_empty())
+        let mut writes =
+            self.accepted_writes.iter().filter(|accepted| accepted.write.client == read.client);
+        writes
+            .find(|accepted| accepted.write.sent_at >= read.received_at)
+            .is_some_and(|accepted| !accepted.overwritten.is_empty())
     }
 
-    /// The shortest time from a read to another client's write that arrives before the reader's own.
+    /// Returns the shortest time between a read and the next write, if that write is another
+    /// client's.
     pub fn closest_race(&self) -> Option<Duration> {
         let arrivals = self.arrivals();
         let race = |read: &StorageRead| {

@@ -1,4 +1,4 @@
-//! The types that the events of a run are sorted into.
+//! The types that make up a [`Run`](super::Run).
 
 use locksim_model::{
     AbortReason, ClientId, ClockDirection, Duration, LockEndReason, MessageTopic, Period, Ppm,
@@ -8,261 +8,265 @@ use serde::{Deserialize, Serialize};
 
 use super::NEVER;
 
-/// A stretch of time.
+/// A half-open time interval.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Interval {
-    /// Its first moment.
+    /// The inclusive start.
     pub from: Time,
-    /// The first moment after it, or `NEVER`.
+    /// The exclusive end, or `NEVER` if the interval is unbounded.
     pub to: Time,
 }
 
 impl Interval {
-    /// Whether a moment is in it.
+    /// Returns whether `at` lies within the interval.
     pub fn contains(&self, at: Time) -> bool {
         self.from <= at && at < self.to
     }
 
-    /// How long it is.
+    /// Returns the duration of the interval.
     pub fn duration(&self) -> Duration {
         self.to.since(self.from)
     }
 }
 
-/// What a client did, and what happened to it.
+/// One attempt by a client to acquire the lock and do its work, including the faults it suffers.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClientAttempt {
-    /// Which client.
+    /// The client that makes the attempt.
     pub id: ClientId,
-    /// When it began; later than the run, if it began again.
+    /// When the attempt started. Zero for a client's first attempt.
     pub started_at: Time,
-    /// When it first asked for the lock.
+    /// When the client first requested the lock.
     pub requested_at: Option<Time>,
-    /// When it heard that it has the lock.
+    /// When the client learned that it had acquired the lock.
     pub acquired_at: Option<Time>,
-    /// When it had read what is stored, and began its work.
+    /// When the client received the stored data and started its work.
     pub read_at: Option<Time>,
-    /// When it renewed its lease while it had the lock.
+    /// When the client renewed its lease while holding the lock.
     pub renewals: Vec<Time>,
-    /// When it looked at its lease before a write, and found it good.
+    /// When the client checked its lease before a write and found it valid.
     pub lease_checks: Vec<Time>,
-    /// When it could not count on the lock any more, by its own clock.
+    /// When the client's local lease deadline passed.
     pub lease_expired_at: Option<Time>,
-    /// When it learned that its lock is gone.
+    /// When the client learned that it had lost the lock.
     pub loss_detected_at: Option<Time>,
-    /// When it was frozen.
+    /// The intervals during which the client was paused.
     pub pauses: Vec<Interval>,
-    /// When its work hung.
+    /// The intervals during which the client's work hung.
     pub hangs: Vec<Interval>,
     /// The period, if this is an attempt at a scheduled job.
     pub period: Option<Period>,
-    /// When it left that job out, since it did not get the lock.
+    /// When the client skipped the scheduled job because it could not acquire the lock.
     pub skipped_at: Option<Time>,
-    /// When it was shut down.
+    /// When the client was shut down.
     pub shut_down_at: Option<Time>,
-    /// When it had no more use for the lock.
+    /// When the client released the lock, or deferred the release for the minimum hold.
     pub released_at: Option<Time>,
-    /// When its release failed, if its library then kept the lock alive.
+    /// When the release failed, if the client's library then kept the lock alive.
     pub leaked_at: Option<Time>,
-    /// When it could not reach the lock service, or one of several servers.
+    /// The partitions between the client and the lock service or an individual server.
     pub partitions: Vec<Partition>,
-    /// Its messages that were held up or lost.
+    /// The messages to or from the client that were delayed or lost.
     pub delayed_messages: Vec<DelayedMessage>,
-    /// When its clock was set.
+    /// The changes to the client's clock.
     pub clock_changes: Vec<ClockChange>,
-    /// When it sent its data.
+    /// When the client sent its write.
     pub write_sent_at: Option<Time>,
-    /// When it heard what became of its data.
+    /// When the client received the reply to its write.
     pub write_reply_at: Option<Time>,
-    /// When it crashed.
+    /// When the client crashed.
     pub crashed_at: Option<Time>,
-    /// When and why it stopped without having written.
+    /// When and why the client aborted its work.
     pub aborted: Option<(Time, AbortReason)>,
-    /// The place in [`Run::tenures`](super::Run::tenures) of its turn with the lock.
+    /// The index of this attempt's tenure in [`Run::tenures`](super::Run::tenures).
     pub tenure: Option<usize>,
-    /// When it was done with the lock, by its own account.
+    /// When the client stopped acting as the holder, or `NEVER`.
     pub hold_ended_at: Time,
-    /// When it had nothing more to do.
+    /// When the client finished, or `NEVER`.
     pub finished_at: Time,
-    /// From when on it only thought that it had the lock.
+    /// When the client became a stale holder: it had lost the lock but still acted as the holder.
     pub lock_lost_at: Option<Time>,
 }
 
-/// A time during which a client could not talk to the lock service.
+/// A network partition between a client and the lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Partition {
-    /// From the cut until it heals.
+    /// The interval from the start of the partition until it heals.
     pub span: Interval,
-    /// With which server, if not with all.
+    /// The unreachable server, or `None` if all servers are unreachable.
     pub server: Option<ServerId>,
 }
 
-/// A client's clock that was set.
+/// A change to a client's clock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ClockChange {
-    /// The moment at which it was set.
+    /// When the clock was changed.
     pub at: Time,
-    /// Which way.
+    /// Whether the clock moved forward or backward.
     pub direction: ClockDirection,
-    /// How far.
+    /// The size of the change.
     pub by: Duration,
 }
 
-/// A message from a client, or to it, that was held up on its way or lost.
+/// A message to or from a client that was delayed or lost.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DelayedMessage {
-    /// When it was sent.
+    /// When the message was sent.
     pub at: Time,
-    /// Which way.
+    /// The route that the message takes.
     pub route: Route,
-    /// What it is about.
+    /// The topic of the message.
     pub topic: MessageTopic,
-    /// How much later than usual it arrives, if it does.
+    /// The extra delay, or `None` if the message was lost.
     pub delay: Option<Duration>,
 }
 
-/// A turn with the lock, by the account of the service.
+/// An interval during which a client holds the lock, according to the service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Tenure {
-    /// Who has the lock.
+    /// The lock holder.
     pub client: ClientId,
-    /// The token that came with it.
+    /// The fencing token issued with the grant.
     pub token: Option<Token>,
-    /// The event that began it.
+    /// The index of the trace event that started the tenure.
     pub event: usize,
-    /// From the grant until the service takes the lock back.
+    /// The interval from the grant until the lock ends on the service.
     pub span: Interval,
-    /// When the lease was over, which the service may notice later.
+    /// When the lease expired, which the service may notice only later. Equals the end of `span` if
+    /// the tenure ended for another reason.
     pub lease_expired_at: Time,
-    /// Why it ended, if it did.
+    /// Why the tenure ended, or `None` if it never did.
     pub end_reason: Option<LockEndReason>,
-    /// How many of several servers the client had when the turn began.
+    /// The number of servers that stored the client's key at the grant, for a multi-server lock.
     pub server_count: usize,
 }
 
-/// A key on one of several servers.
+/// A lock key on one server of a multi-server lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServerKey {
-    /// The server that stores it.
+    /// The server that stores the key.
     pub server: ServerId,
-    /// The client that set it.
+    /// The client that set the key.
     pub client: ClientId,
-    /// From when until when.
+    /// The lifetime of the key.
     pub span: Interval,
 }
 
-/// Something that happened to the lock service.
+/// A fault of the lock service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServiceFault {
-    /// What happened to it.
+    /// The kind of fault.
     pub kind: ServiceFaultKind,
-    /// To which server.
+    /// The affected server.
     pub server: ServerId,
-    /// From when until when; both are the same where it takes no time.
+    /// The interval that the fault lasts. Empty for an instantaneous fault.
     pub span: Interval,
 }
 
-/// What can happen to a lock service.
+/// The kinds of lock service fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ServiceFaultKind {
-    /// It had no leader.
+    /// The service had no leader.
     Leaderless,
-    /// A replica took the place of the primary.
+    /// A replica was promoted to primary.
     ReplicaPromoted,
-    /// A clock was set ahead.
+    /// A server's clock jumped forward.
     ClockJumped,
-    /// A clock ran too fast.
+    /// A server's clock ran fast at this rate.
     ClockSlewed(Ppm),
-    /// A server restarted and forgot its keys.
+    /// A server restarted and lost its keys.
     Restarted,
-    /// It answered nobody.
+    /// The service was unavailable.
     Outage,
-    /// The lock was taken from its holder.
+    /// The lock was revoked from its holder.
     Revoked,
 }
 
-/// A write that the storage took. The storage is a document to which each client adds its part.
+/// A write that storage accepted. Storage holds one file, to which each client appends a line.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct AcceptedWrite {
-    /// The event.
+    /// The index of the trace event.
     pub event: usize,
-    /// When it arrived.
+    /// When the write arrived.
     pub at: Time,
-    /// The write.
+    /// The write as it arrived.
     pub write: Write,
-    /// The version that it made.
+    /// The version that the write created.
     pub version: Version,
-    /// Whether its sender had lost the lock by then.
+    /// Whether the sender had lost the lock when the write arrived.
     pub is_late: bool,
-    /// Whose parts the document has now: those that the client had read, and its own.
+    /// The clients with a line in the file after this write: the sender and those whose lines it
+    /// read.
     pub authors: Vec<ClientId>,
-    /// Whose parts it had before and has no more.
+    /// The clients whose lines this write erased.
     pub overwritten: Vec<ClientId>,
-    /// Whether it is an e-mail that had arrived before.
+    /// Whether the write is an email that had already been delivered.
     pub is_duplicate: bool,
 }
 
-/// A write that the storage refused.
+/// A write that storage rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RejectedWrite {
-    /// The event.
+    /// The index of the trace event.
     pub event: usize,
-    /// When it arrived.
+    /// When the write arrived.
     pub at: Time,
-    /// The write.
+    /// The write as it arrived.
     pub write: Write,
-    /// Whether its sender had lost the lock by then. If not, it was refused wrongly.
+    /// Whether the sender had lost the lock when the write arrived. If not, storage rejected a
+    /// legitimate holder.
     pub is_late: bool,
-    /// What the check has found.
+    /// Why the storage check failed.
     pub reason: RejectReason,
 }
 
-/// A write that arrived at the storage, whatever became of it.
+/// A write that reached storage, whether it was accepted or rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct WriteArrival {
-    /// When it arrived.
+    /// When the write arrived.
     pub at: Time,
-    /// The write.
+    /// The write as it arrived.
     pub write: Write,
-    /// Whether it was refused, or made data disappear.
+    /// Whether the write was rejected, caused a lost update, or was a duplicate.
     pub is_decisive: bool,
-    /// Whether it took much longer than messages do.
+    /// Whether the write took much longer than the normal message latency.
     pub is_slow: bool,
 }
 
-/// Clients that had the lock at once, or worked at once.
+/// An interval during which several clients held the lock or worked at the same time.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Overlap {
-    /// From when until when.
+    /// The interval of the overlap.
     pub span: Interval,
     /// The clients, in alphabetical order.
     pub clients: Vec<ClientId>,
 }
 
 impl ClientAttempt {
-    /// Whether any fault happened to it.
+    /// Returns whether any fault affected this attempt.
     pub fn has_faults(&self) -> bool {
-        let lasting = self.pauses.len() + self.hangs.len() + self.partitions.len();
-        lasting + self.delayed_messages.len() + self.clock_changes.len() > 0
+        let interval_faults = self.pauses.len() + self.hangs.len() + self.partitions.len();
+        interval_faults + self.delayed_messages.len() + self.clock_changes.len() > 0
             || self.crashed_at.or(self.shut_down_at).or(self.leaked_at).is_some()
     }
 
-    /// Whether it is frozen at a moment.
+    /// Returns whether the client is paused at `at`.
     pub fn is_paused(&self, at: Time) -> bool {
-        self.pauses.iter().any(|freeze| freeze.contains(at))
+        self.pauses.iter().any(|pause| pause.contains(at))
     }
 
-    /// For how long it worked, frozen or not, until it sent its data.
+    /// Returns the time from the read until the write was sent, including any pauses.
     pub fn work_duration(&self) -> Option<Duration> {
         Some(self.write_sent_at?.since(self.read_at?))
     }
 
-    /// The first time that it could not reach the lock service at all.
+    /// Returns the first partition that separates the client from all lock servers.
     pub fn first_full_partition(&self) -> Option<&Partition> {
-        self.partitions.iter().find(|cut| cut.server.is_none())
+        self.partitions.iter().find(|partition| partition.server.is_none())
     }
 
-    /// Whether it went on as if it had the lock, for long enough to matter.
+    /// Returns whether the client wrote, or acted as the holder for over 100 ms, after losing the
+    /// lock.
     pub(crate) fn continues_without_lock(&self) -> bool {
         self.lock_lost_at.is_some_and(|lost| {
             self.write_sent_at.is_some_and(|sent| sent > lost)
@@ -270,31 +274,31 @@ impl ClientAttempt {
         })
     }
 
-    /// Whether it goes on after it has learned that its lock is gone.
+    /// Returns whether the client keeps working after it learns that it has lost the lock.
     pub fn ignores_loss(&self) -> bool {
         self.loss_detected_at.is_some_and(|at| at + Duration::from_millis(50) < self.hold_ended_at)
     }
 
-    /// Finds its turn with the lock, and when it had lost it.
-    pub(crate) fn resolve_tenure(&mut self, turns: &[Tenure]) {
-        let Some(got) = self.acquired_at else {
+    /// Sets `tenure`, `hold_ended_at` and `lock_lost_at` from the run's tenures.
+    pub(crate) fn resolve_tenure(&mut self, tenures: &[Tenure]) {
+        let Some(acquired_at) = self.acquired_at else {
             return;
         };
-        let begun = turns.partition_point(|turn| turn.span.from <= got);
-        self.tenure = turns[..begun].iter().rposition(|turn| turn.client == self.id);
-        let gave_up = self.aborted.map(|(at, _)| at);
-        let ends = [self.crashed_at, gave_up, self.shut_down_at, self.released_at];
+        let started = tenures.partition_point(|tenure| tenure.span.from <= acquired_at);
+        self.tenure = tenures[..started].iter().rposition(|tenure| tenure.client == self.id);
+        let aborted_at = self.aborted.map(|(at, _)| at);
+        let ends = [self.crashed_at, aborted_at, self.shut_down_at, self.released_at];
         self.hold_ended_at = ends.into_iter().flatten().min().unwrap_or(NEVER);
-        let over = self.tenure.map_or(NEVER, |turn| turns[turn].span.to);
-        self.lock_lost_at = (over < self.hold_ended_at).then(|| over.max(got));
+        let tenure_end = self.tenure.map_or(NEVER, |index| tenures[index].span.to);
+        self.lock_lost_at = (tenure_end < self.hold_ended_at).then(|| tenure_end.max(acquired_at));
     }
 }
 
-/// A client that loses the lock by a fault of the service.
+/// A client that loses the lock because of a service fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DisplacedHolder {
-    /// The holder of the lock until then.
+    /// The former holder.
     pub client: ClientId,
-    /// On how many of several servers it still has its key.
+    /// The number of servers that still store the client's key, for a multi-server lock.
     pub servers_left: usize,
 }

@@ -1,7 +1,7 @@
-//! Integration tests of the analysis.
+//! Integration tests for `locksim-analysis`.
 
+mod annotation;
 mod diagnosis;
 mod editor;
 mod explanation;
-mod moments;
 mod run;

@@ -6,16 +6,16 @@ use locksim_params::Keyword;
 use locksim_test_support::{A, at_millis, run_query};
 
 #[test]
-fn a_job_hears_of_a_refusal_at_once_and_of_a_hang_only_at_its_timeout() {
+fn job_is_skipped_immediately_on_refusal_and_after_timeout_on_hang() {
     for service in ServiceKind::KEYWORDS {
         let skipped = |kind| {
-            let link = format!(
+            let query = format!(
                 "service={service}&workload=cron&latency=5&scenario=custom&faults={kind}:service:0:30"
             );
-            Run::of(&run_query(&link).resolved)
+            Run::of(&run_query(&query).resolved)
                 .first_attempt(A)
                 .skipped_at
-                .expect("A skips the first job")
+                .expect("client A should skip the first job")
         };
         assert!(
             skipped("refuse") == at_millis(10) && skipped("outage") >= at_millis(50),

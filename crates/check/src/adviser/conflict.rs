@@ -1,4 +1,4 @@
-//! What to do if no settings meet all needs.
+//! Explains conflicting requirements and finds ways to relax them.
 
 use locksim_model::Duration;
 use locksim_params::{Params, Resolved, ranges};
@@ -8,24 +8,24 @@ use super::requirement::{RequiredValues, Requirement};
 use super::rounding::{round_down, round_up};
 use crate::query::{CheckQuery, RequirementKey};
 
-/// Needs that no settings meet together.
+/// Requirements that no settings can meet together.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Conflict {
-    /// The need that asks for more.
+    /// The requirement that cannot be met.
     pub requirement: Requirement,
-    /// The need that leaves no room for it. `None`: no settings meet `need` at all.
+    /// The requirement that prevents it. `None` if no settings meet `requirement` even on its own.
     pub conflicts_with: Option<Requirement>,
-    /// The same check with milder needs that settings can meet: first with more room, then with less to
-    /// survive.
+    /// Relaxed requirements that can be met: first a longer failover time or period, then lower
+    /// tolerances.
     pub relaxations: Vec<Relaxation>,
 }
 
-/// Milder needs, and the settings for them.
+/// Relaxed requirements and the settings that meet them.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Relaxation {
-    /// The check with those needs, and with the settings as they are now.
+    /// The query with the relaxed requirements and the current settings.
     pub query: CheckQuery,
-    /// The settings that this check proposes.
+    /// The settings proposed for `query`.
     pub lock: Resolved,
 }
 
@@ -36,11 +36,12 @@ impl Relaxation {
 }
 
 impl Conflict {
-    /// `guarded` is the same check with the storage that the advice would propose.
-    pub(super) fn of(query: &CheckQuery, guarded: &CheckQuery) -> Conflict {
-        let mut conflict = Conflict::find(guarded);
-        for way in &mut conflict.relaxations {
-            way.query.lock = Params { every: way.query.lock.every, ..query.lock };
+    /// Finds the conflict in `query`. `protected` is the same query with the storage check that the
+    /// adviser would propose.
+    pub(super) fn of(query: &CheckQuery, protected: &CheckQuery) -> Conflict {
+        let mut conflict = Conflict::find(protected);
+        for relaxation in &mut conflict.relaxations {
+            relaxation.query.lock = Params { every: relaxation.query.lock.every, ..query.lock };
         }
         conflict
     }
@@ -50,7 +51,7 @@ impl Conflict {
         if !conflict.relaxations.is_empty() {
             return conflict;
         }
-        // Then the wait is in the way, and something else is too.
+        // Both the failover time and another requirement must be relaxed.
         let requirements =
             query.requirements.with(RequirementKey::FailoverTime, Some(*ranges::FAULT.end()));
         let other = Conflict::find_pairwise(&CheckQuery { requirements, ..*query });
@@ -65,45 +66,51 @@ impl Conflict {
     }
 
     fn find_pairwise(query: &CheckQuery) -> Conflict {
-        let (lock, demand) = (query.run(), RequiredValues::of(query));
-        let closest = closest_settings(lock, demand);
-        let patient = relax_failover_time(query).map(|it| (Requirement::FailoverTime, it));
-        let roomy = patient.or_else(|| Some((Requirement::Period, relax_period(query)?)));
-        let modest = closest.and_then(|it| relax_tolerances(*query, &it));
-        let requirement = match roomy {
-            Some((Requirement::Period, _)) if demand.skew < demand.pause => Requirement::Pause,
+        let (lock, required) = (query.run(), RequiredValues::of(query));
+        let closest = closest_settings(lock, required);
+        let longer_failover = relax_failover_time(query).map(|it| (Requirement::FailoverTime, it));
+        let longer_limit =
+            longer_failover.or_else(|| Some((Requirement::Period, relax_period(query)?)));
+        let lower_tolerances = closest.and_then(|it| relax_tolerances(*query, &it));
+        let requirement = match longer_limit {
+            Some((Requirement::Period, _)) if required.skew < required.pause => Requirement::Pause,
             Some((Requirement::Period, _)) => Requirement::Skew,
-            _ => {
-                closest.and_then(|it| demand.first_unmet(&it)).unwrap_or(Requirement::FailoverTime)
-            }
+            _ => closest
+                .and_then(|it| required.first_unmet(&it))
+                .unwrap_or(Requirement::FailoverTime),
         };
         Conflict {
             requirement,
-            conflicts_with: roomy.map(|(against, _)| against).filter(|it| *it != requirement),
-            relaxations: roomy.map(|(_, it)| it).into_iter().chain(modest).collect(),
+            conflicts_with: longer_limit.map(|(other, _)| other).filter(|it| *it != requirement),
+            relaxations: longer_limit
+                .map(|(_, it)| it)
+                .into_iter()
+                .chain(lower_tolerances)
+                .collect(),
         }
     }
 }
 
-/// The settings within the wait whose worst need comes closest to being met.
-fn closest_settings(lock: Resolved, demand: RequiredValues) -> Option<Resolved> {
+/// Returns the settings within the failover time that minimize the largest relative shortfall.
+fn closest_settings(lock: Resolved, required: RequiredValues) -> Option<Resolved> {
     let shortfall = |it: &Resolved| {
-        let pairs = demand.durations().into_iter().zip(demand.achieved_by(it, demand).durations());
-        let percent = |(wanted, got): (Duration, Duration)| {
-            100 - (got.as_millis() * 100).checked_div(wanted.as_millis()).unwrap_or(100)
+        let pairs =
+            required.durations().into_iter().zip(required.achieved_by(it, required).durations());
+        let percent = |(target, achieved): (Duration, Duration)| {
+            100 - (achieved.as_millis() * 100).checked_div(target.as_millis()).unwrap_or(100)
         };
         pairs.map(percent).max()
     };
-    candidates_within_failover_time(lock, demand, false)
+    candidates_within_failover_time(lock, required, false)
         .min_by_key(shortfall)
-        .or_else(|| candidates_within_failover_time(lock, demand, true).next())
+        .or_else(|| candidates_within_failover_time(lock, required, true).next())
 }
 
 pub(super) fn relax_failover_time(query: &CheckQuery) -> Option<Relaxation> {
-    let wait = min_failover_time(&query.run(), RequiredValues::of(query))?;
-    let wait = Some(round_up(wait)).filter(|it| ranges::FAULT.contains(it))?;
+    let failover_time = min_failover_time(&query.run(), RequiredValues::of(query))?;
+    let failover_time = Some(round_up(failover_time)).filter(|it| ranges::FAULT.contains(it))?;
     Relaxation::of(CheckQuery {
-        requirements: query.requirements.with(RequirementKey::FailoverTime, Some(wait)),
+        requirements: query.requirements.with(RequirementKey::FailoverTime, Some(failover_time)),
         ..*query
     })
 }
@@ -116,24 +123,24 @@ fn relax_period(query: &CheckQuery) -> Option<Relaxation> {
         .then(|| Relaxation::of(CheckQuery { lock: Params { every, ..query.lock }, ..*query }))?
 }
 
-/// Lowers each need that some settings do not meet to what they achieve.
+/// Lowers each requirement that `lock` fails to the value that `lock` achieves.
 fn relax_tolerances(mut query: CheckQuery, lock: &Resolved) -> Option<Relaxation> {
     let work = query.requirements.work;
     for _ in RequirementKey::ALL {
-        let demand = RequiredValues::of(&query);
-        let Some(need) = demand.first_unmet(lock) else { break };
-        let limit = demand.measure(need, lock).limit.duration.unwrap_or_default();
-        // Work and skew leave room for the freeze, as far as they can.
-        let shared = if matches!(need, Requirement::Work | Requirement::Skew) {
-            demand.pause.min(limit / 2)
+        let required = RequiredValues::of(&query);
+        let Some(unmet) = required.first_unmet(lock) else { break };
+        let limit = required.measure(unmet, lock).limit.duration.unwrap_or_default();
+        // Reserve part of the work or skew limit for the pause, up to half of it.
+        let reserved = if matches!(unmet, Requirement::Work | Requirement::Skew) {
+            required.pause.min(limit / 2)
         } else {
             Duration::ZERO
         };
-        let length = need.key().filter(|it| *it != RequirementKey::FailoverTime)?;
+        let key = unmet.key().filter(|it| *it != RequirementKey::FailoverTime)?;
         query.requirements =
-            query.requirements.with(length, Some(round_down(limit.saturating_sub(shared))));
+            query.requirements.with(key, Some(round_down(limit.saturating_sub(reserved))));
     }
-    // No work is no way out.
+    // Reducing the work to zero is not a useful relaxation.
     Relaxation::of(query).filter(|_| {
         query.requirements.work == work || query.requirements.work != Some(Duration::ZERO)
     })

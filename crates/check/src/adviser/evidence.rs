@@ -1,4 +1,5 @@
-//! The runs that an answer shows: one fault with the present and the proposed settings, and what is left.
+//! The runs shown in a report: one fault with the current and the proposed settings, and the
+//! residual risks.
 
 use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, leader_overlap, with_skew};
 use locksim_model::{
@@ -11,12 +12,12 @@ use locksim_view::Resource;
 use super::requirement::{Finding, RequiredValues, Requirement, loses_lock_when_refused};
 use crate::query::{CheckQuery, with_scenario_of};
 
-/// How many random waits of the next leader are tried, for a run that shows two leaders.
+/// The number of seeds to try when searching for the longest overlap of two leaders.
 const OVERLAP_SEED_COUNT: u32 = 24;
 
-/// A run that supports a statement of the answer.
+/// A run that supports a claim in the report.
 #[derive(Clone, Copy, PartialEq, Debug)]
-#[expect(clippy::large_enum_variant, reason = "an answer has only a few, and most have a URL")]
+#[expect(clippy::large_enum_variant, reason = "a report has only a few, and most have a URL")]
 pub enum Evidence {
     /// A run that a URL can express.
     WithUrl(Resolved),
@@ -29,7 +30,7 @@ impl Evidence {
         base.reproduce(&witness).map_or(Evidence::WithoutUrl(witness), Evidence::WithUrl)
     }
 
-    /// Returns the run.
+    /// Returns the run's setup.
     pub fn setup(&self) -> &Setup {
         match self {
             Evidence::WithUrl(run) => run.setup(),
@@ -46,43 +47,47 @@ impl Evidence {
     }
 }
 
-/// The run in which a need is put to the test, at the worst moment for these settings.
-pub fn worst_case_run(need: Requirement, lock: &Resolved, demand: RequiredValues) -> Evidence {
-    let base = demand.base_run(lock);
+/// Returns the run that tests `requirement` with the worst-case timing for these settings.
+pub fn worst_case_run(
+    requirement: Requirement,
+    lock: &Resolved,
+    required: RequiredValues,
+) -> Evidence {
+    let base = required.base_run(lock);
     let (run, workload) = (*base.setup(), base.setup().workload);
     let work = run.max_work_duration();
-    let witness = || demand.measure(need, lock).limit.witness;
+    let witness = || required.measure(requirement, lock).limit.witness;
     let disrupted = |disruption, duration| {
         let worst = ToleranceSearch::new(&run, disruption).worst_injection().to_setup(duration);
-        // The limits let a leader write rarely, since that saves steps.
+        // The limit search makes a leader write rarely to save steps, so restore its clients.
         match workload.kind().is_leader() {
             true => worst.map_clients(|id, it| ClientSetup { start: it.start, ..run.clients[id] }),
             false => worst,
         }
     };
     let crash = || base.edit(|params| params.scenario = Scenario::Crash);
-    let setup = match need {
+    let setup = match requirement {
         Requirement::Work if run.profile().is_pooled() => witness().with_work(work),
-        // A timer that fires during the work finds the lock free, if the lease has expired by then.
+        // A timer that fires during the work finds the lock free if the lease has already expired.
         Requirement::Work if let Some(period) = workload.period() => {
             let skew = (run.profile().finite_lease() + work) / 2;
-            let usual = run.clients[ClientId::B].start.since(run.clients[ClientId::A].start);
-            with_skew(&run, if skew < period { skew } else { usual }).with_work(work)
+            let default_skew = run.clients[ClientId::B].start.since(run.clients[ClientId::A].start);
+            with_skew(&run, if skew < period { skew } else { default_skew }).with_work(work)
         }
         Requirement::Attempts if Outcome::of(run).dropped.is_empty() => {
             return Evidence::WithUrl(crash());
         }
         Requirement::LibraryRules | Requirement::Work | Requirement::Attempts => run,
         Requirement::Period => witness().with_work(work.min(workload.min_hold() / 4)),
-        Requirement::Skew => with_skew(&run, demand.skew).with_work(work.min(demand.skew / 2)),
+        Requirement::Skew => with_skew(&run, required.skew).with_work(work.min(required.skew / 2)),
         Requirement::Pause => {
-            let late = demand.with_paused_timer(&run, demand.pause);
+            let late = required.with_paused_timer(&run, required.pause);
             let is_too_late = workload.kind().is_scheduled() && Outcome::of(late).duplicates > 0;
-            if is_too_late { late } else { disrupted(Disruption::Pause, demand.pause) }
+            if is_too_late { late } else { disrupted(Disruption::Pause, required.pause) }
         }
         Requirement::Outage => {
-            let form = witness().faults.first().and_then(|it| OutageMode::from_kind(it.kind));
-            disrupted(Disruption::Outage(form.unwrap_or(OutageMode::Hang)), demand.outage)
+            let mode = witness().faults.first().and_then(|it| OutageMode::from_kind(it.kind));
+            disrupted(Disruption::Outage(mode.unwrap_or(OutageMode::Hang)), required.outage)
         }
         Requirement::FailoverTime if run.profile().has_lease() => {
             return Evidence::WithUrl(crash().edit(|params| params.tries = None));
@@ -93,29 +98,30 @@ pub fn worst_case_run(need: Requirement, lock: &Resolved, demand: RequiredValues
     Evidence::of(&base, setup)
 }
 
-/// The same cut, with the waits of the next leader that make the two overlap most.
+/// Returns `run` with the seed that maximizes the overlap of the two leaders.
 fn with_max_leader_overlap(run: Setup) -> Setup {
     let seeds = 0..if run.is_random() { OVERLAP_SEED_COUNT } else { 1 };
     let runs = seeds.map(|seed| Setup { seed, ..run });
     runs.max_by_key(|it| Outcome::of(*it).work_overlap).unwrap_or(run)
 }
 
-/// The same events with other settings.
+/// Returns the scenario of `run` with the lock settings of `query`.
 pub fn replay_with_settings(run: &Resolved, query: &CheckQuery) -> Resolved {
     let run = run.params();
     let lock = if run.workload == query.lock.workload { query.run() } else { query.update_run() };
-    // A trial can have its own clients and network, and waiters that never give up.
+    // Keep the run's own clients, network settings and unlimited attempts.
     let Params { clients, latency, jitter, .. } = *run;
     let tries = run.tries.and(lock.params().tries);
     Params { clients, latency, jitter, tries, ..with_scenario_of(*lock.params(), run) }.resolve()
 }
 
-/// The run without a fault in which a check at the storage can show what it does. Only an update reads data.
+/// Returns the fault-free run in which to demonstrate the storage check. It is usually an update,
+/// because no other workload reads data.
 fn protection_base_run(query: &CheckQuery) -> Resolved {
-    let sends = query.protected_resource() == Resource::Effect
+    let sends_effect = query.protected_resource() == Resource::Effect
         && query.lock.workload.is_scheduled()
         && !query.lock.once;
-    if sends
+    if sends_effect
         || query.lock.storage == StorageCheckKind::IdempotencyKey
             && query.protected_resource() == Resource::Data
     {
@@ -125,35 +131,36 @@ fn protection_base_run(query: &CheckQuery) -> Resolved {
     }
 }
 
-/// Whether what the lock guards is safe, with a run in which one fault would harm it without a check.
+/// Checks whether the resource is protected. The witness has a single fault that would cause a
+/// violation without a storage check.
 pub fn measure_protection(query: &CheckQuery) -> Finding {
     let (run, is_met) = (protection_base_run(query), query.is_protected());
-    let own = *run.setup();
-    let exposed = if is_met { Setup { check: StorageCheck::Unchecked, ..own } } else { own };
-    let loss = DataLoss::of(&exposed).witness();
-    Finding::pass_fail(is_met, run, Setup { check: own.check, ..loss.unwrap_or(own) })
+    let setup = *run.setup();
+    let unchecked = if is_met { Setup { check: StorageCheck::Unchecked, ..setup } } else { setup };
+    let loss = DataLoss::of(&unchecked).witness();
+    Finding::pass_fail(is_met, run, Setup { check: setup.check, ..loss.unwrap_or(setup) })
 }
 
-/// Something that can go wrong though all needs are met.
+/// A failure that remains possible even though all requirements are met.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Risk {
-    /// Work that hangs keeps the lock for ever.
+    /// Hung work holds the lock forever.
     Hang,
-    /// A holder that is cut off works on without its lock.
+    /// A partitioned holder keeps working after it has lost the lock.
     WorkAfterLeaseLoss,
-    /// A leader that is cut off stops so much too late.
+    /// A partitioned leader steps down this long after its lock becomes free.
     LateStepDown(Duration),
-    /// A leader stops when its requests are refused.
+    /// A leader steps down when its requests are refused.
     StepDownOnDisconnect,
-    /// The service loses a lock when it restarts.
+    /// The service loses the lock when it restarts.
     LockLostOnRestart,
-    /// A job is skipped while the one before still runs.
+    /// A job is skipped because the previous one is still running.
     SkippedJobs,
 }
 
-/// The risks of a lock, each with a run that shows it.
-pub fn residual_risks(lock: &Resolved, demand: RequiredValues) -> Vec<(Risk, Evidence)> {
-    let base = demand.base_run(lock).edit(|params| params.storage = StorageCheckKind::Unchecked);
+/// Returns the residual risks of `lock`, each with a run that demonstrates it.
+pub fn residual_risks(lock: &Resolved, required: RequiredValues) -> Vec<(Risk, Evidence)> {
+    let base = required.base_run(lock).edit(|params| params.storage = StorageCheckKind::Unchecked);
     let (run, profile, workload) = (base.setup(), base.setup().profile(), base.setup().workload);
     let with = |scenario, pause| Params { scenario, pause, ..*base.params() };
     let short = Duration::from_secs(1);
@@ -163,7 +170,7 @@ pub fn residual_risks(lock: &Resolved, demand: RequiredValues) -> Vec<(Risk, Evi
         work: work.max(short * 3),
         ..with(Scenario::Outage, short)
     };
-    let kept_for_ever = [Property::Stuck, Property::MissedJob];
+    let blocked = [Property::Stuck, Property::MissedJob];
     let lost = [
         Property::LostUpdate,
         Property::Duplicate,
@@ -171,12 +178,12 @@ pub fn residual_risks(lock: &Resolved, demand: RequiredValues) -> Vec<(Risk, Evi
         Property::LeaseOverlap,
         Property::LateWrite,
     ];
-    let tried: [(Risk, bool, Params, &[Property]); 5] = [
+    let candidates: [(Risk, bool, Params, &[Property]); 5] = [
         (
             Risk::Hang,
             run.has_renewals() || !profile.expires(),
             Params { tries: None, ..with(Scenario::Hang, short) },
-            &kept_for_ever,
+            &blocked,
         ),
         (
             Risk::WorkAfterLeaseLoss,
@@ -203,23 +210,24 @@ pub fn residual_risks(lock: &Resolved, demand: RequiredValues) -> Vec<(Risk, Evi
             &[Property::MissedJob],
         ),
     ];
-    let shown =
-        tried.into_iter().filter(|(_, may, ..)| *may).filter_map(|(risk, _, run, harms)| {
+    let confirmed = candidates.into_iter().filter(|(_, applies, ..)| *applies).filter_map(
+        |(risk, _, run, violations)| {
             let run = run.resolve();
             let outcome = Outcome::of(*run.setup());
-            harms
+            violations
                 .iter()
                 .any(|it| it.occurred_in(&outcome))
                 .then_some((risk, Evidence::WithUrl(run)))
-        });
+        },
+    );
     let overlap = workload.kind().is_leader().then(|| leader_overlap(run)).and_then(|it| {
         let duration = it.duration.ok().filter(|it| !it.is_zero())?;
         Some((Risk::LateStepDown(duration), Evidence::of(&base, it.witness.with_work(work))))
     });
-    shown.chain(overlap).collect()
+    confirmed.chain(overlap).collect()
 }
 
-/// The same run, in which B asks when the servers are back. A job tries only once.
+/// Delays B's timer until after the outage, because a job makes only one attempt.
 fn with_timer_after_outage(run: Params) -> Params {
     if run.workload.is_scheduled() {
         Params { starts: run.starts.with(ClientId::B, run.pause * 2), ..run }

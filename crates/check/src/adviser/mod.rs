@@ -1,15 +1,16 @@
-//! Holds a lock against the needs of its owner, and proposes settings.
+//! Checks a lock against the user's requirements and proposes settings.
 //!
-//! Settings *meet* the needs if they pass each [`Requirement`] at the worst moment. They *have a margin* if they
-//! also meet 1.5 times the work, freeze, skew and outage. The page of the check, `locksim check`, the page of
-//! symptoms and the button below a run all get their numbers here.
+//! Settings *meet* the requirements if they pass each [`Requirement`] with worst-case timing. They
+//! *have a margin* if they also pass with 1.5 times the work, pause, skew and outage. The checker
+//! page, `locksim check`, the symptoms page and the next-step button all take their numbers from
+//! this module.
 //!
 //! ```
 //! use locksim_check::adviser::{Verdict, advise};
 //! use locksim_check::query::CheckQuery;
 //!
 //! let (query, _) = CheckQuery::parse("library=redis-py&lease=30&work=40&protects=work");
-//! let proposed = advise(&query).proposed.expect("the needs do not conflict");
+//! let proposed = advise(&query).proposed.expect("the requirements do not conflict");
 //! assert_eq!(proposed.print(), "library=redis-py&lease=70&work=40&protects=work");
 //! assert_eq!(advise(&proposed).verdict(), Verdict::Keep);
 //! ```
@@ -35,94 +36,97 @@ pub use requirement::{Finding, Requirement, loses_lock_when_refused};
 use crate::query::{CheckQuery, Setting, relevant_settings};
 
 keyword_enum! {
-    /// What to do, the mildest first.
+    /// The checker's conclusion, ordered by increasing severity.
     Verdict {
-        /// The settings can stay.
+        /// The current settings need no change.
         Keep = "keep",
-        /// Other settings are better.
+        /// The checker proposes different settings.
         Change = "change",
-        /// No settings meet all needs.
+        /// No settings meet all requirements.
         Conflict = "conflict",
     }
 }
 
-/// The answer of the check.
+/// The result of checking a lock.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Advice {
-    /// What was asked.
+    /// The query that was checked.
     pub query: CheckQuery,
-    /// The same with the settings to use. `None` if the needs conflict.
+    /// The query with the proposed settings, or `None` if the requirements conflict.
     pub proposed: Option<CheckQuery>,
-    /// Why there are no such settings.
+    /// The conflicting requirements, if there is no proposal.
     pub conflict: Option<Conflict>,
-    /// What the answer is about.
+    /// The main reason for the verdict.
     pub reason: Reason,
-    /// Each need that counts for this lock.
+    /// One assessment for each requirement that applies to this lock.
     pub assessments: Vec<Assessment>,
-    /// Whether the proposed settings have the whole margin.
+    /// Whether the proposed settings have the full margin.
     pub has_margin: bool,
-    /// A run that shows the reason.
+    /// A run that demonstrates `reason`.
     pub evidence: Evidence,
-    /// The same events with the proposed settings, if those are others and the trial has a URL.
+    /// The evidence replayed with the proposed settings. `None` if no change is proposed or the
+    /// evidence has no URL.
     pub proposed_run: Option<Resolved>,
-    /// Whether a check protects what the lock guards. `None` if that is only work.
+    /// Whether a storage check protects the resource. `None` if the lock only prevents duplicate
+    /// work.
     pub protection: Option<ProtectionAssessment>,
-    /// What can still go wrong with the proposed settings, each with a run that shows it.
+    /// The risks that remain with the proposed settings, each with a run that demonstrates it.
     pub risks: Vec<(Risk, Evidence)>,
 }
 
-/// The most important thing to say about the present settings.
+/// The most important finding about the current settings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Reason {
-    /// They do not meet a need.
+    /// The settings fail this requirement.
     Unmet(Requirement),
-    /// They meet all, but no check at the storage protects what they guard.
+    /// All requirements are met, but no storage check protects the resource.
     Unprotected,
-    /// They meet all, but this one could have more margin.
+    /// All requirements are met, but other settings give this requirement more margin.
     LowMargin(Requirement),
-    /// Nothing is better.
+    /// All requirements are met, and no better settings were found.
     AllMet,
 }
 
-/// One need, with the present and the proposed settings.
+/// The findings for one requirement, with the current and the proposed settings.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Assessment {
-    /// Which need it is.
+    /// The requirement being assessed.
     pub requirement: Requirement,
-    /// With the present settings.
+    /// The finding for the current settings.
     pub current: Finding,
-    /// With the proposed ones.
+    /// The finding for the proposed settings, or `None` if the requirements conflict.
     pub proposed: Option<Finding>,
 }
 
-/// Whether one fault can harm what the lock guards. The run of each finding has such a fault.
+/// Whether the protected resource is safe from a single fault. Each finding's witness injects such
+/// a fault.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ProtectionAssessment {
-    /// With the present settings.
+    /// The finding for the current settings.
     pub current: Finding,
-    /// With the proposed ones.
+    /// The finding for the proposed settings, or `None` if the requirements conflict.
     pub proposed: Option<Finding>,
 }
 
-/// Checks a lock. Missing work counts as none: see [`CheckQuery::is_work_missing`].
+/// Checks a lock. A missing work duration counts as zero; see [`CheckQuery::is_work_missing`].
 pub fn advise(query: &CheckQuery) -> Advice {
-    let (now, demand, guarded) =
+    let (run, required, protected) =
         (&query.run(), RequiredValues::of(query), with_storage_check(query));
     let proposed =
-        propose(&guarded.run(), demand).map(|it| with_settings_from(guarded, it.params()));
+        propose(&protected.run(), required).map(|it| with_settings_from(protected, it.params()));
     let changed = proposed.filter(|it| it != query);
-    let row = |&requirement: &Requirement| {
-        let finding = demand.measure(requirement, now);
+    let assess = |&requirement: &Requirement| {
+        let finding = required.measure(requirement, run);
         Assessment {
             requirement,
             current: finding,
             proposed: changed
-                .map(|it| demand.measure(requirement, &it.run()))
+                .map(|it| required.measure(requirement, &it.run()))
                 .or(proposed.map(|_| finding)),
         }
     };
     let assessments: Vec<Assessment> =
-        Requirement::ALL.iter().filter(|it| it.applies_to(now.setup())).map(row).collect();
+        Requirement::ALL.iter().filter(|it| it.applies_to(run.setup())).map(assess).collect();
     let reason = primary_reason(query, &assessments, changed.is_some());
     let protection = (query.protected_resource() != Resource::Work).then(|| {
         let current = evidence::measure_protection(query);
@@ -134,45 +138,48 @@ pub fn advise(query: &CheckQuery) -> Advice {
                 .or(proposed.map(|_| current)),
         }
     });
-    let trial = match (reason, protection) {
-        (Reason::Unmet(need), _) => evidence::worst_case_run(need, now, demand),
-        (Reason::LowMargin(need), _) => {
-            let more = demand.with_margin();
-            evidence::worst_case_run(more.first_unmet(now).unwrap_or(need), now, more)
+    let evidence = match (reason, protection) {
+        (Reason::Unmet(requirement), _) => evidence::worst_case_run(requirement, run, required),
+        (Reason::LowMargin(requirement), _) => {
+            let padded = required.with_margin();
+            evidence::worst_case_run(padded.first_unmet(run).unwrap_or(requirement), run, padded)
         }
-        (Reason::Unprotected, Some(guard)) => guard
+        (Reason::Unprotected, Some(protection)) => protection
             .current
             .witness()
-            .map_or(Evidence::WithoutUrl(guard.current.limit.witness), Evidence::WithUrl),
+            .map_or(Evidence::WithoutUrl(protection.current.limit.witness), Evidence::WithUrl),
         (Reason::Unprotected | Reason::AllMet, _) => {
-            evidence::worst_case_run(Requirement::Pause, now, demand)
+            evidence::worst_case_run(Requirement::Pause, run, required)
         }
     };
-    let proposed_run =
-        changed.zip(trial.resolved()).map(|(it, trial)| evidence::replay_with_settings(trial, &it));
+    let proposed_run = changed
+        .zip(evidence.resolved())
+        .map(|(it, evidence)| evidence::replay_with_settings(evidence, &it));
     Advice {
         query: *query,
-        conflict: proposed.is_none().then(|| Conflict::of(query, &guarded)),
-        has_margin: proposed.is_some_and(|it| has_margin(&it.run(), demand)),
-        risks: proposed.map(|it| evidence::residual_risks(&it.run(), demand)).unwrap_or_default(),
+        conflict: proposed.is_none().then(|| Conflict::of(query, &protected)),
+        has_margin: proposed.is_some_and(|it| has_margin(&it.run(), required)),
+        risks: proposed.map(|it| evidence::residual_risks(&it.run(), required)).unwrap_or_default(),
         proposed,
         reason,
         assessments,
-        evidence: trial,
+        evidence,
         proposed_run,
         protection,
     }
 }
 
-/// A round length with a margin, such as a time limit for some work.
-pub fn round_up_with_margin(length: Duration) -> Duration {
-    rounding::round_up(requirement::with_margin(length))
+/// Adds the margin to `duration` and rounds the result up, for example to derive a timeout from a
+/// work duration.
+pub fn round_up_with_margin(duration: Duration) -> Duration {
+    rounding::round_up(requirement::with_margin(duration))
 }
 
-/// The run with the settings that the check proposes for it. Its storage stays as it is.
+/// Returns `run` with the lock settings that the checker proposes for it. The storage check is left
+/// unchanged.
 pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     let query = CheckQuery::of_run(run);
-    // If the needs conflict, a longer wait is the way out that still survives what happens in the run.
+    // On a conflict, relax the failover time, so that the lock still tolerates the run's faults.
     let lock = propose(&query.run(), RequiredValues::of(&query))
         .or_else(|| Some(conflict::relax_failover_time(&query)?.lock))?;
     let settings = changed_settings(query.run().params(), lock.params());
@@ -181,23 +188,26 @@ pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     }))
 }
 
-/// The same, with a check at the storage that protects what the lock guards.
+/// Returns `query` with a storage check that protects its resource, or unchanged if it is already
+/// protected or no check helps.
 fn with_storage_check(query: &CheckQuery) -> CheckQuery {
     let with = |storage, fence_reads| CheckQuery {
         lock: Params { storage, fence_reads, ..query.lock },
         ..*query
     };
-    let own = query.lock;
+    let current = query.lock;
     let candidates = match query.protected_resource() {
-        Resource::Effect => [Some(with(StorageCheckKind::IdempotencyKey, own.fence_reads)), None],
-        // A lock without a lease is a part of its database.
+        Resource::Effect => {
+            [Some(with(StorageCheckKind::IdempotencyKey, current.fence_reads)), None]
+        }
+        // A lock without a lease lives in a database, so the write can share its transaction.
         Resource::Data | Resource::Work if !query.run().setup().profile().has_lease() => {
-            [Some(with(StorageCheckKind::Transaction, own.fence_reads)), None]
+            [Some(with(StorageCheckKind::Transaction, current.fence_reads)), None]
         }
         Resource::Data | Resource::Work => [
-            (own.storage == StorageCheckKind::Fencing)
+            (current.storage == StorageCheckKind::Fencing)
                 .then(|| with(StorageCheckKind::Fencing, true)),
-            Some(with(StorageCheckKind::Conditional, own.fence_reads)),
+            Some(with(StorageCheckKind::Conditional, current.fence_reads)),
         ],
     };
     [*query]
@@ -207,20 +217,22 @@ fn with_storage_check(query: &CheckQuery) -> CheckQuery {
         .unwrap_or(*query)
 }
 
-/// The check with the settings of a run.
+/// Returns `query` with the lock settings of `run`, keeping its own storage check and work.
 fn with_settings_from(query: CheckQuery, run: &Params) -> CheckQuery {
     let Params { storage, work, .. } = query.lock;
     CheckQuery { lock: Params { storage, work, ..*run }, ..query }
 }
 
-fn primary_reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) -> Reason {
-    // What the owner has said comes before our guesses, and before a fault that is not even needed.
-    let is_minor = |row: &&Assessment| {
-        let is_guess = row.requirement.key().is_some_and(|it| query.requirements.get(it).is_none());
-        match row.requirement {
-            Requirement::Skew => is_guess,
+fn primary_reason(query: &CheckQuery, assessments: &[Assessment], is_changed: bool) -> Reason {
+    // Report explicit requirements first. Default estimates rank lower, and so does a pause or
+    // outage requirement that fails even without the fault.
+    let is_minor = |assessment: &&Assessment| {
+        let is_default =
+            assessment.requirement.key().is_some_and(|it| query.requirements.get(it).is_none());
+        match assessment.requirement {
+            Requirement::Skew => is_default,
             Requirement::Pause | Requirement::Outage => {
-                is_guess || row.current.limit.duration.is_err()
+                is_default || assessment.current.limit.duration.is_err()
             }
             Requirement::LibraryRules
             | Requirement::Work
@@ -230,9 +242,9 @@ fn primary_reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) ->
             | Requirement::Partition => false,
         }
     };
-    let failing = needs.iter().filter(|it| !it.current.is_met).min_by_key(is_minor);
+    let failing = assessments.iter().filter(|it| !it.current.is_met).min_by_key(is_minor);
     match failing {
-        Some(row) => Reason::Unmet(row.requirement),
+        Some(assessment) => Reason::Unmet(assessment.requirement),
         None if !query.is_protected() => Reason::Unprotected,
         None if is_changed => RequiredValues::of(query)
             .first_without_margin(&query.run())
@@ -241,17 +253,17 @@ fn primary_reason(query: &CheckQuery, needs: &[Assessment], is_changed: bool) ->
     }
 }
 
-/// The settings in which two locks differ, under the names of the second one.
+/// Returns the settings that differ between two locks, named as they are in `to`.
 pub fn changed_settings(from: &Params, to: &Params) -> Vec<Setting> {
     let settings = relevant_settings(to);
-    let of_lock = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
-    let keys = [&schema::STORAGE, &schema::FENCE_READS].into_iter().chain(of_lock);
+    let lock_keys = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
+    let keys = [&schema::STORAGE, &schema::FENCE_READS].into_iter().chain(lock_keys);
     let differs = |it: &Setting| it.value(from) != it.value(to);
     keys.map(|key| Setting::of(key, to)).filter(differs).collect()
 }
 
 impl Advice {
-    /// What to do.
+    /// Returns whether to keep the settings, change them, or relax the requirements.
     pub fn verdict(&self) -> Verdict {
         match self.proposed {
             None => Verdict::Conflict,
@@ -260,59 +272,60 @@ impl Advice {
         }
     }
 
-    /// The settings to change. The check at the storage comes first.
+    /// Returns the settings to change, starting with the storage check.
     pub fn changes(&self) -> Vec<Setting> {
         self.proposed.map(|it| changed_settings(&self.query.lock, &it.lock)).unwrap_or_default()
     }
 
-    /// The lock with the remedies that cost nothing, and the settings that those change. The proposal has them
-    /// already, unless its lock is kept.
+    /// Returns the lock with all cost-free remedies applied, and the settings that they change. A
+    /// proposal that changes the lock settings already includes these remedies.
     pub fn free_remedies(&self) -> (Resolved, Vec<Setting>) {
         let lock = self.proposed.unwrap_or(self.query).run();
         let safest = remedies::with_free_remedies(&lock);
         (safest, changed_settings(lock.params(), safest.params()))
     }
 
-    /// The events of a run, with the proposed settings. `None` if the needs conflict.
+    /// Replays `run` with the proposed settings. Returns `None` if the requirements conflict.
     pub fn replay(&self, run: &Resolved) -> Option<Resolved> {
         self.proposed.map(|it| evidence::replay_with_settings(run, &it))
     }
 
-    /// The row of a need, if that counts for this lock.
-    pub fn assessment(&self, need: Requirement) -> Option<&Assessment> {
-        self.assessments.iter().find(|it| it.requirement == need)
+    /// Returns the assessment of `requirement`, or `None` if it does not apply to this lock.
+    pub fn assessment(&self, requirement: Requirement) -> Option<&Assessment> {
+        self.assessments.iter().find(|it| it.requirement == requirement)
     }
 }
 
-/// What one lease achieves.
+/// The pause tolerance and failover time that result from one lease duration.
 #[derive(Clone, Copy, PartialEq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct LeaseTradeoff {
-    /// The lease, in milliseconds.
+    /// The lease duration, in milliseconds.
     pub lease_ms: u64,
-    /// The longest freeze that does not cost the lock, in milliseconds.
+    /// The longest pause that the holder survives without losing the lock, in milliseconds.
     pub pause_tolerance_ms: u64,
-    /// The longest wait after a crash, in milliseconds.
+    /// The worst-case failover time after a crash, in milliseconds.
     pub failover_time_ms: u64,
 }
 
-/// The limits with other leases, up to twice that of the lock. A deadline keeps its share of the lease.
+/// Returns the trade-offs for leases up to twice the current one. A renewal deadline is scaled
+/// along with the lease.
 pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
     const POINT_COUNT: u64 = 8;
-    let (lock, demand) = (query.run(), RequiredValues::of(query));
-    let Some(own) = lock.setup().granted_lease().finite() else { return Vec::new() };
+    let (lock, required) = (query.run(), RequiredValues::of(query));
+    let Some(current) = lock.setup().granted_lease().finite() else { return Vec::new() };
     let with = |point| {
-        let scaled = |length: Duration| length * 2 * point / POINT_COUNT;
+        let scaled = |duration: Duration| duration * 2 * point / POINT_COUNT;
         let lock = lock.edit(|it| it.deadline = lock.setup().renewal_deadline().map(scaled));
-        sizing::with_lease(&lock, scaled(own).max(Duration::from_secs(1)))
+        sizing::with_lease(&lock, scaled(current).max(Duration::from_secs(1)))
     };
     let point = |lock: Resolved| {
         Some(LeaseTradeoff {
             lease_ms: lock.setup().granted_lease().as_millis(),
-            pause_tolerance_ms: pause_tolerance(demand.base_run(&lock).setup())
+            pause_tolerance_ms: pause_tolerance(required.base_run(&lock).setup())
                 .duration
                 .unwrap_or_default()
                 .as_millis(),
-            failover_time_ms: demand
+            failover_time_ms: required
                 .measure(Requirement::FailoverTime, &lock)
                 .limit
                 .duration

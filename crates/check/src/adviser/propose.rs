@@ -1,8 +1,10 @@
-//! Finds settings for a demand. Each candidate is run, and no formula decides about it.
+//! Searches for settings that meet the requirements. Candidates are evaluated by running the model,
+//! not by a formula.
 //!
-//! Settings with a margin stay. Otherwise the remedies that need no lease come first. Then each way to
-//! renew gets the shortest round lengths that have a margin. If the wait leaves no room for those, it gets
-//! the longest that the wait allows.
+//! Settings that have a margin are kept. Otherwise, the search applies the lease-independent
+//! remedies and then, for each renewal mode, looks for the shortest round durations that have a
+//! margin. If the required failover time rules those out, it uses the longest durations that the
+//! failover time allows.
 
 use locksim_model::Duration;
 use locksim_params::{Resolved, schema};
@@ -15,19 +17,21 @@ use super::sizing::{
 };
 use crate::query::is_configurable;
 
-/// The settings to use. They are the lock's own if nothing is better. `None`: no settings meet the demand.
-pub fn propose(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
+/// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no settings
+/// meet the requirements.
+pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let mut best = *lock;
-    // Each round gains some margin. So the last settings are the answer for themselves too.
-    while !has_margin(&best, demand) {
-        let mut ways = renewal_candidates(with_basic_remedies(&best, demand));
-        if let Some(ample) = ways.find_map(|it| shortest_with_margin(&it, demand)) {
-            return Some(ample);
+    // Each iteration gains margin, so the result is a fixed point: checking it again changes
+    // nothing.
+    while !has_margin(&best, required) {
+        let mut modes = renewal_candidates(with_basic_remedies(&best, required));
+        if let Some(sufficient) = modes.find_map(|it| shortest_with_margin(&it, required)) {
+            return Some(sufficient);
         }
-        let is_met = demand.is_met_by(&best);
-        let mut candidates = candidates_within_failover_time(best, demand, !is_met)
-            .filter(|it| demand.is_met_by(it));
-        match candidates.find(|it| !is_met || has_more_margin(it, &best, demand)) {
+        let is_met = required.is_met_by(&best);
+        let mut candidates = candidates_within_failover_time(best, required, !is_met)
+            .filter(|it| required.is_met_by(it));
+        match candidates.find(|it| !is_met || has_more_margin(it, &best, required)) {
             Some(next) => best = next,
             None => return is_met.then_some(best),
         }
@@ -35,63 +39,65 @@ pub fn propose(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
     Some(best)
 }
 
-/// Whether settings meet a demand, and also half as much again.
-pub fn has_margin(lock: &Resolved, demand: RequiredValues) -> bool {
-    demand.with_margin().is_met_by(lock) && demand.is_met_by(lock)
+/// Returns whether `lock` meets the requirements both as given and with the 50% margin.
+pub fn has_margin(lock: &Resolved, required: RequiredValues) -> bool {
+    required.with_margin().is_met_by(lock) && required.is_met_by(lock)
 }
 
-/// The lock with the shortest round lengths that have a margin. They are shorter than its own only if the
-/// wait demands that.
-fn shortest_with_margin(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
-    let fit = |own| {
-        shortest_tolerant_settings(*lock, demand.with_margin(), DurationGrid::coarse, own)
-            .find(|it| has_margin(it, demand))
+/// Returns `lock` with the shortest round durations that have a margin. Durations shrink only if
+/// the failover time requires it.
+fn shortest_with_margin(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    let fit = |policy| {
+        shortest_tolerant_settings(*lock, required.with_margin(), DurationGrid::coarse, policy)
+            .find(|it| has_margin(it, required))
     };
-    let can_keep = lock.params().lease.finite().is_some() && demand.meets_failover_time(lock);
+    let can_keep = lock.params().lease.finite().is_some() && required.meets_failover_time(lock);
     can_keep
         .then(|| fit(ResizePolicy::GrowOnly))
         .flatten()
         .or_else(|| fit(ResizePolicy::AllowShrink))
 }
 
-/// For each way to renew, the settings that survive most within the wait. If `tries_all`, those follow
-/// with remedies that few people want.
+/// Returns, for each renewal mode, the most tolerant settings within the required failover time.
+/// With `include_last_resorts`, candidates that use less desirable remedies follow.
 pub fn candidates_within_failover_time(
-    own: Resolved,
-    demand: RequiredValues,
-    tries_all: bool,
+    current: Resolved,
+    required: RequiredValues,
+    include_last_resorts: bool,
 ) -> impl Iterator<Item = Resolved> {
-    let lock = with_basic_remedies(&own, demand);
-    // A leader that goes by its clock can stop at the first trouble. A deadline is more patient.
-    let patient = (own.params().abort_on_lease_loss != lock.params().abort_on_lease_loss
+    let lock = with_basic_remedies(&current, required);
+    // A leader that aborts on its local clock may step down at the first disruption. A renewal
+    // deadline tolerates more.
+    let with_deadline = (current.params().abort_on_lease_loss != lock.params().abort_on_lease_loss
         && is_configurable(lock.params(), &schema::DEADLINE))
     .then(|| lock.edit(|it| (it.abort_on_lease_loss, it.deadline) = (false, Some(SECOND))));
-    let others = patient
+    let others = with_deadline
         .into_iter()
         .chain(faster_failover_candidates(lock))
-        .filter(move |_| tries_all)
+        .filter(move |_| include_last_resorts)
         .flat_map(renewal_candidates);
     renewal_candidates(lock)
         .chain(others)
-        .filter_map(move |it| longest_within_failover_time(&it, demand))
+        .filter_map(move |it| longest_within_failover_time(&it, required))
 }
 
-/// The shortest wait after a crash that leaves the whole margin, or else that of any settings for the demand.
-pub fn min_failover_time(lock: &Resolved, demand: RequiredValues) -> Option<Duration> {
-    let patient = RequiredValues { failover_time: None, ..demand };
+/// Returns the shortest failover time that allows the full margin, or failing that, the failover
+/// time of any settings that meet the other requirements.
+pub fn min_failover_time(lock: &Resolved, required: RequiredValues) -> Option<Duration> {
+    let relaxed = RequiredValues { failover_time: None, ..required };
     let shortest = |it| {
         shortest_tolerant_settings(
             it,
-            patient.with_margin(),
+            relaxed.with_margin(),
             DurationGrid::coarse,
             ResizePolicy::AllowShrink,
         )
-        .find(|it| has_margin(it, patient))
+        .find(|it| has_margin(it, relaxed))
     };
-    let wait = |it| patient.measure(Requirement::FailoverTime, &it).limit.duration.ok();
-    let least = renewal_candidates(with_basic_remedies(lock, patient))
+    let failover_time = |it| relaxed.measure(Requirement::FailoverTime, &it).limit.duration.ok();
+    let min = renewal_candidates(with_basic_remedies(lock, relaxed))
         .filter_map(shortest)
-        .filter_map(wait)
+        .filter_map(failover_time)
         .min();
-    least.or_else(|| wait(propose(lock, patient)?))
+    min.or_else(|| failover_time(propose(lock, relaxed)?))
 }

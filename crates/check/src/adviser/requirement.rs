@@ -1,4 +1,5 @@
-//! The needs as numbers, and the runs that decide whether a lock meets them.
+//! The requirements, their required values, and the measurements that decide whether a lock meets
+//! them.
 
 use locksim_model::limits::{
     Disruption, Limit, NoLimit, ToleranceSearch, acquire_timeout, covers, failover_time,
@@ -11,31 +12,31 @@ use locksim_params::{Resolved, keyword_enum, ranges};
 use crate::query::{CheckQuery, RequirementKey};
 
 keyword_enum! {
-    /// Something that settings have to achieve. Its word is its key in JSON.
+    /// A condition that the settings must satisfy. Its keyword is its JSON key.
     Requirement {
-        /// The library accepts them.
+        /// The library accepts the settings.
         LibraryRules = "rules",
-        /// A holder keeps the lock through its work.
+        /// The holder keeps the lock until its work is done.
         Work = "work",
-        /// A waiter has enough tries for its turn to come.
+        /// A waiter has enough attempts to acquire the lock eventually.
         Attempts = "tries",
-        /// The minimum hold of a job ends within its period.
+        /// A job's minimum hold ends within its period.
         Period = "period",
-        /// A late timer does not do a job again.
+        /// Scheduler skew does not make a job run twice.
         Skew = "skew",
-        /// A freeze neither costs the lock, nor makes a timer too late.
+        /// A pause neither loses the lock nor delays a timer enough to repeat a job.
         Pause = "pause",
-        /// An outage does not cost the lock.
+        /// The holder keeps the lock through an outage.
         Outage = "outage",
-        /// The work goes on soon enough after a crash.
+        /// Another client takes over soon enough after a crash.
         FailoverTime = "wait",
-        /// A leader that is cut off stops before the next one leads.
+        /// A partitioned leader steps down before its successor takes over.
         Partition = "cut",
     }
 }
 
 impl Requirement {
-    /// The length in the link that says how much is needed.
+    /// Returns the URL key that sets the required value, if there is one.
     pub fn key(self) -> Option<RequirementKey> {
         match self {
             Requirement::Work => Some(RequirementKey::Work),
@@ -50,12 +51,12 @@ impl Requirement {
         }
     }
 
-    /// Whether its limit is a harm, which has to be short. The others have to be long.
+    /// Returns whether the required value is a maximum rather than a minimum.
     pub fn is_upper_bound(self) -> bool {
         matches!(self, Requirement::FailoverTime | Requirement::Partition)
     }
 
-    /// Whether it counts for a lock.
+    /// Returns whether the requirement applies to `lock`.
     pub(super) fn applies_to(self, lock: &Setup) -> bool {
         let workload = lock.workload.kind();
         match self {
@@ -71,21 +72,23 @@ impl Requirement {
     }
 }
 
-/// How some settings do against one need.
+/// The result of checking one set of settings against one requirement.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Finding {
-    /// How much is needed with them. `None` if it has no length, or if any will do.
+    /// The required value for these settings. `None` if the requirement has no duration or any
+    /// value is acceptable.
     pub required: Option<Duration>,
-    /// Whether they meet it.
+    /// Whether the settings meet the requirement.
     pub is_met: bool,
-    /// What they achieve. A need without a length has `Unbounded` if it is met, and else `Impossible`.
+    /// The limit that the settings achieve. A pass/fail requirement has `Unbounded` if it is met
+    /// and `Impossible` otherwise.
     pub limit: Limit,
-    /// The run from which the witness of the limit is derived.
+    /// The run from which the limit's witness is derived.
     base: Resolved,
 }
 
 impl Finding {
-    /// Returns the finding for a need without a duration.
+    /// Returns the finding for a pass/fail requirement.
     pub(super) fn pass_fail(is_met: bool, base: Resolved, witness: Setup) -> Finding {
         Finding { required: None, is_met, limit: pass_fail_limit(is_met, witness), base }
     }
@@ -100,24 +103,24 @@ fn pass_fail_limit(is_met: bool, witness: Setup) -> Limit {
     Limit { duration: Err(if is_met { NoLimit::Unbounded } else { NoLimit::Impossible }), witness }
 }
 
-/// The lengths that a lock has to cope with. Those that do not count for it are zero.
+/// The durations that a lock must tolerate or achieve. Tolerances that do not apply are zero.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequiredValues {
     pub work: Duration,
     pub pause: Duration,
     pub skew: Duration,
     pub outage: Duration,
-    /// `None`: any wait that ends.
+    /// The maximum failover time. `None` accepts any finite time.
     pub failover_time: Option<Duration>,
 }
 
-/// Half as much again.
-pub fn with_margin(length: Duration) -> Duration {
-    (length * 3 / 2).min(*ranges::FAULT.end())
+/// Adds the 50% margin, capped at the longest supported fault.
+pub fn with_margin(duration: Duration) -> Duration {
+    (duration * 3 / 2).min(*ranges::FAULT.end())
 }
 
-/// The forms of outage in which settings make a difference. A server that restarts without its memory has lost
-/// every lock, and some clients give up when their requests are refused.
+/// Returns the outage modes in which settings make a difference. A server that restarts without its
+/// state loses every lock, and some clients give up the lock when requests are refused.
 fn relevant_outage_modes(lock: &Resolved) -> &'static [OutageMode] {
     match loses_lock_when_refused(lock) {
         true => &[OutageMode::Hang],
@@ -125,7 +128,8 @@ fn relevant_outage_modes(lock: &Resolved) -> &'static [OutageMode] {
     }
 }
 
-/// Whether a holder soon takes its lock for lost if requests are refused, whatever its settings.
+/// Returns whether refused requests quickly make the holder consider its lock lost, regardless of
+/// its settings.
 pub fn loses_lock_when_refused(lock: &Resolved) -> bool {
     let setup = lock.setup();
     let has_deadline =
@@ -139,17 +143,17 @@ pub fn loses_lock_when_refused(lock: &Resolved) -> bool {
 
 impl RequiredValues {
     pub fn of(query: &CheckQuery) -> RequiredValues {
-        let length = |it| query.required_value(it).unwrap_or_default();
+        let value = |it| query.required_value(it).unwrap_or_default();
         RequiredValues {
-            work: length(RequirementKey::Work),
-            pause: length(RequirementKey::Pause),
-            skew: length(RequirementKey::Skew),
-            outage: length(RequirementKey::Outage),
+            work: value(RequirementKey::Work),
+            pause: value(RequirementKey::Pause),
+            skew: value(RequirementKey::Skew),
+            outage: value(RequirementKey::Outage),
             failover_time: query.required_value(RequirementKey::FailoverTime),
         }
     }
 
-    /// Half as much again of all that a lock has to survive.
+    /// Adds the 50% margin to every value except the failover time.
     pub fn with_margin(self) -> RequiredValues {
         RequiredValues {
             work: with_margin(self.work),
@@ -160,24 +164,27 @@ impl RequiredValues {
         }
     }
 
-    /// The first need that a lock does not meet with a margin, if the others have none.
+    /// Returns the first requirement that `lock` fails when the margin is added to that requirement
+    /// alone, or else the first that fails with all margins added.
     pub fn first_without_margin(self, lock: &Resolved) -> Option<Requirement> {
-        let more = self.with_margin();
-        let alone = [
-            (Requirement::Work, RequiredValues { work: more.work, ..self }),
-            (Requirement::Skew, RequiredValues { skew: more.skew, ..self }),
-            (Requirement::Pause, RequiredValues { pause: more.pause, ..self }),
-            (Requirement::Outage, RequiredValues { outage: more.outage, ..self }),
+        let padded = self.with_margin();
+        let one_at_a_time = [
+            (Requirement::Work, RequiredValues { work: padded.work, ..self }),
+            (Requirement::Skew, RequiredValues { skew: padded.skew, ..self }),
+            (Requirement::Pause, RequiredValues { pause: padded.pause, ..self }),
+            (Requirement::Outage, RequiredValues { outage: padded.outage, ..self }),
         ];
-        let tight = alone.into_iter().find(|(_, it)| *it != self && !it.is_met_by(lock));
-        tight.map(|(need, _)| need).or_else(|| more.first_unmet(lock))
+        let tight = one_at_a_time.into_iter().find(|(_, it)| *it != self && !it.is_met_by(lock));
+        tight.map(|(requirement, _)| requirement).or_else(|| padded.first_unmet(lock))
     }
 
-    /// How much of a need is demanded. `None` if it has no length, or if any will do.
-    fn value_for(self, need: Requirement, lock: &Setup) -> Option<Duration> {
-        match need {
+    /// Returns the required value, or `None` if the requirement has no duration or any value is
+    /// acceptable.
+    fn value_for(self, requirement: Requirement, lock: &Setup) -> Option<Duration> {
+        match requirement {
             Requirement::Work => Some(self.work),
-            // After a crash, or an outage that swallows the release, the lock stays for a whole lease.
+            // After a crash, or an outage that drops the release, the lock stays held for a full
+            // lease.
             Requirement::Attempts => {
                 let fault = self.pause.max(lock.profile().finite_lease() + self.outage);
                 Some(self.work * u64::from(lock.clients.count() - 1) + fault)
@@ -191,17 +198,17 @@ impl RequiredValues {
         }
     }
 
-    /// The run of a lock with this work.
+    /// Returns the run of `lock` with the required work duration.
     pub fn base_run(self, lock: &Resolved) -> Resolved {
         let is_leader = lock.setup().workload.kind().is_leader();
         if is_leader { *lock } else { lock.edit(|params| params.work = self.work) }.to_custom()
     }
 
-    /// Checks a lock against one need, at the worst moment.
-    pub fn measure(self, need: Requirement, lock: &Resolved) -> Finding {
+    /// Checks `lock` against one requirement, with worst-case timing.
+    pub fn measure(self, requirement: Requirement, lock: &Resolved) -> Finding {
         let base = self.base_run(lock);
         let run = base.setup();
-        let limit = match need {
+        let limit = match requirement {
             Requirement::LibraryRules => {
                 pass_fail_limit(base.params().rule_violation().is_none(), *run)
             }
@@ -217,111 +224,111 @@ impl RequiredValues {
             Requirement::Pause => self.pause_limit(run),
             Requirement::Outage => {
                 let limits =
-                    relevant_outage_modes(&base).iter().map(|&form| outage_tolerance(run, form));
+                    relevant_outage_modes(&base).iter().map(|&mode| outage_tolerance(run, mode));
                 limits.min_by_key(Limit::rank).unwrap_or(pass_fail_limit(true, *run))
             }
             Requirement::FailoverTime => failover_time(run),
             Requirement::Partition => leader_overlap(run),
         };
-        let required = self.value_for(need, run);
-        let is_met = match (required, need.is_upper_bound()) {
-            (most, true) => limit.duration.is_ok_and(|it| most.is_none_or(|most| it <= most)),
-            (Some(least), false) => covers(limit.duration, least),
+        let required = self.value_for(requirement, run);
+        let is_met = match (required, requirement.is_upper_bound()) {
+            (max, true) => limit.duration.is_ok_and(|it| max.is_none_or(|max| it <= max)),
+            (Some(min), false) => covers(limit.duration, min),
             (None, false) => {
-                need == Requirement::Outage || limit.duration == Err(NoLimit::Unbounded)
+                requirement == Requirement::Outage || limit.duration == Err(NoLimit::Unbounded)
             }
         };
         Finding { required, is_met, limit, base }
     }
 
-    /// A client that is frozen when its timer is due is late too.
+    /// Returns the pause tolerance. For a job, a pause when the timer is due also adds to the skew.
     fn pause_limit(self, run: &Setup) -> Limit {
-        let of_holder = pause_tolerance(run);
-        let Some(Ok(late)) =
+        let holder_limit = pause_tolerance(run);
+        let Some(Ok(max_skew)) =
             run.workload.kind().is_scheduled().then(|| skew_tolerance(run).duration)
         else {
-            return of_holder;
+            return holder_limit;
         };
-        let length = if late < self.skew {
+        let duration = if max_skew < self.skew {
             Err(NoLimit::Impossible)
         } else {
-            Ok(late.saturating_sub(self.skew))
+            Ok(max_skew.saturating_sub(self.skew))
         };
-        let of_timer = Limit {
-            duration: length,
-            witness: self.with_paused_timer(run, length.unwrap_or_default()),
-        };
-        std::cmp::min_by_key(of_holder, of_timer, Limit::rank)
+        let timer_limit =
+            Limit { duration, witness: self.with_paused_timer(run, duration.unwrap_or_default()) };
+        std::cmp::min_by_key(holder_limit, timer_limit, Limit::rank)
     }
 
-    /// The run of a job in which B's timer is late, and B is frozen then.
-    pub fn with_paused_timer(self, run: &Setup, length: Duration) -> Setup {
-        let freeze =
-            Fault::pause(ClientId::B, length).with_start(Start::At(Time::ZERO + self.skew));
+    /// Returns `run` with B's timer late by the required skew, and B paused when the timer is due.
+    pub fn with_paused_timer(self, run: &Setup, duration: Duration) -> Setup {
+        let pause =
+            Fault::pause(ClientId::B, duration).with_start(Start::At(Time::ZERO + self.skew));
         let run = with_skew(run, self.skew);
-        if length.is_zero() { run } else { run.with_faults([freeze]) }
+        if duration.is_zero() { run } else { run.with_faults([pause]) }
     }
 
-    /// The first need that a lock does not meet.
+    /// Returns the first requirement that `lock` does not meet.
     pub fn first_unmet(self, lock: &Resolved) -> Option<Requirement> {
-        let counts = |need: &Requirement| {
-            need.applies_to(lock.setup())
-                && (*need != Requirement::Outage || !self.outage.is_zero())
+        let applies = |requirement: &Requirement| {
+            requirement.applies_to(lock.setup())
+                && (*requirement != Requirement::Outage || !self.outage.is_zero())
         };
         Requirement::ALL
             .iter()
             .copied()
-            .filter(counts)
-            .find(|&need| !self.measure(need, lock).is_met)
+            .filter(applies)
+            .find(|&requirement| !self.measure(requirement, lock).is_met)
     }
 
     pub fn is_met_by(self, lock: &Resolved) -> bool {
         self.is_tolerated_by(lock) && self.first_unmet(lock).is_none()
     }
 
-    /// Whether a holder keeps its lock, by a quick test. It does not try shorter faults, though one can be
-    /// worse if it ends during a reconnect.
+    /// Quickly tests whether the holder keeps the lock through the required pause and outage. The
+    /// test skips shorter faults, although a shorter fault can be worse if it ends during a
+    /// reconnect.
     pub fn is_tolerated_by(self, lock: &Resolved) -> bool {
         let run = *self.base_run(lock).setup();
         let survives =
-            |disruption, length| ToleranceSearch::new(&run, disruption).tolerates(length);
-        let mut forms = relevant_outage_modes(lock).iter().filter(|_| !self.outage.is_zero());
+            |disruption, duration| ToleranceSearch::new(&run, disruption).tolerates(duration);
+        let mut modes = relevant_outage_modes(lock).iter().filter(|_| !self.outage.is_zero());
         !has_too_many_renewals(&run)
             && survives(Disruption::Pause, self.pause)
-            && forms.all(|&form| survives(Disruption::Outage(form), self.outage))
+            && modes.all(|&mode| survives(Disruption::Outage(mode), self.outage))
     }
 
-    /// Whether the work goes on soon enough after a crash.
+    /// Returns whether `lock` meets the required failover time.
     pub fn meets_failover_time(self, lock: &Resolved) -> bool {
         self.measure(Requirement::FailoverTime, lock).is_met
     }
 
-    /// How much of this demand a lock copes with, with the work and the skew of `base`.
+    /// Returns these values, each capped at what `lock` achieves with the work and skew of `base`.
     pub fn achieved_by(self, lock: &Resolved, base: RequiredValues) -> RequiredValues {
-        let reached = |need: Requirement, wanted: Duration| {
-            let counts = need.applies_to(lock.setup()) && !wanted.is_zero();
-            let limit = counts.then(|| base.measure(need, lock).limit.duration);
+        let achieved = |requirement: Requirement, target: Duration| {
+            let applies = requirement.applies_to(lock.setup()) && !target.is_zero();
+            let limit = applies.then(|| base.measure(requirement, lock).limit.duration);
             limit.map_or(
-                wanted,
-                |it| if covers(it, wanted) { wanted } else { it.unwrap_or_default() },
+                target,
+                |it| if covers(it, target) { target } else { it.unwrap_or_default() },
             )
         };
         RequiredValues {
-            work: reached(Requirement::Work, self.work),
-            pause: reached(Requirement::Pause, self.pause),
-            skew: reached(Requirement::Skew, self.skew),
-            outage: reached(Requirement::Outage, self.outage),
+            work: achieved(Requirement::Work, self.work),
+            pause: achieved(Requirement::Pause, self.pause),
+            skew: achieved(Requirement::Skew, self.skew),
+            outage: achieved(Requirement::Outage, self.outage),
             ..self
         }
     }
 
-    /// All that a lock has to survive.
+    /// Returns the work, pause, skew and outage durations.
     pub fn durations(self) -> [Duration; 4] {
         [self.work, self.pause, self.skew, self.outage]
     }
 }
 
-/// Whether the library accepts the settings, and a leader that is cut off stops in time.
+/// Returns whether the library accepts the settings, the renewals are few enough to simulate, and a
+/// partitioned leader steps down in time.
 pub fn is_valid_config(lock: &Resolved) -> bool {
     let setup = lock.setup();
     lock.params().rule_violation().is_none()

@@ -1,4 +1,4 @@
-//! The lengths that advice may have.
+//! The round durations that a proposal may use.
 
 use locksim_model::Duration;
 use locksim_model::limits::last_passing;
@@ -7,10 +7,10 @@ pub const SECOND: Duration = Duration::from_secs(1);
 
 const SECS_PER_HOUR: u64 = 3_600;
 
-/// Up to so many seconds, in steps of so many.
+/// Pairs of (upper bound, step), both in seconds.
 type Scale = &'static [(u64, u64)];
 
-/// The lengths that people write into a configuration.
+/// Durations that people typically write in a configuration file.
 const COARSE_SCALE: Scale = &[
     (20, 1),
     (120, 5),
@@ -21,20 +21,20 @@ const COARSE_SCALE: Scale = &[
     (48 * SECS_PER_HOUR, SECS_PER_HOUR),
 ];
 
-/// For when every second counts.
+/// A finer scale, for when the requirements leave little room.
 const FINE_SCALE: Scale = &[(300, 1), (SECS_PER_HOUR, 10), (48 * SECS_PER_HOUR, 60)];
 
-/// Some lengths, the shortest first.
+/// Candidate durations in ascending order.
 #[derive(Clone)]
 pub struct DurationGrid(Vec<Duration>);
 
 impl DurationGrid {
-    /// The round multiples of a step.
+    /// Returns the multiples of `step` on the coarse scale.
     pub fn coarse(step: Duration) -> DurationGrid {
         DurationGrid::from_scale(COARSE_SCALE, step)
     }
 
-    /// More of them, and less round.
+    /// Returns the multiples of `step` on the fine scale.
     pub fn fine(step: Duration) -> DurationGrid {
         DurationGrid::from_scale(FINE_SCALE, step)
     }
@@ -49,48 +49,49 @@ impl DurationGrid {
         )
     }
 
-    /// This length, and all that are longer.
-    pub fn starting_at(&self, least: Duration) -> DurationGrid {
-        let longer = self.0.iter().copied().filter(|it| *it > least);
-        DurationGrid((!least.is_zero()).then_some(least).into_iter().chain(longer).collect())
+    /// Returns `min` (unless it is zero), followed by all longer durations.
+    pub fn starting_at(&self, min: Duration) -> DurationGrid {
+        let longer = self.0.iter().copied().filter(|it| *it > min);
+        DurationGrid((!min.is_zero()).then_some(min).into_iter().chain(longer).collect())
     }
 
-    /// Those that are not longer than this.
-    pub fn up_to(&self, most: Duration) -> DurationGrid {
-        DurationGrid(self.0.iter().copied().filter(|it| *it <= most).collect())
+    /// Returns the durations up to and including `max`.
+    pub fn up_to(&self, max: Duration) -> DurationGrid {
+        DurationGrid(self.0.iter().copied().filter(|it| *it <= max).collect())
     }
 
-    /// The lengths from the shortest that passes on. All longer ones are taken to pass too.
+    /// Returns the shortest passing duration and all longer ones, which are assumed to pass too.
     pub fn passing_suffix(&self, passes: impl Fn(Duration) -> bool) -> &[Duration] {
         &self.0[self.partition_point(|it| !passes(it))..]
     }
 
-    /// The longest that passes. All shorter ones are taken to pass too.
+    /// Returns the longest passing duration. All shorter ones are assumed to pass too.
     pub fn longest_passing(&self, passes: impl Fn(Duration) -> bool) -> Option<Duration> {
         self.0[..self.partition_point(passes)].last().copied()
     }
 
-    /// For how many lengths at the beginning something holds. Runs with long ones are slow, so it begins
-    /// with the short ones.
-    fn partition_point(&self, holds: impl Fn(Duration) -> bool) -> usize {
-        let holds = |count: u64| self.0.get(count as usize - 1).is_some_and(|it| holds(*it));
+    /// Returns the number of leading durations that satisfy `predicate`. Uses exponential search
+    /// from the short end, because long durations are slow to simulate.
+    fn partition_point(&self, predicate: impl Fn(Duration) -> bool) -> usize {
+        let predicate =
+            |count: u64| self.0.get(count as usize - 1).is_some_and(|it| predicate(*it));
         let mut count = 1;
-        while holds(count) {
+        while predicate(count) {
             count *= 2;
         }
-        last_passing(count / 2, count, holds) as usize
+        last_passing(count / 2, count, predicate) as usize
     }
 }
 
-/// The next round length.
-pub fn round_up(length: Duration) -> Duration {
+/// Rounds up to the coarse scale. Durations beyond the scale are returned unchanged.
+pub fn round_up(duration: Duration) -> Duration {
     let round = DurationGrid::coarse(SECOND);
-    round.passing_suffix(|it| it >= length).first().copied().unwrap_or(length)
+    round.passing_suffix(|it| it >= duration).first().copied().unwrap_or(duration)
 }
 
-/// The longest length that is not above this one, and not too odd. It is zero below a second.
-pub fn round_down(length: Duration) -> Duration {
-    DurationGrid::fine(SECOND).longest_passing(|it| it <= length).unwrap_or_default()
+/// Rounds down to the fine scale. Durations under one second become zero.
+pub fn round_down(duration: Duration) -> Duration {
+    DurationGrid::fine(SECOND).longest_passing(|it| it <= duration).unwrap_or_default()
 }
 
 #[cfg(test)]
@@ -98,13 +99,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_longer_length_is_rounded_more() {
+    fn longer_durations_round_more_coarsely() {
         let seconds = |it| round_up(Duration::from_secs(it)).as_millis() / 1_000;
         assert_eq!([0, 7, 21, 121, 301, 1_808].map(seconds), [1, 7, 25, 130, 360, 2_100]);
     }
 
     #[test]
-    fn a_search_can_find_the_first_or_the_last_length_or_none() {
+    fn search_finds_first_last_or_no_duration() {
         let minutes = DurationGrid::coarse(Duration::from_secs(60));
         assert_eq!(minutes.passing_suffix(|_| true)[0], Duration::from_secs(60));
         assert_eq!(

@@ -1,4 +1,4 @@
-//! Finds the lease and the deadline for one way to use a lock, and the tries that go with them.
+//! Sizes the lease, the renewal deadline and the number of attempts for one renewal mode.
 
 use locksim_model::{Duration, Setup};
 use locksim_params::library::Unit;
@@ -8,62 +8,62 @@ use super::requirement::{RequiredValues, Requirement, is_valid_config};
 use super::rounding::{DurationGrid, SECOND};
 use crate::query::{Setting, is_configurable};
 
-/// How many lengths get the exact test, after the quick one has passed.
+/// The maximum number of candidates that get the exact test after passing the quick one.
 const MAX_EXACT_CHECKS: usize = 6;
 
-/// What becomes of the lengths that a lock has now.
+/// How the search may change a lock's current durations.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum ResizePolicy {
-    /// They can only grow.
+    /// Durations may only grow.
     GrowOnly,
-    /// They can also shrink.
+    /// Durations may grow or shrink.
     AllowShrink,
 }
 
-/// The first few settings that survive a demand by the quick test, the shortest first.
+/// Returns the first few settings that pass the quick tolerance test, shortest first.
 pub fn shortest_tolerant_settings(
     lock: Resolved,
-    demand: RequiredValues,
+    required: RequiredValues,
     scale: fn(Duration) -> DurationGrid,
-    own: ResizePolicy,
+    policy: ResizePolicy,
 ) -> impl Iterator<Item = Resolved> {
-    let lengths = |key: &'static Key, now: Duration| {
-        let least = if own == ResizePolicy::GrowOnly { now } else { Duration::ZERO };
+    let grid = |key: &'static Key, current: Duration| {
+        let min = if policy == ResizePolicy::GrowOnly { current } else { Duration::ZERO };
         let step = Setting::of(key, lock.params()).step();
-        scale(step).starting_at(least).up_to(max_useful_lease(lock.setup(), demand))
+        scale(step).starting_at(min).up_to(max_useful_lease(lock.setup(), required))
     };
-    // The deadline comes first, with a lease that is too long to be in its way.
-    let deadline = configurable_deadline(&lock).and_then(|now| {
+    // Size the deadline first, with a lease long enough not to constrain it.
+    let deadline = configurable_deadline(&lock).and_then(|current| {
         let passes = |it| {
             let lease = (it + lock.setup().nominal_interval(it)) * 2 + SECOND * 20;
-            let ample = with_lease(&with_deadline(&lock, it), lease);
-            ample.params().rule_violation().is_none() && demand.is_tolerated_by(&ample)
+            let candidate = with_lease(&with_deadline(&lock, it), lease);
+            candidate.params().rule_violation().is_none() && required.is_tolerated_by(&candidate)
         };
-        lengths(&schema::DEADLINE, now).passing_suffix(passes).first().copied()
+        grid(&schema::DEADLINE, current).passing_suffix(passes).first().copied()
     });
     let lock = deadline.map_or(lock, |it| with_deadline(&lock, it));
     let (profile, requested) = (lock.setup().profile(), lock.params().lease);
     let leases = match profile.has_lease() {
-        true => lengths(
-            &schema::LEASE,
-            profile.granted_lease.min(requested).finite().unwrap_or_default(),
-        ),
-        // Nothing in the model speaks for a short keepalive, so only the wait may shorten it.
+        true => {
+            grid(&schema::LEASE, profile.granted_lease.min(requested).finite().unwrap_or_default())
+        }
+        // A short keepalive has no drawback in the model, so only the failover time may shorten it.
         false => scale(SECOND)
             .starting_at(profile.keepalive())
-            .up_to(profile.keepalive().max(max_useful_lease(lock.setup(), demand))),
+            .up_to(profile.keepalive().max(max_useful_lease(lock.setup(), required))),
     };
-    // A session that the server cuts short can grow without a change of what the client asks for.
-    let with_lease = move |length| {
-        let next = with_lease(&lock, length);
-        if own == ResizePolicy::GrowOnly {
+    // A session that the server caps can grow without changing the timeout that the client
+    // requests.
+    let with_lease = move |duration| {
+        let next = with_lease(&lock, duration);
+        if policy == ResizePolicy::GrowOnly {
             next.edit(|it| it.lease = it.lease.max(requested))
         } else {
             next
         }
     };
-    // A lease that nobody renews would cut the minimum hold short.
-    let carries_hold = |it: &Resolved| {
+    // Without renewal, a shorter lease would expire before the minimum hold ends.
+    let covers_hold = |it: &Resolved| {
         let workload = it.setup().workload;
         !workload.kind().is_scheduled()
             || it.setup().has_renewals()
@@ -71,28 +71,29 @@ pub fn shortest_tolerant_settings(
     };
     let passes = |lease| {
         let it = with_lease(lease);
-        carries_hold(&it)
+        covers_hold(&it)
             && it.params().rule_violation().is_none()
-            && demand.is_tolerated_by(&it)
+            && required.is_tolerated_by(&it)
             && is_valid_config(&it)
     };
     let found: Vec<Duration> =
         leases.passing_suffix(passes).iter().copied().take(MAX_EXACT_CHECKS).collect();
-    found.into_iter().map(move |lease| with_enough_attempts(&with_lease(lease), demand))
+    found.into_iter().map(move |lease| with_enough_attempts(&with_lease(lease), required))
 }
 
-/// The lock with the longest lengths that the wait allows.
-pub fn longest_within_failover_time(lock: &Resolved, demand: RequiredValues) -> Option<Resolved> {
+/// Returns `lock` with the longest durations that the required failover time allows.
+pub fn longest_within_failover_time(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let step = Setting::of(&schema::LEASE, lock.params()).step();
     let has_lease = lock.setup().profile().has_lease();
-    let lengths = if has_lease { DurationGrid::fine(step) } else { DurationGrid::coarse(step) };
-    let lengths = lengths.up_to(max_useful_lease(lock.setup(), demand));
+    let grid = if has_lease { DurationGrid::fine(step) } else { DurationGrid::coarse(step) };
+    let grid = grid.up_to(max_useful_lease(lock.setup(), required));
     let mut widest = with_lease(
         lock,
-        lengths.longest_passing(|it| demand.meets_failover_time(&with_lease(lock, it)))?,
+        grid.longest_passing(|it| required.meets_failover_time(&with_lease(lock, it)))?,
     );
     if configurable_deadline(lock).is_some() {
-        // The search needs one end: it is after the longest deadline, so it passes over those that are too short.
+        // The search needs a monotonic predicate. It looks for the longest valid deadline, so
+        // deadlines that are too short count as passing.
         let is_too_short = |it: &Resolved| {
             it.params().rule_violation().is_some_and(|it| {
                 it.field.key == &schema::DEADLINE
@@ -106,32 +107,34 @@ pub fn longest_within_failover_time(lock: &Resolved, demand: RequiredValues) -> 
         };
         widest = with_deadline(&widest, DurationGrid::fine(SECOND).longest_passing(is_allowed)?);
     }
-    let widest = with_enough_attempts(&widest, demand.with_margin());
-    // A part of those lengths may be of no use.
-    let reached = demand.with_margin().achieved_by(&widest, demand);
-    let own = if demand.meets_failover_time(lock) {
+    let widest = with_enough_attempts(&widest, required.with_margin());
+    // The longest durations may exceed what is useful, so try to trim them.
+    let achieved = required.with_margin().achieved_by(&widest, required);
+    let policy = if required.meets_failover_time(lock) {
         ResizePolicy::GrowOnly
     } else {
         ResizePolicy::AllowShrink
     };
-    let is_as_good = |it: &Resolved| demand.is_met_by(it) && !has_more_margin(&widest, it, demand);
+    let is_as_good =
+        |it: &Resolved| required.is_met_by(it) && !has_more_margin(&widest, it, required);
     let trimmed = has_lease
-        .then(|| shortest_tolerant_settings(*lock, reached, DurationGrid::fine, own).next())
+        .then(|| shortest_tolerant_settings(*lock, achieved, DurationGrid::fine, policy).next())
         .flatten();
     Some(trimmed.filter(is_as_good).unwrap_or(widest)).filter(is_valid_config)
 }
 
-/// Whether one lock survives more of something, up to the margin, and less of nothing.
-pub fn has_more_margin(one: &Resolved, other: &Resolved, demand: RequiredValues) -> bool {
-    let [one, other] =
-        [one, other].map(|it| demand.with_margin().achieved_by(it, demand).durations());
-    one != other && one.iter().zip(other).all(|(one, other)| *one >= other)
+/// Returns whether `left` beats `right` in at least one tolerance and is worse in none. Tolerances
+/// are capped at the full margin.
+pub fn has_more_margin(left: &Resolved, right: &Resolved, required: RequiredValues) -> bool {
+    let [left, right] =
+        [left, right].map(|it| required.with_margin().achieved_by(it, required).durations());
+    left != right && left.iter().zip(right).all(|(left, right)| *left >= right)
 }
 
-/// The longest lease that is worth a try. No takeover comes before the end of a lease, and no library needs
-/// more than a few times what it has to survive.
-fn max_useful_lease(lock: &Setup, demand: RequiredValues) -> Duration {
-    let RequiredValues { work, pause, outage, .. } = demand.with_margin();
+/// Returns the longest lease worth trying. Failover takes at least one lease, and no library needs
+/// a lease of more than a few times the durations that it must tolerate.
+fn max_useful_lease(lock: &Setup, required: RequiredValues) -> Duration {
+    let RequiredValues { work, pause, outage, .. } = required.with_margin();
     let slack = lock.interval.unwrap_or_default()
         + lock.deadline.unwrap_or_default()
         + lock.max_latency() * 8;
@@ -139,10 +142,12 @@ fn max_useful_lease(lock: &Setup, demand: RequiredValues) -> Duration {
         + (pause + outage + slack) * 4
         + lock.workload.min_hold()
         + SECOND * 120;
-    enough.max(lock.profile().finite_lease()).min(demand.failover_time.unwrap_or(Duration::FOREVER))
+    enough
+        .max(lock.profile().finite_lease())
+        .min(required.failover_time.unwrap_or(Duration::FOREVER))
 }
 
-/// The deadline for a renewal, if the lock has one that its owner can set.
+/// Returns the renewal deadline, if the lock has one that the user can configure.
 fn configurable_deadline(lock: &Resolved) -> Option<Duration> {
     lock.setup().renewal_deadline().filter(|_| is_configurable(lock.params(), &schema::DEADLINE))
 }
@@ -155,34 +160,36 @@ fn with_deadline(lock: &Resolved, deadline: Duration) -> Resolved {
     }
 }
 
-/// The lock with a lease that the service grants in full. Without leases, TCP keepalive stands in.
-pub fn with_lease(lock: &Resolved, length: Duration) -> Resolved {
+/// Returns `lock` with the given lease, raising the server's session cap if necessary. For a lock
+/// without a lease, sets the TCP keepalive instead.
+pub fn with_lease(lock: &Resolved, duration: Duration) -> Resolved {
     if !lock.setup().profile().has_lease() {
-        return lock.edit(|it| it.keepalive = length);
+        return lock.edit(|it| it.keepalive = duration);
     }
-    if length == lock.setup().granted_lease() {
+    if duration == lock.setup().granted_lease() {
         return *lock;
     }
-    let asked = lock.edit(|it| it.lease = length);
-    let (lease, granted) = (asked.params().lease, asked.setup().granted_lease());
-    match granted < lease && is_configurable(asked.params(), &schema::MAX_SESSION) {
-        true => asked.edit(|it| it.max_session = Some(lease)),
-        false if lease == lock.params().lease => asked,
-        false => asked.edit(|it| it.lease = lease.max(granted)),
+    let requested = lock.edit(|it| it.lease = duration);
+    let (lease, granted) = (requested.params().lease, requested.setup().granted_lease());
+    match granted < lease && is_configurable(requested.params(), &schema::MAX_SESSION) {
+        true => requested.edit(|it| it.max_session = Some(lease)),
+        false if lease == lock.params().lease => requested,
+        false => requested.edit(|it| it.lease = lease.max(granted)),
     }
 }
 
-/// The lock with the fewest round tries that a waiter needs.
-fn with_enough_attempts(lock: &Resolved, demand: RequiredValues) -> Resolved {
+/// Returns `lock` with the smallest round number of attempts that a waiter needs.
+fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
     let is_enough = |it: &Resolved| {
         !Requirement::Attempts.applies_to(it.setup())
-            || demand.measure(Requirement::Attempts, it).is_met
+            || required.measure(Requirement::Attempts, it).is_met
     };
-    let own = lock.params();
-    let first_try = own.library_field(&schema::TRIES).is_some_and(|it| it.unit == Unit::Retries);
+    let params = lock.params();
+    let counts_retries =
+        params.library_field(&schema::TRIES).is_some_and(|it| it.unit == Unit::Retries);
     let counts = [20, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 4_500]
-        .map(|it| Some(it + u32::from(first_try)));
-    let more = counts.into_iter().filter(|it| *it > own.tries);
+        .map(|it| Some(it + u32::from(counts_retries)));
+    let more = counts.into_iter().filter(|it| *it > params.tries);
     let with = |tries| lock.edit(|it| it.tries = tries);
-    [own.tries].into_iter().chain(more).map(with).find(is_enough).unwrap_or_else(|| with(None))
+    [params.tries].into_iter().chain(more).map(with).find(is_enough).unwrap_or_else(|| with(None))
 }

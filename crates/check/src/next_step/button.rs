@@ -1,4 +1,4 @@
-//! The words on the button below the verdict.
+//! The label of the next-step button below the verdict.
 
 use locksim_model::StorageCheckKind;
 use locksim_params::{Key, Params, Resolved, schema};
@@ -10,30 +10,30 @@ use serde::{Deserialize, Serialize};
 use super::{Benefit, ChangedKeys, NextStep, RemedyKind, Variation};
 use crate::text::{describe_change, duration_name};
 
-/// The words on the button for a next step.
+/// The label of the next-step button.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ButtonLabel {
-    /// The result, or the question.
+    /// The expected result, or a question.
     pub title: String,
-    /// By what means. It may be empty.
+    /// The change that the step makes. May be empty.
     pub subtitle: String,
 }
 
 impl ButtonLabel {
-    /// One with these words.
-    pub fn new(says: &str, how: &str) -> ButtonLabel {
-        ButtonLabel { title: says.into(), subtitle: how.into() }
+    /// Creates a label from a title and a subtitle.
+    pub fn new(title: &str, subtitle: &str) -> ButtonLabel {
+        ButtonLabel { title: title.into(), subtitle: subtitle.into() }
     }
 }
 
-/// Words a next step.
+/// Returns the button label for `step`.
 pub fn button_label(step: &NextStep) -> ButtonLabel {
     match step {
         NextStep::NewRun(it, run) => variation_label(*it, run),
-        NextStep::Remedy(it, how, run) => {
-            ButtonLabel { title: describe_benefit(*it), subtitle: describe_remedy(*how, run) }
+        NextStep::Remedy(it, kind, run) => {
+            ButtonLabel { title: describe_benefit(*it), subtitle: describe_remedy(*kind, run) }
         }
-        NextStep::ExtendFault => ButtonLabel::new("How long may A freeze?", ""),
+        NextStep::ExtendFault => ButtonLabel::new("How long can A pause?", ""),
     }
 }
 
@@ -42,52 +42,52 @@ fn variation_label(variation: Variation, run: &Resolved) -> ButtonLabel {
     let button = ButtonLabel::new;
     let after = format!("after {}", format_duration(params.pause));
     match variation {
-        Variation::FirstRun => button("Begin again", "with etcd, A freezes"),
+        Variation::FirstRun => button("Start over", "with etcd and a pause"),
         Variation::NextScenario => button(
             &format!("What if {}?", scenario_clause(params.scenario, run)),
             &workload_name(params.workload).to_ascii_lowercase(),
         ),
 
-        Variation::ResumeInFencingGap => button("What if A is only a little late?", &after),
-        Variation::SwitchToEtcd => button("And with etcd?", "it remembers the lock"),
-        Variation::RevokeSession => button("What if A’s session is ended?", "A is not told"),
+        Variation::ResumeInFencingGap => button("What if A is only slightly late?", &after),
+        Variation::SwitchToEtcd => button("What about etcd?", "it persists the lock"),
+        Variation::RevokeSession => button("What if A’s session is revoked?", "A is not notified"),
 
         Variation::PauseInsteadOfCrash => button("What if A comes back?", ""),
-        Variation::DefaultPause => button("What if A freezes?", ""),
+        Variation::DefaultPause => button("What if A pauses?", ""),
     }
 }
 
 fn describe_benefit(benefit: Benefit) -> String {
     match benefit {
         Benefit::CommitFirst => "Commit first",
-        Benefit::SingleHolder => "Let only one in",
-        Benefit::NoOverlappingWork => "Let only one work",
+        Benefit::SingleHolder => "Allow only one holder",
+        Benefit::NoOverlappingWork => "Prevent the overlap",
         Benefit::NoDuplicates => "Send it once",
-        Benefit::RestoreProgress => "Get the work going",
+        Benefit::RestoreProgress => "Unblock the work",
         Benefit::FewerMissedJobs => "Miss fewer jobs",
         Benefit::TolerateOutage => "Ride out this outage",
-        Benefit::KeepLeadership => "Keep leading",
-        Benefit::FasterFailover => "Wait less",
+        Benefit::KeepLeadership => "Keep the leader",
+        Benefit::FasterFailover => "Fail over faster",
         Benefit::CloseFencingGap => "Close this gap",
-        Benefit::PreventLostUpdate(Some(client)) => return format!("Save {client}’s data"),
-        Benefit::PreventLostUpdate(None) => "Save their data",
-        Benefit::NoSilentLoss => "Lose no data silently",
+        Benefit::PreventLostUpdate(Some(client)) => return format!("Protect {client}’s write"),
+        Benefit::PreventLostUpdate(None) => "Protect their writes",
+        Benefit::NoSilentLoss => "Prevent silent data loss",
     }
     .into()
 }
 
-fn describe_remedy(means: RemedyKind, run: &Resolved) -> String {
+fn describe_remedy(kind: RemedyKind, run: &Resolved) -> String {
     let params = run.params();
-    match means {
+    match kind {
         RemedyKind::StorageCheck(StorageCheckKind::Fencing) => "turn on fencing tokens".into(),
         RemedyKind::StorageCheck(StorageCheckKind::IdempotencyKey) => {
             "use an idempotency key".into()
         }
-        // A lock with a lease is a row, which the program has to check by itself.
+        // A database lock with a lease is a row, which the application must check itself.
         RemedyKind::StorageCheck(StorageCheckKind::Transaction)
             if run.setup().profile().has_lease() =>
         {
-            "check the lock at commit, and replicate synchronously".into()
+            "check the lock at commit and replicate synchronously".into()
         }
         RemedyKind::StorageCheck(StorageCheckKind::Transaction) => {
             "write in the lock’s transaction".into()
@@ -102,8 +102,8 @@ fn describe_remedy(means: RemedyKind, run: &Resolved) -> String {
         RemedyKind::ReleaseAtShutdown => "release the lock at shutdown".into(),
         RemedyKind::Renewal => describe_change(&schema::RENEW, params),
         RemedyKind::AbortOnLeaseLoss => describe_change(&schema::ABORT, params),
-        RemedyKind::NoRenewal => "do not renew, so that the lease limits the work".into(),
-        RemedyKind::Retry => "let clients begin again".into(),
+        RemedyKind::NoRenewal => "turn off renewal so that the lease expires".into(),
+        RemedyKind::Retry => "let clients retry".into(),
         RemedyKind::LongerPeriod => format!("run it only every {}", format_duration(params.every)),
         RemedyKind::HealthCheck(client, after) => {
             format!("let a health check kill {client} after {}", format_duration(after))
@@ -111,18 +111,20 @@ fn describe_remedy(means: RemedyKind, run: &Resolved) -> String {
     }
 }
 
-/// The new lengths in one clause, and each other change in a clause of its own.
+/// Describes all changed durations in one clause, and every other change in its own clause.
 fn describe_settings(changed: ChangedKeys, params: &Params) -> String {
-    let length = |key: &Key| {
+    let describe_duration = |key: &Key| {
         Some(format!(
             "a {} of {}",
             duration_name(key)?,
             format_duration(params.get(key).duration()?)
         ))
     };
-    let lengths: Vec<String> = changed.keys().filter_map(length).collect();
-    let lengths = (!lengths.is_empty()).then(|| format!("use {}", join_with_and(&lengths)));
-    let others =
-        changed.keys().filter(|key| length(key).is_none()).map(|key| describe_change(key, params));
-    lengths.into_iter().chain(others).collect::<Vec<String>>().join("; ")
+    let durations: Vec<String> = changed.keys().filter_map(describe_duration).collect();
+    let durations = (!durations.is_empty()).then(|| format!("use {}", join_with_and(&durations)));
+    let others = changed
+        .keys()
+        .filter(|key| describe_duration(key).is_none())
+        .map(|key| describe_change(key, params));
+    durations.into_iter().chain(others).collect::<Vec<String>>().join("; ")
 }

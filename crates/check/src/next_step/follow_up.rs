@@ -1,4 +1,5 @@
-//! What the page offers after a run. That takes many more runs, so it comes after the picture.
+//! What the page offers after a run. Computing it takes many more runs, so it happens after the
+//! diagram is drawn.
 
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, data_loss_ranges};
@@ -8,28 +9,28 @@ use serde::{Deserialize, Serialize};
 
 use super::{ButtonLabel, NextStep, button_label, next_step};
 
-/// The button below a run, and the lengths of its fault with which data is lost.
+/// The next-step button for a run, and the fault durations that cause a lost update.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct FollowUp {
-    /// The words on the button.
+    /// The button's label.
     pub button: ButtonLabel,
-    /// What it does.
+    /// The button's action.
     pub action: FollowUpAction,
-    /// Those lengths, as stretches of time from the beginning of the fault.
+    /// The fault durations that cause a lost update, as intervals measured from the fault's start.
     pub loss_intervals: Vec<Interval>,
 }
 
-/// What the button below a run does.
+/// The action of the next-step button.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum FollowUpAction {
-    /// It shows the run of this link.
+    /// Shows the run with this query string.
     ShowRun(String),
-    /// It lets the fault grow until data is lost.
+    /// Extends the fault until a write is lost.
     ExtendFault,
 }
 
 impl FollowUp {
-    /// Tries remedies and other lengths. With long runs, that can take many seconds.
+    /// Tries remedies and other fault durations, which can take many seconds for a long run.
     pub fn of(run: &Run) -> FollowUp {
         let loss_intervals =
             if can_compute_losses(run) { data_loss_ranges(&run.resolved) } else { Vec::new() };
@@ -48,8 +49,8 @@ impl FollowUp {
     }
 }
 
-/// The losses follow a handle while it is dragged. They take about a hundred runs of up to three
-/// leases, so these have to be short.
+/// Returns whether `run` is short enough to recompute the loss intervals while a handle is dragged.
+/// Each computation takes about a hundred runs of up to three leases.
 fn can_compute_losses(run: &Run) -> bool {
     !run.trace.is_long()
         && !run.is_recurring()
@@ -66,26 +67,26 @@ mod tests {
 
     use super::*;
 
-    fn follow_up(link: &str) -> FollowUp {
-        FollowUp::of(&Run::of(Query::parse(link).0.run()))
+    fn follow_up(query: &str) -> FollowUp {
+        FollowUp::of(&Run::of(Query::parse(query).0.run()))
     }
 
     #[test]
-    fn another_length_of_the_fault_loses_data_from_the_same_length_on() {
+    fn loss_intervals_are_independent_of_fault_duration() {
         assert_eq!(follow_up("pause=3").loss_intervals, follow_up("pause=8").loss_intervals);
     }
 
     #[test]
-    fn a_harmless_freeze_is_offered_to_grow_to_just_below_the_lease() {
+    fn safe_pause_offers_extension_to_just_below_lease() {
         let FollowUp { action, loss_intervals, .. } = follow_up("pause=3");
         let first = loss_intervals[0].from.since(Time::ZERO).round_up(Duration::from_millis(100));
         assert_eq!((action, first), (FollowUpAction::ExtendFault, Duration::from_secs(5)));
     }
 
     #[test]
-    fn the_answer_to_how_long_a_may_freeze_is_a_length() {
+    fn loss_threshold_verdict_states_duration() {
         let limit = follow_up("pause=3").loss_intervals[0].from.since(Time::ZERO);
-        let answer = loss_threshold_verdict(limit, &Scene::new(Resolved::default()).verdict);
-        assert_eq!(answer.title.replace('\u{a0}', " "), "Less than 5 s.");
+        let verdict = loss_threshold_verdict(limit, &Scene::new(Resolved::default()).verdict);
+        assert_eq!(verdict.title.replace('\u{a0}', " "), "Less than 5 s.");
     }
 }

@@ -1,4 +1,4 @@
-//! What to show after a run: a remedy that was tried, or another run to look at.
+//! Chooses what to suggest after a run: a verified remedy or a related run.
 
 mod button;
 mod follow_up;
@@ -11,51 +11,51 @@ use locksim_model::{ClientId, Duration, OutcomeClass, ServiceKind, StorageCheckK
 use locksim_params::{Params, Resolved, Scenario, presets};
 pub use remedies::{Benefit, ChangedKeys, RemedyKind};
 
-/// What to show after a run.
+/// The suggestion that follows a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NextStep {
-    /// Another run, from its beginning.
+    /// A different run, played from the start.
     NewRun(Variation, Resolved),
-    /// The same run with a remedy, from the decisive turn on. A run has shown that it helps.
+    /// The same run with a remedy that is verified to help, played from the decisive tenure.
     Remedy(Benefit, RemedyKind, Resolved),
-    /// The same run, with a pause that grows until data is lost.
+    /// The same run, with the pause extended until a write is lost.
     ExtendFault,
 }
 
-/// How another run differs from the one before.
+/// How a suggested run differs from the current one.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Variation {
-    /// It is the first run again.
+    /// The default run that the page starts with.
     FirstRun,
-    /// It is the next scenario in the list.
+    /// The next scenario in the list.
     NextScenario,
-    /// A wakes up after B has got the lock, and before B writes.
+    /// Client A resumes after B acquires the lock but before B writes.
     ResumeInFencingGap,
-    /// etcd takes the place of a service that has forgotten the lock.
+    /// etcd replaces a service that lost the lock.
     SwitchToEtcd,
-    /// A's session is ended.
+    /// Client A's session is revoked.
     RevokeSession,
-    /// A freezes instead of crashing.
+    /// Client A pauses instead of crashing.
     PauseInsteadOfCrash,
-    /// A freezes, as in the first run.
+    /// Client A pauses, as in the default run.
     DefaultPause,
 }
 
 impl NextStep {
-    /// Back to the first run.
+    /// Returns the step that leads back to the default run.
     pub fn first_run() -> NextStep {
         NextStep::NewRun(Variation::FirstRun, Resolved::default())
     }
 }
 
-/// The next step after a run. Each remedy is run before it is offered.
+/// Returns the next step after `run`. Every remedy is simulated before it is offered.
 pub fn next_step(run: &Run) -> NextStep {
     if let Some(remedy) = remedies::find_client_remedy(run) {
         NextStep::Remedy(remedy.benefit, remedy.kind, remedy.run)
     } else if !run.overwritten_clients().is_empty() {
-        let freezes = NextStep::NewRun(Variation::DefaultPause, default_run(run.params()));
+        let fallback = NextStep::NewRun(Variation::DefaultPause, default_run(run.params()));
         remedies::find_storage_remedy(run)
-            .map_or(freezes, |it| NextStep::Remedy(it.benefit, it.kind, it.run))
+            .map_or(fallback, |it| NextStep::Remedy(it.benefit, it.kind, it.run))
     } else if run.is_recurring() {
         let next = presets::next_scenario(run.params());
         next.map_or_else(NextStep::first_run, |it| {
@@ -66,7 +66,7 @@ pub fn next_step(run: &Run) -> NextStep {
     }
 }
 
-/// With tokens on writes only, the length of the freeze decides.
+/// Suggests the fencing gap: if only writes carry tokens, safety depends on the pause duration.
 fn fencing_gap_step(run: &Run) -> Option<NextStep> {
     let params = run.params();
     if params.scenario != Scenario::Pause
@@ -78,17 +78,17 @@ fn fencing_gap_step(run: &Run) -> Option<NextStep> {
     fencing_gap_run(run).map(|gap| NextStep::NewRun(Variation::ResumeInFencingGap, gap))
 }
 
-/// The step after a single update that has lost nothing.
+/// Returns the step after a single-update run that lost no writes.
 fn step_after_update(run: &Run) -> NextStep {
     let (params, a) = (run.params(), run.first_attempt(ClientId::A));
-    let (usual, is_checked) =
+    let (default, is_checked) =
         (default_run(params), run.setup().check.kind() != StorageCheckKind::Unchecked);
     let etcd =
         Params { service: ServiceKind::Etcd, storage: StorageCheckKind::Unchecked, ..*params };
     let is_safe = |run: &Run| run.trace.outcome.class() == OutcomeClass::Safe;
-    let jumps = params.scenario == Scenario::ClockJump;
+    let is_clock_jump = params.scenario == Scenario::ClockJump;
     if run.lease_overlap.is_some()
-        && !jumps
+        && !is_clock_jump
         && let Some(etcd) = try_simulate(etcd).filter(is_safe)
     {
         return NextStep::NewRun(Variation::SwitchToEtcd, etcd.resolved);
@@ -98,7 +98,7 @@ fn step_after_update(run: &Run) -> NextStep {
             true => NextStep::first_run(),
             false => NextStep::NewRun(
                 Variation::RevokeSession,
-                usual.edit(|it| it.scenario = Scenario::Revoke),
+                default.edit(|it| it.scenario = Scenario::Revoke),
             ),
         };
     }
@@ -107,17 +107,17 @@ fn step_after_update(run: &Run) -> NextStep {
     if is_protected {
         NextStep::first_run()
     } else if a.crashed_at.is_some() {
-        NextStep::NewRun(Variation::PauseInsteadOfCrash, usual)
+        NextStep::NewRun(Variation::PauseInsteadOfCrash, default)
     } else if params.scenario == Scenario::Pause {
         NextStep::ExtendFault
     } else if !a.pauses.is_empty() {
         NextStep::first_run()
     } else {
-        NextStep::NewRun(Variation::DefaultPause, usual)
+        NextStep::NewRun(Variation::DefaultPause, default)
     }
 }
 
-/// The default run with the same service.
+/// Returns the default run for the same service.
 fn default_run(params: &Params) -> Resolved {
     presets::with_service_defaults(
         &Params { nodes: params.nodes, ..Params::default() },
@@ -130,19 +130,19 @@ fn try_simulate(params: Params) -> Option<Run> {
     params.try_resolve().as_ref().map(Run::of)
 }
 
-/// The run in which A writes after B has got the lock, but before B writes. The storage has not
-/// seen the token of B yet, so it cannot refuse A.
+/// Returns the run in which A writes after B acquires the lock but before B writes. Storage has not
+/// seen B's token yet, so it cannot reject A's write.
 fn fencing_gap_run(run: &Run) -> Option<Resolved> {
     let (params, setup) = (run.params(), run.setup());
-    let froze = run.first_attempt(ClientId::A).pauses.first()?.from;
-    // With a long pause, B gets the lock when A's lease is over.
+    let paused_at = run.first_attempt(ClientId::A).pauses.first()?.from;
+    // Use a long pause to find out when B acquires the lock after A's lease expires.
     let longer = Params {
         pause: (params.lease * 3).max(setup.profile().finite_lease() + setup.handover_delay()),
         ..*params
     };
     let next = try_simulate(longer)?.first_attempt(ClientId::B).acquired_at?;
     let tenth = Duration::from_millis(100);
-    let pause = Duration::from_millis((next.since(froze) + tenth / 2).as_millis() / 100 * 100);
+    let pause = Duration::from_millis((next.since(paused_at) + tenth / 2).as_millis() / 100 * 100);
     let gap = try_simulate(Params { pause, ..*params })?;
     (pause != params.pause && !gap.overwritten_clients().is_empty()).then_some(gap.resolved)
 }

@@ -1,7 +1,7 @@
-//! The button below a run: which remedy it offers. Each is run before it is offered.
+//! Chooses the remedy that the next-step button offers. Each candidate is simulated first.
 //!
-//! All settings of the lock come from the [adviser](crate::adviser). The others here are changes to a program,
-//! for harms that no need of the check is about.
+//! All lock settings come from the [adviser](crate::adviser). The other remedies are application
+//! changes, for violations that the checker's requirements do not cover.
 
 use locksim_analysis::run::{NEVER, Run, ServiceFaultKind};
 use locksim_model::{
@@ -17,57 +17,57 @@ use crate::adviser::{changed_settings, round_up_with_margin, with_proposed_setti
 pub enum Benefit {
     /// The lock is not released before the commit.
     CommitFirst,
-    /// No two clients have the lock at once.
+    /// No two clients hold the lock at the same time.
     SingleHolder,
-    /// No two clients work at once.
+    /// No two clients work at the same time.
     NoOverlappingWork,
-    /// No e-mail is sent twice.
+    /// No email is sent twice.
     NoDuplicates,
-    /// The work is not stuck.
+    /// The work makes progress again.
     RestoreProgress,
     /// Fewer jobs are missed.
     FewerMissedJobs,
-    /// The leader stays through an outage.
+    /// The leader keeps its leadership through an outage.
     TolerateOutage,
-    /// The leader stays through other trouble.
+    /// The leader keeps its leadership through another kind of fault.
     KeepLeadership,
-    /// The next client gets the lock sooner.
+    /// The next client acquires the lock sooner.
     FasterFailover,
-    /// Tokens protect the data at every moment.
+    /// Fencing tokens protect the data at all times.
     CloseFencingGap,
-    /// The lost data stays: that of this client, or that of several.
+    /// The lost write is preserved. The client is `None` if several clients lost writes.
     PreventLostUpdate(Option<ClientId>),
-    /// A client is refused instead of losing its data.
+    /// A write is rejected instead of being lost silently.
     NoSilentLoss,
 }
 
-/// What a remedy changes. The new values are those of its run.
+/// The change that a remedy makes. The new values are in the remedy's run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RemedyKind {
-    /// The storage gets another check.
+    /// Storage uses a different check.
     StorageCheck(StorageCheckKind),
-    /// Reads show the fencing token too.
+    /// Reads carry the fencing token too.
     FenceReads {
-        /// Whether the storage checked the tokens of writes before.
+        /// Whether storage already checked the tokens on writes.
         was_fenced: bool,
     },
-    /// The lock gets the settings that the check proposes.
+    /// The lock uses the settings that the checker proposes.
     Settings(ChangedKeys),
-    /// The release waits for the commit.
+    /// The holder releases the lock only after the commit.
     ReleaseAfterCommit,
-    /// A client that is shut down releases its lock.
+    /// A client releases its lock when it shuts down.
     ReleaseAtShutdown,
     /// Holders renew the lease.
     Renewal,
-    /// A holder stops by its own clock, and does not wait for its library.
+    /// The holder aborts at its local lease deadline instead of waiting for its library.
     AbortOnLeaseLoss,
-    /// Nobody renews the lease.
+    /// Holders do not renew the lease.
     NoRenewal,
-    /// Clients begin again after a failure.
+    /// Clients retry their work after a failure.
     Retry,
-    /// The job is due less often.
+    /// The job runs less often.
     LongerPeriod,
-    /// A health check kills a client so long after it began to hang.
+    /// A health check kills the client after it has hung for this long.
     HealthCheck(ClientId, Duration),
 }
 
@@ -84,44 +84,46 @@ impl ChangedKeys {
         ChangedKeys(KEYS.iter().rev().fold(0, |bits, key| bits << 1 | u64::from(is_changed(key))))
     }
 
-    /// The keys, in the order of a link.
+    /// Returns the keys in URL order.
     pub fn keys(self) -> impl Iterator<Item = &'static Key> {
         KEYS.iter()
             .enumerate()
-            .filter(move |(place, _)| self.0 >> place & 1 == 1)
+            .filter(move |(index, _)| self.0 >> index & 1 == 1)
             .map(|(_, key)| *key)
     }
 }
 
-/// A change that helps, and the run with it.
+/// A change that helps, and the run that results from it.
 pub struct Remedy {
     pub benefit: Benefit,
     pub kind: RemedyKind,
     pub run: Resolved,
 }
 
-/// A change, and the run with it.
+/// An untested change, and the parameters that result from it.
 type Candidate = (RemedyKind, Params);
 
-/// The first change to the clients or the service that ends all harm, or else the first that makes it
-/// smaller.
+/// Returns the first client or service change that removes all violations, or else the first that
+/// improves the outcome.
 pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
     let (params, before) = (*run.params(), &run.trace.outcome);
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
-    let is_only_wait = before.class() == OutcomeClass::Safe
+    let is_only_downtime = before.class() == OutcomeClass::Safe
         || before.class() == OutcomeClass::Interrupted && before.missed == 0;
-    let is_left_behind =
+    let is_unreleased =
         !run.setup().releases_at_shutdown && run.attempts().any(|it| it.shut_down_at.is_some());
     let (benefit, candidates) = match before.class() {
-        _ if is_only_wait && run.has_keepalive_timeout() => (Benefit::FasterFailover, Vec::new()),
-        OutcomeClass::Safe if is_left_behind => (
+        _ if is_only_downtime && run.has_keepalive_timeout() => {
+            (Benefit::FasterFailover, Vec::new())
+        }
+        OutcomeClass::Safe if is_unreleased => (
             Benefit::FasterFailover,
             vec![(
                 RemedyKind::ReleaseAtShutdown,
                 Params { shutdown: ShutdownMode::Release, ..params },
             )],
         ),
-        // No lease replaces a check at the storage. So that comes first, unless the lock is misused.
+        // No lease can replace a storage check, so defer to that unless the lock is misused.
         OutcomeClass::Corrupted | OutcomeClass::AtRisk if !is_misused(run.setup()) => return None,
         OutcomeClass::Corrupted | OutcomeClass::AtRisk
             if params.unlock == ReleaseTiming::AfterWriteSent =>
@@ -145,20 +147,20 @@ pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
         OutcomeClass::Interrupted => (Benefit::KeepLeadership, Vec::new()),
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
-    let advised = (benefit != Benefit::CommitFirst).then(|| with_proposed_settings(&run.resolved));
-    let advised = advised
+    let proposed = (benefit != Benefit::CommitFirst).then(|| with_proposed_settings(&run.resolved));
+    let proposed = proposed
         .flatten()
         .map(|it| (RemedyKind::Settings(ChangedKeys::between(&params, it.params())), *it.params()));
-    let tried = advised
+    let tried = proposed
         .into_iter()
         .chain(candidates)
         .filter(|(_, it)| *it != params)
-        .filter_map(|(means, it)| Some((means, it.try_resolve()?)))
+        .filter_map(|(kind, it)| Some((kind, it.try_resolve()?)))
         .filter(|(_, it)| {
             it.params().rule_violation().is_none() || params.rule_violation().is_some()
         })
-        .map(|(means, it)| (means, it, Outcome::of(*it.setup())));
-    // With a longer period fewer jobs are missed, though the gap between two of them can grow.
+        .map(|(kind, it)| (kind, it, Outcome::of(*it.setup())));
+    // A longer period misses fewer jobs but can lengthen the gap between completed jobs.
     let gap = |setup: &Setup, outcome: &Outcome| {
         setup.workload.period().unwrap_or_default() * u64::from(outcome.missed)
     };
@@ -172,10 +174,10 @@ pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
     Some(Remedy { benefit, kind, run })
 }
 
-/// The first check that saves all the lost data. If none does, the first with which a client is
-/// refused instead of losing its data.
+/// Returns the first storage check that preserves every lost write, or else the first that rejects
+/// a write instead of losing it.
 pub fn find_storage_remedy(run: &Run) -> Option<Remedy> {
-    let (params, losers) = (*run.params(), run.overwritten_clients());
+    let (params, overwritten) = (*run.params(), run.overwritten_clients());
     let was_fenced = params.storage == StorageCheckKind::Fencing;
     let check = |storage| {
         (RemedyKind::StorageCheck(storage), Params { storage, fence_reads: false, ..params })
@@ -196,30 +198,31 @@ pub fn find_storage_remedy(run: &Run) -> Option<Remedy> {
         vec![check(StorageCheckKind::Conditional)]
     };
     let others = candidates.into_iter().filter(|(_, it)| *it != params);
-    let tried = others.filter_map(|(means, it)| Some((means, Run::of(&it.try_resolve()?))));
+    let tried = others.filter_map(|(kind, it)| Some((kind, Run::of(&it.try_resolve()?))));
     let safe: Vec<(RemedyKind, Run)> =
         tried.filter(|(_, run)| run.overwritten_clients().is_empty()).collect();
     let keeps = |run: &Run| {
         run.accepted_writes
             .last()
-            .is_some_and(|last| losers.iter().all(|it| last.authors.contains(it)))
+            .is_some_and(|last| overwritten.iter().all(|it| last.authors.contains(it)))
     };
-    // If tokens are on, and data is lost all the same, this is about the gap, not about one client.
+    // If a write was lost despite fencing, present the remedy as closing the fencing gap.
     let closing = safe.iter().find(|(_, run)| {
         was_fenced && matches!(run.setup().check, StorageCheck::Fencing { on_reads: true, .. })
     });
-    let only_loser = losers.first().copied().filter(|_| losers.len() == 1);
-    let (benefit, (means, run)) = (closing.map(|it| (Benefit::CloseFencingGap, it)))
+    let only_client = overwritten.first().copied().filter(|_| overwritten.len() == 1);
+    let (benefit, (kind, run)) = (closing.map(|it| (Benefit::CloseFencingGap, it)))
         .or_else(|| {
             safe.iter()
                 .find(|(_, run)| keeps(run))
-                .map(|it| (Benefit::PreventLostUpdate(only_loser), it))
+                .map(|it| (Benefit::PreventLostUpdate(only_client), it))
         })
         .or_else(|| safe.first().map(|it| (Benefit::NoSilentLoss, it)))?;
-    Some(Remedy { benefit, kind: *means, run: run.resolved })
+    Some(Remedy { benefit, kind: *kind, run: run.resolved })
 }
 
-/// No lock brings back the job of a client that has died, so one missed job may be left.
+/// Returns whether `after` improves on `before`. A missed job may remain, because no lock can
+/// recover the job of a crashed client.
 fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
     let is_quicker = benefit == Benefit::FasterFailover
         && after.class() >= before.class()
@@ -230,7 +233,7 @@ fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
         && (after.class() > before.class() || after.missed < before.missed || is_quicker)
 }
 
-/// Whether the lock fails by the way it is used, and not by its lease.
+/// Returns whether the lock fails because of how it is used rather than because of its lease.
 fn is_misused(setup: &Setup) -> bool {
     let profile = setup.profile();
     setup.workload.releases_early() || profile.is_pooled() || profile.uses_client_clocks()
@@ -252,23 +255,23 @@ fn commit_first_candidate(params: Params) -> Candidate {
 
 fn liveness_candidates(run: &Run) -> Vec<Candidate> {
     let (params, work) = (*run.params(), run.setup().max_work_duration());
-    let ample = round_up_with_margin(work + run.setup().max_latency() * 8);
+    let time_limit = round_up_with_margin(work + run.setup().max_latency() * 8);
     let mut candidates = vec![
         commit_first_candidate(params),
         (RemedyKind::NoRenewal, Params { renew: RenewalChoice::Off, ..params }),
         (RemedyKind::Retry, Params { retry_work: true, ..params }),
     ];
-    // A longer period would also hide a lock that is stuck.
+    // Offer a longer period only for overruns, because it would also mask a stuck lock.
     if work >= params.every {
         candidates
-            .push((RemedyKind::LongerPeriod, Params { every: ample + params.hold, ..params }));
+            .push((RemedyKind::LongerPeriod, Params { every: time_limit + params.hold, ..params }));
     }
     candidates.extend(run.attempts().find_map(|client| {
         let hang = client.hangs.last().filter(|hang| hang.to == NEVER)?;
-        let kill = Fault::crash(client.id).with_start(Start::At(hang.from + ample));
+        let kill = Fault::crash(client.id).with_start(Start::At(hang.from + time_limit));
         let custom = *run.resolved.to_custom().params();
         Some((
-            RemedyKind::HealthCheck(client.id, ample),
+            RemedyKind::HealthCheck(client.id, time_limit),
             Params { faults: custom.faults.with(kill)?, ..custom },
         ))
     }));

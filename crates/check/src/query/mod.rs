@@ -1,6 +1,6 @@
-//! The link of the check: a lock, and what its owner needs of it.
+//! The checker's URL query: a lock and the user's requirements for it.
 //!
-//! It has the settings of a run, but no scenario and no faults. The needs stand in their place.
+//! The query has the same lock settings as a run, but requirements replace the scenario and faults.
 
 mod requirements;
 mod setting;
@@ -19,16 +19,17 @@ use locksim_view::Resource;
 pub use requirements::{RequirementKey, Requirements};
 pub use setting::{Setting, differs_from_default, is_configurable, relevant_settings};
 
-/// The key for [`Needs::protects`].
+/// The URL key for [`Requirements::protects`].
 pub const PROTECTS_KEY: &str = "protects";
 
-/// The key for [`CheckQuery::symptom`].
+/// The URL key for [`CheckQuery::symptom`].
 const SYMPTOM_KEY: &str = "symptom";
 
-/// The wait that a run asks for, if nothing else limits it.
+/// The failover time that [`CheckQuery::of_run`] requires when no lease bounds it.
 const DEFAULT_FAILOVER_TIME: Duration = Duration::from_secs(60);
 
-/// The keys of a run that say what happens to a lock, and not what it is. `work` is a need.
+/// The run keys that describe the scenario rather than the lock. The checker reads `work` and
+/// `pause` as requirements.
 static SCENARIO_KEYS: &[&Key] = &[
     &schema::SCENARIO,
     &schema::PAUSE,
@@ -45,55 +46,59 @@ static SCENARIO_KEYS: &[&Key] = &[
     &schema::RESTART,
 ];
 
-/// The other keys of a run.
+/// Returns the run keys that describe the lock.
 fn lock_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.affects_run() && !SCENARIO_KEYS.contains(key))
 }
 
-/// Everything that a link of the check says.
+/// The complete input of the checker, as encoded in its URL.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CheckQuery {
-    /// The lock. Its storage can have a check that no run of its workload has: see [`CheckQuery::run`].
+    /// The lock settings. They may include a storage check that the model does not support for this
+    /// workload; see [`CheckQuery::run`].
     pub lock: Params,
-    /// What its owner needs.
+    /// The user's requirements.
     pub requirements: Requirements,
-    /// What brought the owner here.
+    /// The symptom that the user is investigating.
     pub symptom: Option<SymptomId>,
-    /// The colours of the page.
+    /// The page's color theme.
     pub theme: ThemeChoice,
 }
 
-/// A library or a bare service, with its defaults.
+/// Returns the default settings of a library or a bare service.
 pub fn default_lock(library: Option<LibraryId>, service: ServiceKind) -> Params {
-    let own = library.filter(|it| it.spec().service == service);
-    let usual = own.map_or_else(|| presets::service_defaults(service), LibraryId::default_params);
-    without_scenario(&usual)
+    let library = library.filter(|it| it.spec().service == service);
+    let defaults =
+        library.map_or_else(|| presets::service_defaults(service), LibraryId::default_params);
+    without_scenario(&defaults)
 }
 
 fn without_scenario(run: &Params) -> Params {
     with_scenario_of(*run, &Params { scenario: Scenario::Normal, ..Params::default() })
 }
 
-/// A lock with all that happens in another run.
+/// Returns `lock` with the scenario and faults of `run`.
 pub fn with_scenario_of(mut lock: Params, run: &Params) -> Params {
     SCENARIO_KEYS.iter().for_each(|key| lock.set(key, run.get(key)));
     lock
 }
 
 impl CheckQuery {
-    /// Reads the text of a query. A key with a wrong value keeps its default and gets a notice.
+    /// Parses a query string. A key with an invalid value keeps its default and produces a notice.
     pub fn parse(text: &str) -> (CheckQuery, Vec<Notice>) {
         let text = text.strip_prefix('?').unwrap_or(text);
         if text.len() > MAX_QUERY_LEN {
             return (CheckQuery::parse("").0, vec![Notice::TooLong]);
         }
         let pairs = || form_urlencoded::parse(text.as_bytes());
-        // Other keys override the defaults of a lock, wherever they stand.
+        // Find the library and service first, because other keys override their defaults regardless
+        // of order.
         let last = |key: &Key| pairs().filter(|(name, _)| name == key.name).last().map(|it| it.1);
-        let library = last(&schema::LIBRARY).and_then(|word| LibraryId::from_keyword(&word));
-        let service = (last(&schema::SERVICE).and_then(|word| ServiceKind::from_keyword(&word)))
-            .or(library.map(|it| it.spec().service));
-        let mut reader = QueryParser::new(
+        let library = last(&schema::LIBRARY).and_then(|keyword| LibraryId::from_keyword(&keyword));
+        let service = (last(&schema::SERVICE)
+            .and_then(|keyword| ServiceKind::from_keyword(&keyword)))
+        .or(library.map(|it| it.spec().service));
+        let mut parser = QueryParser::new(
             default_lock(library, service.unwrap_or(Params::default().service)).into(),
         );
         let (mut requirements, mut symptom) = (Requirements::default(), None);
@@ -101,45 +106,45 @@ impl CheckQuery {
             let current = Scope::Requirement.canonical(Scope::Key.canonical(&name));
             let mut keys = lock_keys().chain([&schema::LIBRARY, &schema::THEME]);
             if let Some(key) = keys.find(|key| key.name == current) {
-                reader.parse_key(key, &value);
-            } else if let Some(length) = RequirementKey::from_keyword(current) {
-                let read = reader.parse_extra_key(length.keyword(), &RequirementKey::KIND, &value);
-                requirements = requirements.with(length, read.and_then(Value::duration));
+                parser.parse_key(key, &value);
+            } else if let Some(key) = RequirementKey::from_keyword(current) {
+                let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, &value);
+                requirements = requirements.with(key, parsed.and_then(Value::duration));
             } else if current == PROTECTS_KEY {
-                let read = reader.parse_extra_key(
+                let parsed = parser.parse_extra_key(
                     PROTECTS_KEY,
                     &ValueKind::Choice(Resource::KEYWORDS),
                     &value,
                 );
                 requirements.protects =
-                    read.and_then(Value::keyword).and_then(Resource::from_keyword);
+                    parsed.and_then(Value::keyword).and_then(Resource::from_keyword);
             } else if name == SYMPTOM_KEY {
-                let read = reader.parse_extra_key(
+                let parsed = parser.parse_extra_key(
                     SYMPTOM_KEY,
                     &ValueKind::Choice(SymptomId::KEYWORDS),
                     &value,
                 );
-                symptom = read.and_then(Value::keyword).and_then(SymptomId::from_keyword);
+                symptom = parsed.and_then(Value::keyword).and_then(SymptomId::from_keyword);
             } else {
-                reader.notices.push(Notice::unknown_key(&name));
+                parser.notices.push(Notice::unknown_key(&name));
             }
         }
         if let Some(library) = library.map(LibraryId::spec).filter(|it| Some(it.service) != service)
         {
             let allowed =
                 format!("{} with library={}", library.service.keyword(), library.id.keyword());
-            reader.notices.push(Notice::invalid_value(
+            parser.notices.push(Notice::invalid_value(
                 schema::SERVICE.name,
-                reader.query.params.service.keyword(),
+                parser.query.params.service.keyword(),
                 allowed,
                 String::new(),
             ));
         }
-        // Here every workload can have every check, but not every service.
+        // The checker allows any storage check with any workload, but the service must support it.
         let storage =
-            std::mem::replace(&mut reader.query.params.storage, StorageCheckKind::Unchecked);
-        reader.validate();
-        let QueryParser { query, mut notices, .. } = reader;
+            std::mem::replace(&mut parser.query.params.storage, StorageCheckKind::Unchecked);
+        parser.validate();
+        let QueryParser { query, mut notices, .. } = parser;
         let mut check = CheckQuery {
             lock: *query.params.resolve().params(),
             requirements,
@@ -155,34 +160,42 @@ impl CheckQuery {
         (check, notices)
     }
 
-    /// The text of the shortest query that stands for the same, without a question mark.
+    /// Returns the shortest equivalent query string, without a leading question mark.
     pub fn print(&self) -> String {
         let library = self.lock.library().map(|it| it.id);
-        let [now, usual] = [self.lock, default_lock(library, self.lock.service)].map(Query::from);
+        let [current, defaults] =
+            [self.lock, default_lock(library, self.lock.service)].map(Query::from);
         let pair = |name: &str, value: &str| [name, "=", value].concat();
         let lock = match library {
             Some(library) => pair(schema::LIBRARY.name, library.keyword()),
             None => pair(schema::SERVICE.name, self.lock.service.keyword()),
         };
         let settings = lock_keys()
-            .filter(|key| (key.get)(&now) != (key.get)(&usual))
-            .map(|key| pair(key.name, &key.kind.print((key.get)(&now))));
-        let lengths = RequirementKey::ALL.iter().filter_map(|&it| {
+            .filter(|key| (key.get)(&current) != (key.get)(&defaults))
+            .map(|key| pair(key.name, &key.kind.print((key.get)(&current))));
+        let durations = RequirementKey::ALL.iter().filter_map(|&it| {
             Some(pair(
                 it.keyword(),
                 &RequirementKey::KIND.print(Value::Duration(self.requirements.get(it)?)),
             ))
         });
-        let words = [
+        let keywords = [
             (PROTECTS_KEY, self.requirements.protects.map(Resource::keyword)),
             (SYMPTOM_KEY, self.symptom.map(SymptomId::keyword)),
             (schema::THEME.name, (self.theme != ThemeChoice::Auto).then(|| self.theme.keyword())),
         ];
-        let words = words.into_iter().filter_map(|(name, word)| Some(pair(name, word?)));
-        [lock].into_iter().chain(settings).chain(lengths).chain(words).collect::<Vec<_>>().join("&")
+        let keywords =
+            keywords.into_iter().filter_map(|(name, keyword)| Some(pair(name, keyword?)));
+        [lock]
+            .into_iter()
+            .chain(settings)
+            .chain(durations)
+            .chain(keywords)
+            .collect::<Vec<_>>()
+            .join("&")
     }
 
-    /// The check of a lock, with no needs yet.
+    /// Returns a query for `lock` with no explicit requirements.
     pub fn of_lock(lock: Params) -> CheckQuery {
         CheckQuery {
             lock: without_scenario(&lock),
@@ -192,7 +205,7 @@ impl CheckQuery {
         }
     }
 
-    /// The check of a run's lock. It needs to survive what happens in that run.
+    /// Returns a query for the lock in `run`, which is required to tolerate that run's faults.
     pub fn of_run(run: &Resolved) -> CheckQuery {
         let (params, setup) = (run.params(), run.setup());
         let workload = setup.workload.kind();
@@ -211,28 +224,30 @@ impl CheckQuery {
             work: (!workload.is_leader()).then(|| setup.max_work_duration()),
             pause: longest(|kind| kind == FaultKind::Pause),
             skew: (workload.is_scheduled() && has_own_timers).then_some(skew),
-            // A holder cannot tell a cut from an outage.
+            // A holder cannot distinguish a partition from an outage.
             outage: longest(|kind| {
                 OutageMode::from_kind(kind).is_some() || kind == FaultKind::Partition
             }),
-            // Only a lease would bound the wait for a host that has vanished.
+            // Without a lease, failover from a vanished host needs an explicit bound.
             failover_time: (has_vanished && !setup.profile().has_lease())
                 .then_some(DEFAULT_FAILOVER_TIME),
         };
         CheckQuery { requirements, ..CheckQuery::of_lock(*params) }
     }
 
-    /// The same owner with another lock. The needs stay, and so does all else that is not about the lock.
+    /// Switches to another lock, keeping the requirements and all settings that describe the user's
+    /// system rather than the lock.
     #[must_use]
-    pub fn with_lock(self, usual: Params) -> CheckQuery {
-        let before = default_lock(self.lock.library, self.lock.service);
-        let mut next = CheckQuery { lock: usual, ..self };
-        // One update is what a lock has before the reader has said anything.
+    pub fn with_lock(self, lock: Params) -> CheckQuery {
+        let old_defaults = default_lock(self.lock.library, self.lock.service);
+        let mut next = CheckQuery { lock, ..self };
+        // A single update is the default workload, so only other workloads count as a user's
+        // choice.
         if self.lock.workload.repeats() && next.supported_workloads().contains(&self.lock.workload)
         {
             next.lock.workload = self.lock.workload;
         }
-        if usual.library().is_some_and(|it| it.manages_storage) {
+        if lock.library().is_some_and(|it| it.manages_storage) {
             next.requirements.protects = self.requirements.protects.or(Some(Resource::Work));
         }
         let mut query = Query::from(next.lock);
@@ -243,15 +258,15 @@ impl CheckQuery {
             &schema::JITTER,
             &schema::FENCE_READS,
         ] {
-            let [own, default] = [self.lock, before].map(|it| (key.get)(&it.into()));
-            if own != default {
-                (key.set)(&mut query, own);
+            let [current, default] = [self.lock, old_defaults].map(|it| (key.get)(&it.into()));
+            if current != default {
+                (key.set)(&mut query, current);
             }
         }
         next.with_settings(Params { storage: self.lock.storage, ..query.params })
     }
 
-    /// The same with other settings, of which those without any sense get their defaults.
+    /// Replaces the lock settings, resetting those that do not apply to their defaults.
     #[must_use]
     pub fn with_settings(self, lock: Params) -> CheckQuery {
         let mut next = CheckQuery {
@@ -264,36 +279,36 @@ impl CheckQuery {
         next
     }
 
-    /// The workloads that its library is used for.
+    /// Returns the workloads that the library is used for, plus the current workload.
     pub fn supported_workloads(&self) -> Vec<WorkloadKind> {
-        let is_usual = |workload: &WorkloadKind| {
+        let is_supported = |workload: &WorkloadKind| {
             self.lock.library().is_none_or(|library| {
-                let usages = library.example_client().into_iter().flat_map(|it| it.variants);
-                let mut links = usages.map(|it| it.query).chain([""]);
-                links.any(|link| library.id.params_with(link).workload == *workload)
+                let variants = library.example_client().into_iter().flat_map(|it| it.variants);
+                let mut queries = variants.map(|it| it.query).chain([""]);
+                queries.any(|query| library.id.params_with(query).workload == *workload)
             })
         };
         WorkloadKind::ALL
             .iter()
             .copied()
-            .filter(|it| *it == self.lock.workload || is_usual(it))
+            .filter(|it| *it == self.lock.workload || is_supported(it))
             .collect()
     }
 
-    /// Whether the service provides what a storage needs for a check.
+    /// Returns whether the service provides what the storage check `policy` needs.
     pub fn supports_policy(&self, policy: StorageCheckKind) -> bool {
         policy == StorageCheckKind::IdempotencyKey
             || Params { workload: WorkloadKind::Update, ..self.lock }.supports_policy(policy)
     }
 
-    /// What the lock guards: as given, or as is usual for its workload.
+    /// Returns the resource that the lock protects, or the workload's default if none was given.
     pub fn protected_resource(&self) -> Resource {
-        let usual =
+        let default =
             if self.lock.workload.is_scheduled() { Resource::Effect } else { Resource::Data };
-        self.requirements.protects.unwrap_or(usual)
+        self.requirements.protects.unwrap_or(default)
     }
 
-    /// Whether what the lock guards is safe even if two clients work at once.
+    /// Returns whether the resource stays safe even if two clients work at the same time.
     pub fn is_protected(&self) -> bool {
         let has_key = self.lock.storage == StorageCheckKind::IdempotencyKey;
         match self.protected_resource() {
@@ -304,10 +319,11 @@ impl CheckQuery {
         }
     }
 
-    /// The run without a fault.
+    /// Returns the fault-free run of this lock.
     ///
-    /// Outside of a job, the model has no idempotency key. A check of versions does the same there: a
-    /// client pays the invoice after the last one that it has read, and the second payment is refused.
+    /// The model supports idempotency keys only for jobs. Other workloads use a conditional write,
+    /// which has the same effect: a client pays the invoice after the last one it read, and storage
+    /// rejects the duplicate payment.
     pub fn run(&self) -> Resolved {
         let storage = match (self.protected_resource(), self.lock.storage) {
             (Resource::Effect, StorageCheckKind::IdempotencyKey)
@@ -328,35 +344,36 @@ impl CheckQuery {
         Params { storage, work, ..self.lock }.resolve()
     }
 
-    /// The same run as one update of data, whatever the workload.
+    /// Returns the fault-free run as a single data update, regardless of the workload.
     pub fn update_run(&self) -> Resolved {
         let lock =
             Params { workload: WorkloadKind::Update, renew: self.lock.renewal(), ..self.lock };
         CheckQuery { lock, ..*self }.run()
     }
 
-    /// Whether a need counts for its workload.
-    pub fn is_applicable(&self, length: RequirementKey) -> bool {
-        match length {
+    /// Returns whether a requirement applies to the workload.
+    pub fn is_applicable(&self, key: RequirementKey) -> bool {
+        match key {
             RequirementKey::Work => !self.lock.workload.is_leader(),
             RequirementKey::Skew => self.lock.workload.is_scheduled(),
             RequirementKey::Pause | RequirementKey::Outage | RequirementKey::FailoverTime => true,
         }
     }
 
-    /// The length that counts for a need: as given, or our guess. `None`: nothing is demanded.
-    pub fn required_value(&self, length: RequirementKey) -> Option<Duration> {
-        let usual = match length {
+    /// Returns the required value or its default, or `None` if nothing is required.
+    pub fn required_value(&self, key: RequirementKey) -> Option<Duration> {
+        let default = match key {
             RequirementKey::Pause | RequirementKey::Skew => Some(RequirementKey::DEFAULT_ESTIMATE),
             RequirementKey::FailoverTime => {
                 self.lock.workload.is_scheduled().then(|| self.lock.every * 2)
             }
             RequirementKey::Work | RequirementKey::Outage => None,
         };
-        self.requirements.get(length).or(usual).filter(|_| self.is_applicable(length))
+        self.requirements.get(key).or(default).filter(|_| self.is_applicable(key))
     }
 
-    /// Whether the length of the work is still missing. There is no answer without it.
+    /// Returns whether the work duration is required but missing. A report is meaningless without
+    /// it.
     pub fn is_work_missing(&self) -> bool {
         self.is_applicable(RequirementKey::Work) && self.requirements.work.is_none()
     }

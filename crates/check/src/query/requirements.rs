@@ -1,65 +1,66 @@
-//! What the owner of a lock needs, as the link says it.
+//! The user's requirements, as given in the URL.
 
 use locksim_model::Duration;
 use locksim_params::{ValueKind, keyword_enum, ranges};
 use locksim_view::Resource;
 
 keyword_enum! {
-    /// A need that is a length of time. Its word is its key.
+    /// A requirement that the user enters as a duration. Its keyword is its URL key.
     RequirementKey {
-        /// The longest work under the lock.
+        /// The longest time spent working under the lock.
         Work = "work",
-        /// The longest stall of the process.
+        /// The longest process pause.
         Pause = "pause",
-        /// How far the timers of a job can differ.
+        /// The largest scheduler skew between the instances of a job.
         Skew = "skew",
-        /// How long the lock service can be away.
+        /// The longest outage of the lock service.
         Outage = "outage",
-        /// How long nobody may work after a crash.
+        /// The longest acceptable failover time after a crash.
         FailoverTime = "wait",
     }
 }
 
 impl RequirementKey {
-    /// The values that each of them can have.
+    /// The values that every requirement key accepts.
     pub const KIND: ValueKind = ValueKind::Seconds(ranges::FAULT);
 
-    /// Our guess for the freeze and the skew.
+    /// The default estimate for the pause and the skew.
     pub const DEFAULT_ESTIMATE: Duration = Duration::from_secs(5);
 }
 
-/// The needs that a link gives. [`CheckQuery`](super::CheckQuery) knows what counts for the others.
+/// The requirements given in a URL. [`CheckQuery`](super::CheckQuery) supplies the defaults for
+/// missing values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Requirements {
-    /// What the lock is for.
+    /// The resource that the lock protects.
     pub protects: Option<Resource>,
-    /// See [`Length::Work`].
+    /// See [`RequirementKey::Work`].
     pub work: Option<Duration>,
-    /// See [`Length::Pause`].
+    /// See [`RequirementKey::Pause`].
     pub pause: Option<Duration>,
-    /// See [`Length::Skew`].
+    /// See [`RequirementKey::Skew`].
     pub skew: Option<Duration>,
-    /// See [`Length::Outage`].
+    /// See [`RequirementKey::Outage`].
     pub outage: Option<Duration>,
-    /// See [`Length::FailoverTime`].
+    /// See [`RequirementKey::FailoverTime`].
     pub failover_time: Option<Duration>,
 }
 
 impl Requirements {
-    /// One of the lengths, if it is given.
-    pub fn get(mut self, length: RequirementKey) -> Option<Duration> {
-        *self.field_mut(length)
+    /// Returns the value for `key`, if one was given.
+    pub fn get(mut self, key: RequirementKey) -> Option<Duration> {
+        *self.field_mut(key)
     }
 
-    /// The same with another value for one length.
+    /// Returns a copy with `key` set to `value`.
     #[must_use]
-    pub fn with(mut self, length: RequirementKey, value: Option<Duration>) -> Requirements {
-        *self.field_mut(length) = value;
+    pub fn with(mut self, key: RequirementKey, value: Option<Duration>) -> Requirements {
+        *self.field_mut(key) = value;
         self
     }
 
-    fn field_mut(&mut self, length: RequirementKey) -> &mut Option<Duration> {
-        match length {
+    fn field_mut(&mut self, key: RequirementKey) -> &mut Option<Duration> {
+        match key {
             RequirementKey::Work => &mut self.work,
             RequirementKey::Pause => &mut self.pause,
             RequirementKey::Skew => &mut self.skew,

@@ -1,4 +1,4 @@
-//! The settings of a lock, as its owner knows them.
+//! Lock settings, under the names that the user's library gives them.
 
 use locksim_model::Duration;
 use locksim_params::library::Field;
@@ -7,12 +7,13 @@ use locksim_params::{Key, Params, Value};
 
 use super::{default_lock, lock_keys};
 
-/// A key of a link, under the name that the library has for it.
+/// A URL key and the library setting that corresponds to it.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting {
-    /// The key that it sets.
+    /// The URL key.
     pub key: &'static Key,
-    /// `None` with a bare service, or if only the owner's own code can do it.
+    /// The library's setting. `None` for a bare service, or if the behavior has to be implemented
+    /// in application code.
     pub field: Option<&'static Field>,
 }
 
@@ -23,48 +24,49 @@ impl PartialEq for Setting {
 }
 
 impl Setting {
-    /// The setting for a key in a run.
+    /// Returns the setting that corresponds to `key` in `lock`.
     pub fn of(key: &'static Key, lock: &Params) -> Setting {
         Setting { key, field: lock.library_field(key) }
     }
 
-    /// What the library calls it, or else the page.
+    /// Returns the library's name for the setting, or else the key's UI label.
     pub fn name(&self) -> &'static str {
         self.field.map(|it| it.name).or(self.key.label).unwrap_or(self.key.name)
     }
 
-    /// Its value in a run.
+    /// Returns the setting's value in `lock`.
     pub fn value(&self, lock: &Params) -> Value {
         lock.get(self.key)
     }
 
-    /// If it is a length, the library takes multiples of this.
+    /// Returns the granularity that the library accepts, for a setting that is a duration.
     pub fn step(&self) -> Duration {
         self.field.map_or(Duration::from_secs(1), |it| it.unit.step())
     }
 }
 
-/// Returns the settings that affect a lock, those of its library first.
+/// Returns the settings that affect `lock`, starting with the library's own.
 pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
-    // The form asks for these in other words.
-    let apart = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::FENCE_READS];
-    let keys = lock_keys().filter(|key| (key.is_relevant)(lock) && !apart.contains(&key.name));
+    // The form has dedicated fields for these keys.
+    let excluded = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::FENCE_READS];
+    let keys = lock_keys().filter(|key| (key.is_relevant)(lock) && !excluded.contains(&key.name));
     let mut all: Vec<Setting> = keys.map(|key| Setting::of(key, lock)).collect();
     let fields = lock.library().map_or(&[][..], |it| it.fields);
     all.sort_by_key(|it| fields.iter().position(|field| field.key == it.key).unwrap_or(usize::MAX));
     all
 }
 
-/// Whether a key differs from the default of its library or service.
+/// Returns whether `key` differs from the library's or service's default.
 pub fn differs_from_default(lock: &Params, key: &Key) -> bool {
     default_lock(lock.library, lock.service).get(key) != lock.get(key)
 }
 
-/// Whether the owner has a key at hand. The form shows these first, and advice changes no others.
+/// Returns whether the user can configure `key`. The form shows such keys first, and the adviser
+/// changes no others.
 pub fn is_configurable(lock: &Params, key: &Key) -> bool {
     let is_bare = lock.library().is_none();
-    let is_usual = match key.name {
-        // Any program can wait before it releases.
+    let is_standard = match key.name {
+        // Any application can wait before releasing the lock.
         name::HOLD => lock.workload.is_scheduled() && lock.library_field(&schema::ONCE).is_none(),
         name::ABORT | name::DEADLINE => is_bare && lock.workload.is_leader(),
         name::LEASE
@@ -80,5 +82,5 @@ pub fn is_configurable(lock: &Params, key: &Key) -> bool {
         _ => false,
     };
     (key.is_relevant)(lock)
-        && (lock.library_field(key).is_some() || is_usual || differs_from_default(lock, key))
+        && (lock.library_field(key).is_some() || is_standard || differs_from_default(lock, key))
 }

@@ -1,4 +1,4 @@
-//! The form of the check: which fields it has, what they show, and how they read what is entered.
+//! The checker's form: its fields, their text, and input parsing.
 
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::{LibraryId, LibrarySpec, NoteTopic, Unit};
@@ -15,55 +15,57 @@ use crate::query::{
     is_configurable, relevant_settings,
 };
 
-/// Comes before the word of a bare service in the list of locks. ShedLock is a library too.
+/// The prefix of a bare service's value in the lock list. It is needed because `shedlock` names
+/// both a service and a library.
 const SERVICE_PREFIX: &str = "service:";
 
-/// A field of the form.
+/// A form field.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum FormField {
-    /// The library, or a bare service.
+    /// The library or bare service.
     Lock,
-    /// One update, a job or a leader.
+    /// The workload: a single update, a scheduled job or a leader.
     Workload,
-    /// A key of the lock.
+    /// A lock setting.
     Setting(Setting),
-    /// What the lock is for.
+    /// The resource that the lock protects.
     Resource,
-    /// What the storage or the receiver checks.
+    /// The check that storage or the receiver performs.
     Storage,
-    /// A need.
+    /// A requirement.
     Requirement(RequirementKey),
 }
 
-/// The fields of the form, in its groups.
+/// The form's fields, grouped by section.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CheckForm {
-    /// The lock, and the settings that most people know.
+    /// The lock and its commonly used settings.
     pub lock: Vec<FormField>,
-    /// The other settings.
+    /// The remaining lock settings.
     pub advanced: Vec<FormField>,
-    /// What it guards.
+    /// The protected resource and its storage check.
     pub protection: Vec<FormField>,
-    /// What it has to survive.
+    /// The requirements.
     pub requirements: Vec<FormField>,
 }
 
 impl CheckForm {
-    /// The fields that make a difference to a check.
+    /// Returns the form with the fields that are relevant to `query`.
     pub fn of(query: &CheckQuery) -> CheckForm {
         let lock = &query.lock;
         let key = |key: &'static Key| {
             (key.is_relevant)(lock).then(|| FormField::Setting(Setting::of(key, lock)))
         };
-        // A field must not move while somebody types in it, so only the defaults decide.
-        let usual = Params {
+        // Group by the default values, so that a field does not move while the user is typing in
+        // it.
+        let defaults = Params {
             workload: lock.workload,
             renew: lock.renew,
             ..default_lock(lock.library, lock.service)
         };
-        let is_first = |it: &Setting| it.field.is_some() || is_configurable(&usual, it.key);
-        let (first, more): (Vec<Setting>, Vec<Setting>) =
-            relevant_settings(lock).into_iter().partition(is_first);
+        let is_basic = |it: &Setting| it.field.is_some() || is_configurable(&defaults, it.key);
+        let (basic, advanced): (Vec<Setting>, Vec<Setting>) =
+            relevant_settings(lock).into_iter().partition(is_basic);
         let workload = (query.supported_workloads().len() > 1).then_some(FormField::Workload);
         let has_storage = query.protected_resource() != Resource::Work;
         let reads = (query.protected_resource() == Resource::Data
@@ -73,9 +75,9 @@ impl CheckForm {
             lock: [Some(FormField::Lock), workload, key(&schema::EVERY)]
                 .into_iter()
                 .flatten()
-                .chain(first.into_iter().map(FormField::Setting))
+                .chain(basic.into_iter().map(FormField::Setting))
                 .collect(),
-            advanced: more.into_iter().map(FormField::Setting).collect(),
+            advanced: advanced.into_iter().map(FormField::Setting).collect(),
             protection: [
                 Some(FormField::Resource),
                 has_storage.then_some(FormField::Storage),
@@ -93,7 +95,7 @@ impl CheckForm {
         }
     }
 
-    /// The field for a key of the link, if there is one.
+    /// Returns the field for a URL key, if there is one.
     pub fn find(&self, key: &str) -> Option<FormField> {
         let mut all = [&self.lock, &self.advanced, &self.protection, &self.requirements]
             .into_iter()
@@ -103,40 +105,42 @@ impl CheckForm {
     }
 }
 
-/// An entry of a list.
+/// An option in a drop-down list.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SelectOption {
-    /// Its value.
+    /// The option's form value.
     pub value: String,
-    /// What the reader sees.
+    /// The text that the user sees.
     pub label: String,
 }
 
-fn select_option(word: impl Into<String>, name: impl Into<String>) -> SelectOption {
-    SelectOption { value: word.into(), label: name.into() }
+fn select_option(value: impl Into<String>, label: impl Into<String>) -> SelectOption {
+    SelectOption { value: value.into(), label: label.into() }
 }
 
-/// What a service is called when none of our libraries talks to it.
+/// Returns the display name of a service that is used without one of the supported libraries.
 pub(super) fn generic_client_name(service: ServiceKind) -> String {
     format!("{}, other client", service_name(service))
 }
 
-/// The value of a setting with its unit, as its library has it.
+/// Formats a setting's value and unit the way its library expects them.
 pub(super) fn format_setting(setting: &Setting, lock: &Params) -> String {
     let (input, query) = (FormField::Setting(*setting), CheckQuery::of_lock(*lock));
     [input.value(&query), input.unit(&query, None).into()].join(" ").trim_end().into()
 }
 
-/// The same for a sentence, in which ISO 8601 would be hard to read.
+/// Formats a setting's value for a sentence, where ISO 8601 and milliseconds are hard to read.
 pub(super) fn format_setting_for_prose(setting: &Setting, lock: &Params) -> String {
     match (setting.field.map(|it| it.unit), setting.value(lock).duration()) {
-        (None | Some(Unit::Iso8601 | Unit::Millis), Some(length)) => format_exact_nowrap(length),
+        (None | Some(Unit::Iso8601 | Unit::Millis), Some(duration)) => {
+            format_exact_nowrap(duration)
+        }
         _ => format_setting(setting, lock).replace(' ', "\u{a0}"),
     }
 }
 
 impl FormField {
-    /// Its key in the link.
+    /// Returns the field's URL key.
     pub fn key(self) -> &'static str {
         match self {
             FormField::Lock => schema::LIBRARY.name,
@@ -144,59 +148,59 @@ impl FormField {
             FormField::Setting(setting) => setting.key.name,
             FormField::Resource => PROTECTS_KEY,
             FormField::Storage => schema::STORAGE.name,
-            FormField::Requirement(length) => length.keyword(),
+            FormField::Requirement(key) => key.keyword(),
         }
     }
 
-    /// Whether its label is a name in the reader's code.
+    /// Returns whether the label is an identifier from the user's code.
     pub fn is_code(self) -> bool {
         matches!(self, FormField::Setting(Setting { field: Some(_), .. }))
     }
 
-    /// What it asks.
+    /// Returns the field's label.
     pub fn label(self, query: &CheckQuery) -> String {
         match self {
-            FormField::Lock => "I use",
-            FormField::Workload => "It is for",
+            FormField::Lock => "Library",
+            FormField::Workload => "Used for",
             FormField::Setting(setting) => setting.name(),
-            FormField::Resource => "It guards",
+            FormField::Resource => "It protects",
             FormField::Storage if query.protected_resource() == Resource::Effect => {
                 "The receiver checks"
             }
-            FormField::Storage => "My storage checks",
+            FormField::Storage => "Storage checks",
             FormField::Requirement(RequirementKey::Work) => "Longest work",
-            FormField::Requirement(RequirementKey::Pause) => "Longest freeze",
-            FormField::Requirement(RequirementKey::Skew) => "Timers differ by",
+            FormField::Requirement(RequirementKey::Pause) => "Longest pause",
+            FormField::Requirement(RequirementKey::Skew) => "Scheduler skew",
             FormField::Requirement(RequirementKey::Outage) => {
-                return format!("{} is away for", server_software_name(query.lock.service));
+                return format!("Longest {} outage", server_software_name(query.lock.service));
             }
-            FormField::Requirement(RequirementKey::FailoverTime) => "After a crash I can wait",
+            FormField::Requirement(RequirementKey::FailoverTime) => "Max failover time",
         }
         .into()
     }
 
-    /// What it means, or what counts while it is empty.
+    /// Returns a hint that explains the field or its default.
     pub fn hint(self, query: &CheckQuery) -> &'static str {
-        let FormField::Requirement(length) = self else { return "" };
-        match (length, query.requirements.get(length)) {
-            (RequirementKey::Work, _) => "under the lock",
-            (RequirementKey::Pause, None) => "our guess, for a GC pause",
-            (RequirementKey::Pause, Some(_)) => "a GC pause, a stalled VM",
-            (RequirementKey::Skew, None) => "our guess, for your servers",
+        let FormField::Requirement(key) = self else { return "" };
+        match (key, query.requirements.get(key)) {
+            (RequirementKey::Work, _) => "while holding the lock",
+            (RequirementKey::Pause, None) => "our estimate for a GC pause",
+            (RequirementKey::Pause, Some(_)) => "a GC pause or a stalled VM",
+            (RequirementKey::Skew, None) => "our estimate for your servers",
             (RequirementKey::Skew, Some(_)) => "between your servers",
-            (RequirementKey::Outage, _) => "if the lock has to survive that",
+            (RequirementKey::Outage, _) => "if the lock must survive one",
             (RequirementKey::FailoverTime, None) if query.lock.workload.is_scheduled() => {
-                "two periods, by default"
+                "defaults to two periods"
             }
             (RequirementKey::FailoverTime, _) => query
                 .lock
                 .notes_on(NoteTopic::FailoverField)
                 .next()
-                .unwrap_or("until another client takes over"),
+                .unwrap_or("from a crash to the takeover"),
         }
     }
 
-    /// What an empty field stands for.
+    /// Returns the default to show while the field is empty.
     pub fn placeholder(self, query: &CheckQuery) -> String {
         match self {
             FormField::Requirement(RequirementKey::FailoverTime)
@@ -204,8 +208,8 @@ impl FormField {
             {
                 "any".into()
             }
-            FormField::Requirement(length) => query
-                .required_value(length)
+            FormField::Requirement(key) => query
+                .required_value(key)
                 .map(|it| RequirementKey::KIND.display_text(Value::Duration(it)))
                 .unwrap_or_default(),
             FormField::Lock
@@ -216,7 +220,7 @@ impl FormField {
         }
     }
 
-    /// Its text, or the word that is chosen.
+    /// Returns the field's text, or the value of its selected option.
     pub fn value(self, query: &CheckQuery) -> String {
         let lock = &query.lock;
         match self {
@@ -233,15 +237,16 @@ impl FormField {
                 lock.storage.keyword().into()
             }
             FormField::Storage => StorageCheckKind::Unchecked.keyword().into(),
-            FormField::Requirement(length) => query
+            FormField::Requirement(key) => query
                 .requirements
-                .get(length)
+                .get(key)
                 .map(|it| RequirementKey::KIND.display_text(Value::Duration(it)))
                 .unwrap_or_default(),
         }
     }
 
-    /// The unit after its text, or after what the reader is typing. It is empty if that text has its own.
+    /// Returns the unit to show after the field's value, or after `typed` while the user is typing.
+    /// Returns an empty string if the text already includes a unit.
     pub fn unit(self, query: &CheckQuery, typed: Option<&str>) -> &'static str {
         let text = typed.map_or_else(|| self.value(query), String::from);
         let text = if text.is_empty() { self.placeholder(query) } else { text };
@@ -258,12 +263,12 @@ impl FormField {
         }
     }
 
-    /// Whether it is a setting that differs from the default of its lock.
+    /// Returns whether the field is a setting that differs from the lock's default.
     pub fn is_changed(self, query: &CheckQuery) -> bool {
         matches!(self, FormField::Setting(it) if differs_from_default(&query.lock, it.key))
     }
 
-    /// What can be chosen. It is empty for a field with text.
+    /// Returns the field's options, or an empty list for a text field.
     pub fn choices(self, query: &CheckQuery) -> Vec<SelectOption> {
         match self {
             FormField::Lock => {
@@ -287,9 +292,9 @@ impl FormField {
                 _ => Vec::new(),
             },
             FormField::Setting(Setting { key, .. }) => match key.kind {
-                ValueKind::Choice(words) => words
+                ValueKind::Choice(keywords) => keywords
                     .iter()
-                    .map(|word| select_option(*word, choice_label(key.name, word)))
+                    .map(|keyword| select_option(*keyword, choice_label(key.name, keyword)))
                     .collect(),
                 ValueKind::Switch => vec![select_option("off", "No"), select_option("on", "Yes")],
                 _ => Vec::new(),
@@ -305,23 +310,23 @@ impl FormField {
         }
     }
 
-    /// The check with what the reader has typed or chosen.
+    /// Returns `query` updated with the text or option that the user entered.
     ///
     /// # Errors
     ///
-    /// Names the text, and what is allowed.
+    /// Returns a message that quotes the invalid text and lists the allowed values.
     pub fn apply_input(self, text: &str, query: &CheckQuery) -> Result<CheckQuery, String> {
         let with_key = |key: &Key| {
             let value = key.kind.parse_user_input(text).map_err(|_| {
-                format!("“{text}” is not possible. It takes {}.", key.kind.describe_allowed())
+                format!("Invalid value: “{text}”. Expected {}.", key.kind.describe_allowed())
             })?;
             let mut run = query.lock.into();
             (key.set)(&mut run, value);
             let next = query.with_settings(run.params);
-            let is_taken = (key.get)(&next.lock.into()) == value;
-            is_taken.then_some(next).ok_or_else(|| {
+            let is_accepted = (key.get)(&next.lock.into()) == value;
+            is_accepted.then_some(next).ok_or_else(|| {
                 format!(
-                    "“{text}” is not possible with this lock. It can be {}.",
+                    "Invalid value for this lock: “{text}”. Expected {}.",
                     key.kind.range_text()
                 )
             })
@@ -343,39 +348,40 @@ impl FormField {
             }
             FormField::Setting(setting) => return with_key(setting.key),
             FormField::Resource => next.requirements.protects = Resource::from_keyword(text),
-            FormField::Requirement(length) if text.trim().is_empty() => {
-                next.requirements = query.requirements.with(length, None)
+            FormField::Requirement(key) if text.trim().is_empty() => {
+                next.requirements = query.requirements.with(key, None)
             }
-            FormField::Requirement(length) => {
+            FormField::Requirement(key) => {
                 let value = RequirementKey::KIND
                     .parse_user_input(text)
-                    .map_err(|why| why + " Write seconds, or a unit, as in 20m.")?;
-                next.requirements = query.requirements.with(length, value.duration());
+                    .map_err(|error| error + " Enter seconds, or add a unit, such as 20m.")?;
+                next.requirements = query.requirements.with(key, value.duration());
             }
         }
         Ok(next)
     }
 }
 
-/// A length without which an answer would be no use.
+/// A duration that the user must enter before a report is useful.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct MissingInput {
-    /// Which one it is.
+    /// The missing requirement.
     pub key: RequirementKey,
-    /// What stands in the place of the answer.
+    /// The question shown in place of the report.
     pub question: &'static str,
-    /// What stands at its field.
+    /// The prompt shown next to the field.
     pub prompt: &'static str,
 }
 
 impl MissingInput {
-    /// The work, or the outage if that is the usual cause of the reader's symptom.
+    /// Returns the missing input, if any: the work duration, or the outage duration if an outage is
+    /// the most common cause of the user's symptom.
     pub fn of(query: &CheckQuery) -> Option<MissingInput> {
         let is_about_outage = query
             .symptom
             .is_some_and(|it| symptom_info(it).primary_requirement() == Some(Requirement::Outage));
         if query.is_work_missing() {
-            let prompt = "Enter your longest work: 0 to 48h, in seconds or with a unit, as in 20m.";
+            let prompt = "Enter your longest work duration: 0 to 48h, in seconds or with a unit, such as 20m.";
             return Some(MissingInput {
                 key: RequirementKey::Work,
                 question: "How long does your work take?",
@@ -384,13 +390,13 @@ impl MissingInput {
         }
         (is_about_outage && query.requirements.outage.is_none()).then_some(MissingInput {
             key: RequirementKey::Outage,
-            question: "For how long can the service be away?",
-            prompt: "Enter your longest outage: 0 to 48h, in seconds or with a unit, as in 2m.",
+            question: "How long can the service be unavailable?",
+            prompt: "Enter your longest outage: 0 to 48h, in seconds or with a unit, such as 2m.",
         })
     }
 }
 
-/// The checks that make sense for what a lock guards.
+/// Returns the storage checks that apply to the protected resource.
 fn applicable_policies(query: &CheckQuery) -> impl Iterator<Item = StorageCheckKind> {
     StorageCheckKind::ALL.iter().copied().filter(move |&policy| {
         match (query.protected_resource(), policy) {
@@ -409,15 +415,15 @@ fn workload_label(workload: WorkloadKind) -> &'static str {
     match workload {
         WorkloadKind::Update => "one task at a time",
         WorkloadKind::Cron => "a scheduled job",
-        WorkloadKind::Leader => "a leader",
+        WorkloadKind::Leader => "leader election",
     }
 }
 
-fn resource_label(guards: Resource) -> &'static str {
-    match guards {
-        Resource::Data => "data that I write",
+fn resource_label(resource: Resource) -> &'static str {
+    match resource {
+        Resource::Data => "data I write",
         Resource::Effect => "a payment or a message",
-        Resource::Work => "only work",
+        Resource::Work => "against duplicate work",
     }
 }
 
@@ -432,21 +438,22 @@ fn policy_label(policy: StorageCheckKind) -> &'static str {
     }
 }
 
-/// The words in a plot of other leases.
+/// The labels of a lease trade-off plot.
 pub struct PlotLabels {
-    /// What is plotted.
+    /// The name of the plotted quantity.
     pub title: &'static str,
-    /// What comes before the longest lease.
+    /// The text before the longest lease on the x-axis.
     pub axis: &'static str,
-    /// What comes before the length of the need.
+    /// The text before the required value.
     pub requirement: &'static str,
 }
 
-/// The words for the plot of the wait, or else of the freeze.
-pub fn plot_labels(of: RequirementKey) -> PlotLabels {
-    let (title, requirement) = match of == RequirementKey::FailoverTime {
-        true => ("Wait after a crash", "you can wait"),
-        false => ("Longest freeze", "you need"),
+/// Returns the plot labels: those for failover time if `key` is that requirement, and otherwise
+/// those for pause tolerance.
+pub fn plot_labels(key: RequirementKey) -> PlotLabels {
+    let (title, requirement) = match key == RequirementKey::FailoverTime {
+        true => ("Failover time", "your limit:"),
+        false => ("Pause tolerance", "required:"),
     };
-    PlotLabels { title, axis: "a lease of", requirement }
+    PlotLabels { title, axis: "lease:", requirement }
 }

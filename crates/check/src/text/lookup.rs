@@ -1,4 +1,4 @@
-//! From a line of a log, or the name of a tool, to a lock and a symptom.
+//! Maps a log line or a tool name to a lock and a symptom.
 
 use locksim_model::ServiceKind;
 use locksim_params::library::{LibrarySpec, SymptomId};
@@ -11,7 +11,7 @@ use super::symptoms::symptom_info;
 use crate::adviser::Requirement;
 use crate::query::{CheckQuery, default_lock};
 
-/// Tools that we have no entry for, and the service whose locks they take.
+/// Tools that have no library spec, and the lock service that each one uses.
 const OTHER_TOOLS: [(&str, ServiceKind); 12] = [
     ("kazoo", ServiceKind::ZooKeeper),
     ("jetcd", ServiceKind::Etcd),
@@ -27,24 +27,24 @@ const OTHER_TOOLS: [(&str, ServiceKind); 12] = [
     ("GoodJob", ServiceKind::Postgres),
 ];
 
-/// How many weak matches are listed.
+/// The maximum number of fuzzy matches to list.
 const MAX_FUZZY_MATCHES: usize = 3;
 
-/// What a text may be about.
+/// The result of looking up the user's text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LookupResult {
-    /// How good the matches are.
+    /// A message about the quality of the matches.
     pub message: String,
-    /// The best comes first.
+    /// The matches, best first.
     pub matches: Vec<Match>,
-    /// Whether the text has a known message of just one lock.
+    /// Whether the text contains a known message that has exactly one match.
     pub is_certain: bool,
 }
 
-/// A lock, and perhaps a symptom of it.
+/// A matching lock, optionally with a symptom.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Match {
-    /// Both in words.
+    /// The display name of the lock and the symptom.
     pub label: String,
     lock: Params,
     symptom: Option<SymptomId>,
@@ -56,10 +56,10 @@ impl Match {
             lock.library().map_or_else(|| generic_client_name(lock.service), |it| it.name.into());
         let label =
             symptom.map_or(name.clone(), |it| format!("{name}: {}", symptom_info(it).title));
-        // The form begins with settings with which the commonest cause can happen.
-        let outlasts = symptom
+        // Start the form with settings that allow the most common cause.
+        let is_overrun = symptom
             .is_some_and(|it| symptom_info(it).primary_requirement() == Some(Requirement::Work));
-        let renew = if outlasts && lock.renewal() != RenewalChoice::Off {
+        let renew = if is_overrun && lock.renewal() != RenewalChoice::Off {
             RenewalChoice::Off
         } else {
             lock.renew
@@ -67,13 +67,14 @@ impl Match {
         Match { label, lock: Params { renew, ..lock }, symptom }
     }
 
-    /// The check with this lock and symptom. If it has that lock already, its settings stay.
+    /// Returns `query` with this lock and symptom. If `query` already uses the lock, its settings
+    /// are kept.
     pub fn apply_to(&self, query: &CheckQuery) -> CheckQuery {
         let is_same =
             (query.lock.library, query.lock.service) == (self.lock.library, self.lock.service);
         let mut next = if is_same { *query } else { query.with_lock(self.lock) };
-        // Somebody whose work has stopped is asked about that first.
-        let is_standstill = matches!(
+        // When work has stopped, focus the report on that rather than on protecting data.
+        let is_liveness_symptom = matches!(
             self.symptom,
             Some(
                 SymptomId::LeaderElectionLost
@@ -84,12 +85,12 @@ impl Match {
             )
         );
         next.requirements.protects =
-            next.requirements.protects.or(is_standstill.then_some(Resource::Work));
+            next.requirements.protects.or(is_liveness_symptom.then_some(Resource::Work));
         CheckQuery { symptom: self.symptom, ..next }
     }
 }
 
-/// The words of a text in small letters, each between two spaces.
+/// Lowercases `text` and surrounds each word with single spaces, for whole-word matching.
 fn normalize(text: &str) -> String {
     let words = text.split(|it: char| !it.is_alphanumeric()).filter(|it| !it.is_empty());
     words.fold(" ".into(), |all: String, word| all + &word.to_lowercase() + " ")
@@ -99,9 +100,9 @@ fn parse_lock(query: &str) -> Params {
     CheckQuery::parse(query).0.lock
 }
 
-/// Each known message, with what it means.
+/// Returns each known log message with its match.
 fn known_messages() -> impl Iterator<Item = (&'static str, Match)> {
-    let of_libraries = LibrarySpec::all().flat_map(|library| {
+    let library_messages = LibrarySpec::all().flat_map(|library| {
         let lock = default_lock(Some(library.id), library.service);
         library.messages.iter().map(move |it| (it.text, Match::new(lock, Some(it.symptom))))
     });
@@ -111,35 +112,37 @@ fn known_messages() -> impl Iterator<Item = (&'static str, Match)> {
             .iter()
             .map(move |(text, lock)| (*text, Match::new(parse_lock(lock), Some(id))))
     });
-    of_libraries.chain(others)
+    library_messages.chain(others)
 }
 
-/// Looks a text up. `None` if it is too short to say anything.
+/// Looks up a log line or tool name. Returns `None` if `text` is too short to match.
 pub fn look_up(text: &str) -> Option<LookupResult> {
     let typed = normalize(text);
     if typed.trim().len() < 3 {
         return None;
     }
     let has = |phrase: &str| typed.contains(&normalize(phrase));
-    let found = |says: &str, matches: Vec<Match>| {
-        let is_new = |(place, it): &(usize, &Match)| !matches[..*place].contains(it);
+    let found = |message: &str, matches: Vec<Match>| {
+        let is_new = |(index, it): &(usize, &Match)| !matches[..*index].contains(it);
         let matches: Vec<Match> =
             matches.iter().enumerate().filter(is_new).map(|(_, it)| it.clone()).collect();
         (!matches.is_empty()).then(|| LookupResult {
-            message: says.into(),
+            message: message.into(),
             matches,
             is_certain: false,
         })
     };
     let quoted = known_messages().filter(|(text, _)| has(text)).map(|(_, it)| it).collect();
-    if let Some(found) = found("We know this message.", quoted) {
+    if let Some(found) = found("We recognize this message.", quoted) {
         return Some(LookupResult { is_certain: found.matches.len() == 1, ..found });
     }
     if let Some((tool, service)) = OTHER_TOOLS.iter().find(|(tool, _)| has(tool)) {
-        let says = format!("We do not have {tool}. You can check its service with your settings.");
-        return found(&says, vec![Match::new(default_lock(None, *service), None)]);
+        let message = format!(
+            "We don’t model {tool}, but you can check your settings against the service it uses."
+        );
+        return found(&message, vec![Match::new(default_lock(None, *service), None)]);
     }
-    // The beginning of a name is enough, while somebody types it.
+    // Match name prefixes too, so that results appear while the user is typing.
     let is_named = |name: &str| has(name) || normalize(name).starts_with(typed.trim_end());
     let has_alias = |library: &LibrarySpec| library.aliases.iter().any(|alias| is_named(alias));
     let services: Vec<ServiceKind> = ServiceKind::ALL
@@ -147,32 +150,38 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
         .copied()
         .filter(|&it| is_named(service_name(it)) || is_named(it.keyword()))
         .collect();
-    let (own, of_service): (Vec<_>, Vec<_>) =
+    let (by_name, others): (Vec<_>, Vec<_>) =
         LibrarySpec::all().partition(|it| is_named(it.id.keyword()) || has_alias(it));
     let libraries =
-        own.into_iter().chain(of_service.into_iter().filter(|it| services.contains(&it.service)));
+        by_name.into_iter().chain(others.into_iter().filter(|it| services.contains(&it.service)));
     let named = libraries
         .map(|it| default_lock(Some(it.id), it.service))
         .chain(services.iter().map(|&it| default_lock(None, it)));
-    // A whole sentence may describe a symptom too.
+    // A full sentence may also describe a symptom.
     let described =
         if typed.split_whitespace().count() > 3 { fuzzy_matches(&typed) } else { Vec::new() };
     let with_symptom = |lock: Params| {
-        let own = described
+        let symptoms = described
             .iter()
             .filter(move |it| it.lock.library == lock.library && it.lock.service == lock.service);
-        own.take(1).cloned().chain([Match::new(lock, None)])
+        symptoms.take(1).cloned().chain([Match::new(lock, None)])
     };
-    found("Choose what fits.", named.flat_map(with_symptom).collect())
-        .or_else(|| found("We do not know this message. These only share some words with it.", fuzzy_matches(&typed)))
+    found("Choose the best match.", named.flat_map(with_symptom).collect())
+        .or_else(|| {
+            found(
+                "We don’t recognize this message. These results only share some words with it.",
+                fuzzy_matches(&typed),
+            )
+        })
         .or(Some(LookupResult {
-            message: "We know neither this message nor this tool. Below, choose the service that it uses.".into(),
+            message: "We don’t recognize this message or tool. Choose your lock service below."
+                .into(),
             matches: Vec::new(),
             is_certain: false,
         }))
 }
 
-/// The symptoms and messages that have most of the longer words of a text.
+/// Returns the symptoms and messages that share the most significant words with `typed`.
 fn fuzzy_matches(typed: &str) -> Vec<Match> {
     let titles = SymptomId::ALL.iter().map(|&id| {
         (symptom_info(id).title, Match::new(parse_lock(symptom_info(id).lock_query), Some(id)))

@@ -1,6 +1,7 @@
-//! The check in words: its form, and its answer.
+//! The checker's user-facing text: the form and the report.
 //!
-//! An [`Answer`] has only strings. So a worker can send it to the page, and the command line prints the same.
+//! A [`Report`] contains only preformatted data, so a web worker can send it to the page and the
+//! CLI can print the same text.
 
 mod consequences;
 pub mod form;
@@ -20,58 +21,58 @@ pub use table::{Cell, Row};
 
 use crate::adviser::{Advice, Reason, Verdict};
 
-/// All that the check says, in the order of the page.
+/// The checker's full report, with fields in page order.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Report {
-    /// The first need that fails, or that the settings hold.
+    /// The main finding: the first unmet requirement, or that the settings are sufficient.
     pub headline: String,
-    /// Why that is so.
+    /// The explanation of the headline.
     pub explanation: String,
-    /// Whether something goes wrong with what the reader expects.
+    /// Whether the current settings fail a requirement or the requirements conflict.
     pub is_failure: bool,
-    /// For each cause of the reader's symptom, what the numbers say about it.
+    /// The likelihood of each cause of the user's symptom, given the user's values.
     pub causes: Vec<symptoms::Likelihood>,
-    /// What happens in the pictures. It is empty if there are none.
+    /// The caption of the timelines. Empty if there are none.
     pub caption: String,
-    /// Their runs, each with its title. A run that no URL can express is left out.
+    /// The title and run of each timeline. A run that no URL can express is omitted.
     pub figures: Vec<LinkedText>,
-    /// If the needs conflict: milder ones, each with the query of its check.
+    /// The ways to relax conflicting requirements, each with its checker query.
     pub relaxations: Vec<LinkedText>,
-    /// What to do.
+    /// The recommended changes.
     pub recommendations: Vec<Recommendation>,
-    /// The query of the check with those changes, if there are any.
+    /// The checker query with the recommended changes applied, if there are any.
     pub proposed: Option<String>,
-    /// The table of needs.
+    /// The rows of the requirements table.
     pub rows: Vec<Row>,
-    /// What the changes cost.
+    /// The trade-offs of the recommended changes.
     pub tradeoffs: Vec<String>,
-    /// What can still happen, each with its run if the model has one.
+    /// The residual risks, each with its run if the model can demonstrate it.
     pub risks: Vec<LinkedText>,
-    /// The whole code, with the proposed settings.
+    /// The complete example code with the proposed settings.
     pub example_code: Option<LibraryConfig>,
-    /// What the numbers rest on.
+    /// The assumptions behind the numbers.
     pub assumptions: Vec<String>,
 }
 
-/// Some words, and the query that they link to.
+/// Text with an optional link target.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct LinkedText {
-    /// What is said.
+    /// The text to display.
     pub text: String,
-    /// The query, if there is one.
+    /// The query string to link to, if any.
     pub query: Option<String>,
 }
 
 impl Report {
-    /// Words some advice.
+    /// Builds the report for `advice`.
     pub fn of(advice: &Advice) -> Report {
         let (headline, explanation) = headline::headline(advice);
         let lock = advice.proposed.unwrap_or(advice.query).run();
         let figures =
             [("Now", advice.evidence.resolved()), ("Proposed", advice.proposed_run.as_ref())];
-        let margin = "Our margin adds 50\u{a0}% to your work, freeze, skew and outage.";
+        let margin = "The safety margin adds 50% to your work, pause, skew and outage durations.";
         let network = format!(
-            "There are {} clients, and a message takes {} ms.",
+            "There are {} clients, and each message takes {} ms.",
             lock.setup().clients.count(),
             lock.setup().max_latency().as_millis()
         );

@@ -1,4 +1,4 @@
-//! The changes of an answer, each with the lines to copy.
+//! The report's recommended changes, each with code to copy.
 
 use locksim_model::{ClientId, StorageCheckKind};
 use locksim_params::library::NoteTopic;
@@ -13,29 +13,29 @@ use super::form::{format_setting, format_setting_for_prose};
 use crate::adviser::{Advice, Reason, Requirement, round_up_with_margin};
 use crate::query::{CheckQuery, RequirementKey, Setting, default_lock};
 
-/// One thing to do.
+/// One recommended change.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Recommendation {
-    /// What to do.
+    /// The action to take.
     pub title: String,
-    /// What that achieves, and what else to know.
+    /// The effect of the change, and any caveats.
     pub explanation: String,
-    /// The code for it. Any after the first is for another system.
+    /// Code for the change. Multiple snippets are alternatives for different systems.
     pub code: Vec<CodeSnippet>,
 }
 
-/// Some lines to copy.
+/// Code that the user can copy.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct CodeSnippet {
-    /// For which system they are, and whether they were run.
+    /// The system that the code is for, and whether the code was tested.
     pub label: String,
-    /// The lines that they replace.
+    /// The lines to remove.
     pub old: Vec<String>,
-    /// The lines to write.
+    /// The lines to add.
     pub new: Vec<String>,
 }
 
-/// A file of `recipes`, which `tests/snippets` runs.
+/// Builds a snippet from a file in `recipes/`. `tests/snippets` runs these files.
 macro_rules! recipe {
     ($label:literal, $file:literal) => {
         CodeSnippet {
@@ -54,12 +54,13 @@ pub fn recommendations(advice: &Advice) -> Vec<Recommendation> {
         .partition(|it| [name::STORAGE, name::FENCE_READS].contains(&it.key.name));
     let check = (!checks.is_empty()).then(|| storage_recommendation(&proposed));
     let groups = group_settings(settings, &proposed.lock);
-    let of_lock = groups.iter().map(|group| settings_recommendation(advice, group, &proposed.lock));
+    let lock_changes =
+        groups.iter().map(|group| settings_recommendation(advice, group, &proposed.lock));
     unlock_recommendation(advice)
         .into_iter()
         .chain(check)
         .chain(outage_recommendation(advice))
-        .chain(of_lock)
+        .chain(lock_changes)
         .collect()
 }
 
@@ -72,56 +73,56 @@ fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
             recipe!("S3", "s3.py"),
         ]
     };
-    let (title, why, code) = match proposed.lock.storage {
+    let (title, explanation, code) = match proposed.lock.storage {
         StorageCheckKind::IdempotencyKey => (
             "Send an idempotency key with each payment or message.",
-            "The key names the invoice, so every client sends the same one. The receiver has to drop a key that it has seen. Under the lock, first check that the invoice is still open.",
+            "Derive the key from the invoice so that every client sends the same key. The receiver must ignore requests with a key it has already seen. After acquiring the lock, check that the invoice is still open.",
             vec![
-                recipe!("An HTTP API that takes a key", "idempotency-key.http"),
+                recipe!("An HTTP API that accepts a key", "idempotency-key.http"),
                 recipe!("Your own database as the receiver", "idempotency-key.sql"),
             ],
         ),
         StorageCheckKind::Transaction => (
-            "Lock the row instead, or change it in one UPDATE.",
-            "Then you need no lock of your own. If the data is elsewhere, keep the lock on its own connection, and check a version there.",
+            "Lock the row instead, or change it in a single UPDATE.",
+            "A separate lock is then unnecessary. If the data is stored elsewhere, hold the lock on a dedicated connection and use conditional writes for the data.",
             [row_lock_recipe(proposed)].into_iter().chain(versions()).collect(),
         ),
         StorageCheckKind::Fencing => (
             "Send the fencing token with reads too.",
-            "The storage keeps the highest token that it has seen, and refuses a write with a lower one.",
+            "Storage remembers the highest token it has seen and rejects writes with a lower one.",
             Vec::new(),
         ),
         StorageCheckKind::Unchecked
         | StorageCheckKind::Conditional
         | StorageCheckKind::LockValue => (
-            "Let your storage check a version.",
-            "It then refuses a write that rests on old data. No lease can replace that.",
+            "Use conditional writes (compare-and-set).",
+            "Storage then rejects any write that is based on a stale version. No lease can replace this check.",
             versions().into(),
         ),
     };
     let notes = proposed.lock.notes_on(NoteTopic::Change(&schema::STORAGE));
     Recommendation {
         title: title.into(),
-        explanation: [why].into_iter().chain(notes).collect::<Vec<&str>>().join(" "),
+        explanation: [explanation].into_iter().chain(notes).collect::<Vec<&str>>().join(" "),
         code,
     }
 }
 
-/// The recipe, with a timeout that the reader's work and freeze do not reach.
+/// Returns the row lock recipe, with a timeout that covers the user's work and pause.
 fn row_lock_recipe(query: &CheckQuery) -> CodeSnippet {
-    let silence = query.run().setup().clients[ClientId::B].work
+    let idle_time = query.run().setup().clients[ClientId::B].work
         + query.required_value(RequirementKey::Pause).unwrap_or_default();
     let mut code = recipe!(
-        "A row lock. Its timeout covers your work and freeze, and ends anything longer",
+        "A row lock, with a timeout that covers your work and pause and aborts anything longer",
         "row-lock.sql"
     );
     code.new.iter_mut().for_each(|line| {
-        *line = line.replace("'30s'", &format!("'{}s'", round_up_with_margin(silence)))
+        *line = line.replace("'30s'", &format!("'{}s'", round_up_with_margin(idle_time)))
     });
     code
 }
 
-/// Puts settings together that depend on each other, or that share a line of code.
+/// Groups settings that depend on each other or share a line of code.
 fn group_settings(settings: Vec<Setting>, lock: &Params) -> Vec<Vec<Setting>> {
     let is_timing = |it: &Setting| {
         [name::LEASE, name::RENEW, name::DEADLINE, name::INTERVAL].contains(&it.key.name)
@@ -129,11 +130,11 @@ fn group_settings(settings: Vec<Setting>, lock: &Params) -> Vec<Vec<Setting>> {
     let lines = |it: &Setting| lock.code_lines_for(&[it.key]).unwrap_or_default();
     let mut groups: Vec<Vec<Setting>> = Vec::new();
     for setting in settings {
-        let goes_with = |other: &Setting| {
+        let is_related = |other: &Setting| {
             is_timing(other) && is_timing(&setting)
                 || lines(other).iter().any(|it| lines(&setting).contains(it))
         };
-        match groups.iter_mut().find(|group| group.iter().any(goes_with)) {
+        match groups.iter_mut().find(|group| group.iter().any(is_related)) {
             Some(group) => group.push(setting),
             None => groups.push(vec![setting]),
         }
@@ -146,14 +147,15 @@ fn settings_recommendation(advice: &Advice, group: &[Setting], lock: &Params) ->
         it.value(lock).duration().is_some()
             || it.value(lock).number().is_some() && it.field.is_some()
     };
-    // With renewal, the lease can be another setting, which the reader has never set.
-    let usual = default_lock(lock.library, lock.service);
+    // With renewal, the lease may be controlled by a different setting that the user has never set.
+    let default_params = default_lock(lock.library, lock.service);
     let is_default = |it: &&Setting| {
-        Setting::of(it.key, &advice.query.lock) != **it && it.value(lock) == it.value(&usual)
+        Setting::of(it.key, &advice.query.lock) != **it
+            && it.value(lock) == it.value(&default_params)
     };
     let defaults = group.iter().filter(is_number).filter(is_default).map(|it| {
         format!(
-            "{} then counts, and defaults to {}.",
+            "{} then applies, with a default of {}.",
             it.name(),
             format_setting_for_prose(it, lock)
         )
@@ -176,49 +178,49 @@ fn settings_recommendation(advice: &Advice, group: &[Setting], lock: &Params) ->
     }
 }
 
-/// What a sentence calls a setting.
+/// Returns the setting's name for use in a sentence.
 fn setting_name(setting: &Setting) -> String {
-    let own = duration_name(setting.key).filter(|_| setting.field.is_none());
-    own.map_or(setting.name().into(), |it| format!("the {it}"))
+    let generic = duration_name(setting.key).filter(|_| setting.field.is_none());
+    generic.map_or(setting.name().into(), |it| format!("the {it}"))
 }
 
-/// The name of a length that advice can change.
+/// Returns the generic name of a duration that the adviser can change.
 pub fn duration_name(key: &Key) -> Option<&'static str> {
     Some(match key.name {
         name::LEASE => "lease",
-        name::DEADLINE => "deadline",
+        name::DEADLINE => "renewal deadline",
         name::INTERVAL => "renewal interval",
         name::HOLD => "minimum hold",
-        name::MAX_SESSION => "maximum session",
+        name::MAX_SESSION => "maximum session timeout",
         name::LOCK_DELAY => "lock-delay",
         name::KEEPALIVE => "TCP keepalive",
         _ => return None,
     })
 }
 
-/// A change that is no number, in the library's words if it has some.
+/// Describes a non-numeric change, preferring the library's own name for the remedy.
 fn remedy_title(key: &Key, lock: &Params) -> String {
     let value = key.kind.print((key.get)(&(*lock).into()));
     let change = [(key, value.as_str())];
-    let own = lock.library().and_then(|it| it.remedies.iter().find(|it| it.change == change));
-    own.map_or_else(|| capitalize(&describe_change(key, lock)), |it| it.name.into())
+    let remedy = lock.library().and_then(|it| it.remedies.iter().find(|it| it.change == change));
+    remedy.map_or_else(|| capitalize(&describe_change(key, lock)), |it| it.name.into())
 }
 
-/// What to do for a key to have its value in a run, as a clause.
+/// Returns an imperative clause for setting `key` to its value in `lock`.
 pub fn describe_change(key: &Key, lock: &Params) -> String {
     match key.name {
-        name::RENEW => "renew the lease during the work",
-        name::ABORT => "stop by the clock when the lease is over",
-        name::POOL => "take the lock on a connection of its own",
+        name::RENEW => "renew the lease while working",
+        name::ABORT => "abort at the local lease deadline",
+        name::POOL => "hold the lock on a dedicated connection",
         name::DB_TIME => "use the database’s clock",
-        name::ONCE => "take the lock only once in each period",
+        name::ONCE => "acquire the lock only once per period",
         name::UNLOCK => "release the lock after the commit",
-        name::RELEASE => "release the lock only if it is still your own",
-        name::EXTEND => "renew the lock only if it is still your own",
-        name::RECHECK => "check after the wait that your key still exists",
+        name::RELEASE => "release the lock only if you still own it",
+        name::EXTEND => "renew the lock only if you still own it",
+        name::RECHECK => "after waiting, check that your key still exists",
         name::TRIES => {
-            return lock.tries.map_or("let a waiter try for ever".into(), |it| {
-                format!("let a waiter try {it} times")
+            return lock.tries.map_or("let a waiter retry forever".into(), |it| {
+                format!("let a waiter make {it} attempts")
             });
         }
         _ => return describe_setting(key, &lock.resolve()),
@@ -226,52 +228,57 @@ pub fn describe_change(key: &Key, lock: &Params) -> String {
     .into()
 }
 
-/// What a change achieves.
+/// Describes the effect of changing `setting`.
 fn describe_effect(advice: &Advice, setting: &Setting, lock: &Params) -> Option<String> {
-    let reached = |need| {
+    let achieved = |requirement| {
         Some(format_exact_nowrap(round_down(
-            advice.assessment(need)?.proposed?.limit.duration.ok()?,
+            advice.assessment(requirement)?.proposed?.limit.duration.ok()?,
         )))
     };
-    let is_demanded =
-        |need| advice.assessment(need).is_some_and(|it| it.current.required.is_some());
+    let is_required = |requirement| {
+        advice.assessment(requirement).is_some_and(|it| it.current.required.is_some())
+    };
     Some(match setting.key.name {
-        name::LEASE if lock.lease < advice.query.lock.lease => "That still covers your needs, and frees the lock of a dead client sooner.".into(),
-        name::LEASE if advice.reason == Reason::Unmet(Requirement::Partition) => "Then a leader that is cut off stops before its lock is free.".into(),
- name::LEASE if is_demanded(Requirement::Outage) => match reached(Requirement::Outage) {
-            Some(outage) if advice.has_margin => format!("Then the lock survives an outage of {outage}. That includes a margin of 50\u{a0}%."),
- Some(outage) => format!("Then the lock survives an outage of {outage}."),
-            None => "Then the lock outlasts the work, even if no renewal gets through.".into(),
+        name::LEASE if lock.lease < advice.query.lock.lease => "This still meets your requirements and frees a crashed client’s lock sooner.".into(),
+        name::LEASE if advice.reason == Reason::Unmet(Requirement::Partition) => "A partitioned leader then steps down before its lock becomes available.".into(),
+        name::LEASE if is_required(Requirement::Outage) => match achieved(Requirement::Outage) {
+            Some(outage) if advice.has_margin => format!("The lock then survives an outage of {outage}, which includes a 50% margin."),
+            Some(outage) => format!("The lock then survives an outage of {outage}."),
+            None => "The lock then outlasts the work even if every renewal fails.".into(),
         },
-        name::LEASE if let Some(work) = reached(Requirement::Work) => format!("Then the lock lasts for {work} of work and freezes together."),
-        name::LEASE => format!("Then the lock survives a freeze of {}.", reached(Requirement::Pause)?),
-        name::RENEW if reached(Requirement::Work).is_none() => "Renewal keeps the lock for as long as the work takes.".into(),
-        name::HOLD if setting.field.is_none() => "After a short job, wait that long before you release. A late timer then finds the lock taken.".into(),
-        name::HOLD => "A late timer then finds the lock taken, even after a short job.".into(),
-        name::ONCE => "A late timer then skips the job.".into(),
-        name::TRIES => "A waiter then outlasts the holder’s work, and its lease after a crash.".into(),
-        name::DB_TIME => "A host with a wrong clock can then not end the lock early.".into(),
-        name::ABORT => "The library warns a leader that is cut off too late.".into(),
-        name::POOL => "Connect directly, or let PgBouncer pool by session.".into(),
-        name::MAX_SESSION if setting.field.is_none() => "That is maxSessionTimeout, on every server.".into(),
- name::KEEPALIVE => "That is tcp_keepalives_idle, plus tcp_keepalives_count times tcp_keepalives_interval.".into(),
-        name::INTERVAL | name::LOCK_DELAY => "Without this, no takeover is quick enough.".into(),
+        name::LEASE if let Some(work) = achieved(Requirement::Work) => format!("The lock then covers {work} of work and pauses combined."),
+        name::LEASE => format!("The lock then survives a pause of {}.", achieved(Requirement::Pause)?),
+        name::RENEW if achieved(Requirement::Work).is_none() => "Renewal keeps the lock for as long as the work takes.".into(),
+        name::HOLD if setting.field.is_none() => "After a short job, wait that long before releasing the lock. An instance whose timer fires late then finds the lock held.".into(),
+        name::HOLD => "An instance whose timer fires late then finds the lock held, even after a short job.".into(),
+        name::ONCE => "An instance whose timer fires late then skips the job.".into(),
+        name::TRIES => "A waiter then keeps trying long enough to outlast the holder’s work, or its lease after a crash.".into(),
+        name::DB_TIME => "A host whose clock is wrong can then no longer expire the lock early.".into(),
+        name::ABORT => "The library notifies a partitioned leader too late.".into(),
+        name::POOL => "Connect directly, or run PgBouncer in session pooling mode.".into(),
+        name::MAX_SESSION if setting.field.is_none() => "Set maxSessionTimeout on every server.".into(),
+        name::KEEPALIVE => "This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval.".into(),
+        name::INTERVAL | name::LOCK_DELAY => "Without this change, failover takes too long.".into(),
         _ => return None,
     })
 }
 
-/// The lines of the library's program that change. If it has none for a setting, the settings by name.
-fn code_diff(group: &[Setting], now: &Params, lock: &Params) -> Option<CodeSnippet> {
+/// Returns the changed lines of the library's example client, or a list of settings by name if the
+/// example does not cover them all.
+fn code_diff(group: &[Setting], current: &Params, lock: &Params) -> Option<CodeSnippet> {
     let library = lock.library().filter(|_| group.iter().any(|it| it.field.is_some()))?;
     let keys: Vec<&Key> = group.iter().map(|it| it.key).collect();
     let has_lines = |key: &&Key| lock.code_lines_for(&[key]).is_some_and(|it| !it.is_empty());
-    if let Some((old, new)) = now
+    if let Some((old, new)) = current
         .code_lines_for(&keys)
         .zip(lock.code_lines_for(&keys))
         .filter(|_| keys.iter().all(has_lines))
     {
         return Some(CodeSnippet {
-            label: format!("From our program, run with {} {}", library.name, library.version),
+            label: format!(
+                "From our example client, tested with {} {}",
+                library.name, library.version
+            ),
             old,
             new,
         });
@@ -282,16 +289,17 @@ fn code_diff(group: &[Setting], now: &Params, lock: &Params) -> Option<CodeSnipp
         settings.map(|it| format!("{}: {}", it.name(), format_setting(&it, lock))).collect()
     };
     let label = match (library.example_client(), lock.snippet()) {
-        (None, _) => format!("Settings by name. We did not run {}", library.name),
+        (None, _) => format!("Settings to change (not tested with {})", library.name),
         (Some(_), Some(_)) if keys.contains(&&schema::RENEW) => {
-            "Settings by name. The whole program below has the code".into()
+            "Settings to change (see the full example below for the code)".into()
         }
-        (Some(_), _) => "Settings by name".into(),
+        (Some(_), _) => "Settings to change".into(),
     };
-    Some(CodeSnippet { label, old: by_name(now), new: by_name(lock) })
+    Some(CodeSnippet { label, old: by_name(current), new: by_name(lock) })
 }
 
-/// A remedy of the library against outages that no run can show.
+/// Returns the library's outage remedy, which the model cannot simulate, if the outage requirement
+/// is unmet.
 fn outage_recommendation(advice: &Advice) -> Option<Recommendation> {
     advice.assessment(Requirement::Outage).filter(|it| !it.current.is_met)?;
     let remedy = advice.query.lock.library()?.outage_remedy.as_ref()?;
@@ -302,15 +310,16 @@ fn outage_recommendation(advice: &Advice) -> Option<Recommendation> {
     })
 }
 
-/// New settings do not shorten the lock that a dead client has now.
+/// Explains how to free a stuck lock, because new settings do not affect a lock that a crashed
+/// client already holds.
 fn unlock_recommendation(advice: &Advice) -> Option<Recommendation> {
     let lock = advice.query.lock;
     advice.assessment(Requirement::FailoverTime).filter(|it| !it.current.is_met)?;
-    let of_library = lock.notes_on(NoteTopic::ManualUnlock).next();
-    let how = of_library.or(service_text(lock.service).manual_unlock)?;
+    let library_note = lock.notes_on(NoteTopic::ManualUnlock).next();
+    let instructions = library_note.or(service_text(lock.service).manual_unlock)?;
     Some(Recommendation {
-        title: "If the lock is stuck now, free it.".into(),
-        explanation: format!("Make sure that its holder is dead. {how}"),
+        title: "If the lock is stuck right now, release it manually.".into(),
+        explanation: format!("First make sure that the holder is dead. {instructions}"),
         code: Vec::new(),
     })
 }

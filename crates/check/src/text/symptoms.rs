@@ -1,135 +1,139 @@
-//! The causes of each symptom, and what a reader's numbers say about them.
+//! The possible causes of each symptom, and their likelihood given the user's values.
 
 use locksim_params::library::SymptomId;
 use serde::{Deserialize, Serialize};
 
 use crate::adviser::{Advice, Requirement};
 
-/// Something that people see when their lock fails.
+/// A symptom that users observe when their lock fails.
 pub struct SymptomInfo {
-    /// The complaint, in words that people search for.
+    /// The symptom, phrased the way users search for it.
     pub title: &'static str,
-    /// The query of the lock with which it is usually seen.
+    /// The query string of the lock that most often shows the symptom.
     pub lock_query: &'static str,
-    /// Messages of programs without an entry in `library`, each with the query of its lock.
+    /// Log messages from tools that have no library spec, each with the query string of its lock.
     pub other_messages: &'static [(&'static str, &'static str)],
-    /// Its causes, the commonest first.
+    /// The possible causes, most common first.
     pub causes: &'static [Cause],
 }
 
 impl SymptomInfo {
-    /// The need that fails with its commonest cause.
+    /// Returns the requirement that the most common cause violates.
     pub fn primary_requirement(&self) -> Option<Requirement> {
         self.causes.first()?.requirement
     }
 }
 
-/// One way in which a symptom comes about.
+/// A possible cause of a symptom.
 pub struct Cause {
-    /// The need that fails then. `None`: the form does not ask about it.
+    /// The requirement that this cause violates, or `None` if the form does not cover it.
     pub requirement: Option<Requirement>,
-    /// What happens.
+    /// A one-sentence description.
     pub text: &'static str,
 }
 
 const LONG_WORK: Cause = Cause {
     requirement: Some(Requirement::Work),
-    text: "The work took longer than a lease that nothing renews.",
+    text: "The work took longer than the lease, which was not renewed.",
 };
 const PROCESS_PAUSE: Cause = Cause {
     requirement: Some(Requirement::Pause),
-    text: "The process froze, as in a long garbage collection.",
+    text: "The process paused, for example during a long garbage collection.",
 };
 const SERVICE_OUTAGE: Cause = Cause {
     requirement: Some(Requirement::Outage),
-    text: "The lock service was away, or could not be reached.",
+    text: "The lock service was down or unreachable.",
 };
 const HOLDER_CRASH: Cause = Cause {
     requirement: Some(Requirement::FailoverTime),
-    text: "A holder was killed, and its lock has not expired.",
+    text: "The holder was killed, and its lock has not expired yet.",
 };
 const LOCK_LOST: Cause =
-    Cause { requirement: None, text: "The service lost the lock in a restart or a failover." };
-const HOLDER_HANG: Cause =
-    Cause { requirement: None, text: "The holder hangs, and its library still renews." };
-const WRONG_THREAD: Cause =
-    Cause { requirement: None, text: "Another thread released it, or one that never had it." };
+    Cause { requirement: None, text: "The service lost the lock during a restart or failover." };
+const HOLDER_HANG: Cause = Cause {
+    requirement: None,
+    text: "The holder is hung, but its library keeps renewing the lock.",
+};
+const WRONG_THREAD: Cause = Cause {
+    requirement: None,
+    text: "The release came from a different thread, or from one that never held the lock.",
+};
 const INVALID_SETTINGS: Cause = Cause {
     requirement: Some(Requirement::LibraryRules),
-    text: "Your settings break a rule, so the library uses lower ones.",
+    text: "Your settings violate a constraint, so the library uses lower values.",
 };
 const TOO_FEW_ATTEMPTS: Cause = Cause {
     requirement: Some(Requirement::Attempts),
-    text: "The holder worked for longer than the waiter tried.",
+    text: "The waiter ran out of attempts before the holder finished.",
 };
 const SCHEDULER_SKEW: Cause = Cause {
     requirement: Some(Requirement::Skew),
-    text: "A timer fired after the first instance had finished.",
+    text: "A second instance’s timer fired after the first instance had finished.",
 };
 const SHARED_CONNECTION: Cause = Cause {
     requirement: Some(Requirement::Work),
-    text: "A pool gave the lock’s connection to another client.",
+    text: "A connection pool gave the lock’s connection to another client.",
 };
 const CLOCK_JUMP: Cause =
-    Cause { requirement: None, text: "A clock jumped past the end of the lease." };
+    Cause { requirement: None, text: "A clock jumped past the lease’s expiration time." };
 
-/// The words for a symptom.
+/// Returns the description and causes of a symptom.
 pub fn symptom_info(id: SymptomId) -> SymptomInfo {
-    let words =
+    let info =
         |title, lock_query, causes| SymptomInfo { title, lock_query, other_messages: &[], causes };
     match id {
         SymptomId::LeaderElectionLost => SymptomInfo {
-            // controller-runtime and the components of Kubernetes end with these.
+            // controller-runtime and the Kubernetes components log these messages when they exit.
             other_messages: &[
                 ("leader election lost", "library=client-go"),
                 ("leaderelection lost", "library=client-go"),
             ],
-            ..words(
-                "My Kubernetes operator restarts when the API server is away",
+            ..info(
+                "My Kubernetes operator restarts when the API server is unavailable",
                 "library=client-go",
                 &[SERVICE_OUTAGE, PROCESS_PAUSE][..],
             )
         },
-        SymptomId::PrimaryDemoted => words(
-            "Patroni demotes a healthy primary when etcd is away",
+        SymptomId::PrimaryDemoted => info(
+            "Patroni demotes a healthy primary when etcd is unavailable",
             "library=patroni",
             &[SERVICE_OUTAGE, INVALID_SETTINGS, PROCESS_PAUSE],
         ),
-        SymptomId::WaiterGivesUp => words(
-            "Acquiring fails after a few seconds, though nothing is broken",
+        SymptomId::WaiterGivesUp => info(
+            "Acquiring the lock fails after a few seconds, even though nothing is broken",
             "library=node-redlock",
             &[TOO_FEW_ATTEMPTS, LONG_WORK, SERVICE_OUTAGE],
         ),
-        SymptomId::JobRanTwice => words(
+        SymptomId::JobRanTwice => info(
             "A scheduled job ran twice, on two instances",
             "library=shedlock",
             &[SCHEDULER_SKEW, LONG_WORK, PROCESS_PAUSE, CLOCK_JUMP],
         ),
-        SymptomId::LockNotOwned => words(
-            "The release fails, because the lock is not owned any more",
+        SymptomId::LockNotOwned => info(
+            "Releasing fails because the lock is no longer owned",
             "library=redis-py",
             &[LONG_WORK, WRONG_THREAD, PROCESS_PAUSE, SERVICE_OUTAGE, LOCK_LOST],
         ),
         SymptomId::PgBouncer => SymptomInfo {
             other_messages: &[("you don't own a lock of type ExclusiveLock", "service=postgres")],
-            ..words(
-                "An advisory lock behind PgBouncer lets two workers in, or is never released",
+            ..info(
+                "An advisory lock behind PgBouncer is held by two workers or is never released",
                 "service=postgres",
                 &[SHARED_CONNECTION, WRONG_THREAD],
             )
         },
-        SymptomId::JobStopped => words(
+        SymptomId::JobStopped => info(
             "A scheduled job has not run since a deployment or a crash",
             "library=laravel",
             &[HOLDER_CRASH],
         ),
-        SymptomId::Stuck => words(
-            "The lock is stuck: a watchdog renews it for ever",
+        SymptomId::Stuck => info(
+            "The lock is stuck: a watchdog renews it forever",
             "library=redisson",
             &[HOLDER_HANG, HOLDER_CRASH],
         ),
-        SymptomId::RenewalFailed => words(
-            "The lock expired although it is renewed",
+        SymptomId::RenewalFailed => info(
+            "The lock expired even though it was being renewed",
             "library=redisson",
             &[SERVICE_OUTAGE, PROCESS_PAUSE, LOCK_LOST],
         ),
@@ -138,18 +142,18 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
                 ("Session has expired", "service=zookeeper"),
                 ("Lock lost, killing child", "service=consul"),
             ],
-            ..words(
+            ..info(
                 "The session expired after a long pause",
                 "library=curator",
                 &[PROCESS_PAUSE, SERVICE_OUTAGE],
             )
         },
-        SymptomId::TwoHolders => words(
-            "Two clients have a Redis lock at once, after a failover or a clock jump",
+        SymptomId::TwoHolders => info(
+            "Two clients hold the same Redis lock after a failover or a clock jump",
             "service=redis",
             &[LOCK_LOST, LONG_WORK, CLOCK_JUMP],
         ),
-        SymptomId::ForeignRelease => words(
+        SymptomId::ForeignRelease => info(
             "One client released another client’s lock",
             "service=redis",
             &[LONG_WORK, PROCESS_PAUSE],
@@ -157,27 +161,27 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
     }
 }
 
-/// What the reader's numbers say about a cause.
+/// How well a cause matches the user's values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Likelihood {
-    /// They bring it about.
+    /// The values can produce this cause.
     Likely,
-    /// They do not.
+    /// The values do not produce this cause.
     Unlikely,
-    /// The reader has not entered the number that decides.
+    /// The user has not entered the deciding value.
     MissingInput,
-    /// No number of the form decides.
+    /// The values in the form cannot confirm or rule out this cause.
     Unknown,
 }
 
 impl Likelihood {
-    /// In a few words.
+    /// Returns a short label to show next to the cause.
     pub fn label(self) -> &'static str {
         match self {
-            Likelihood::Likely => "Fits your numbers",
-            Likelihood::Unlikely => "Not with your numbers",
-            Likelihood::MissingInput => "Enter its length to tell",
-            Likelihood::Unknown => "Your numbers cannot tell",
+            Likelihood::Likely => "Likely with your values",
+            Likelihood::Unlikely => "Unlikely with your values",
+            Likelihood::MissingInput => "Enter a duration to find out",
+            Likelihood::Unknown => "Cannot tell from your values",
         }
     }
 }
@@ -185,21 +189,23 @@ impl Likelihood {
 pub(super) fn likelihoods(advice: &Advice) -> Vec<Likelihood> {
     let causes = advice.query.symptom.map_or(&[][..], |it| symptom_info(it).causes);
     let work_fails = advice.assessment(Requirement::Work).is_some_and(|it| !it.current.is_met);
-    let of = |cause: &Cause| {
-        let Some(need) = cause.requirement else { return Likelihood::Unknown };
-        let Some(row) = advice.assessment(need) else { return Likelihood::Unlikely };
-        let is_fault = matches!(need, Requirement::Pause | Requirement::Outage);
-        match row.current.is_met {
-            // Then the lock is lost without that fault too.
+    let likelihood = |cause: &Cause| {
+        let Some(requirement) = cause.requirement else { return Likelihood::Unknown };
+        let Some(assessment) = advice.assessment(requirement) else { return Likelihood::Unlikely };
+        let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
+        match assessment.current.is_met {
+            // If the work alone outlasts the lease, the lock is lost with or without this fault.
             _ if is_fault && work_fails => Likelihood::Unknown,
             false => Likelihood::Likely,
             true if is_fault
-                && need.key().is_some_and(|it| advice.query.requirements.get(it).is_none()) =>
+                && requirement
+                    .key()
+                    .is_some_and(|it| advice.query.requirements.get(it).is_none()) =>
             {
                 Likelihood::MissingInput
             }
             true => Likelihood::Unlikely,
         }
     };
-    causes.iter().map(of).collect()
+    causes.iter().map(likelihood).collect()
 }

@@ -1,4 +1,5 @@
-//! The table of needs: what is needed, and what the present and the proposed settings achieve.
+//! The requirements table, which compares each required value with what the current and the
+//! proposed settings achieve.
 
 use locksim_model::StorageCheckKind;
 use locksim_model::limits::NoLimit;
@@ -13,27 +14,28 @@ use crate::adviser::{
     loses_lock_when_refused,
 };
 
-/// One need.
+/// The table row for one requirement.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Row {
-    /// What it is about.
+    /// The requirement's name.
     pub name: String,
-    /// How much is needed.
+    /// The required value.
     pub required: String,
-    /// With the present settings, and with the proposed ones if those are others.
+    /// The result for the current settings, followed by the result for the proposed settings if
+    /// they differ.
     pub cells: Vec<Cell>,
-    /// What the model leaves out of these numbers. It may be empty.
+    /// A caveat about what the numbers include or omit. May be empty.
     pub note: String,
 }
 
-/// What some settings achieve.
+/// The result for one requirement and one set of settings.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Cell {
-    /// A length that is rounded to its safe side, or a few words.
+    /// A conservatively rounded duration, or a short phrase.
     pub text: String,
-    /// Whether that meets the need.
+    /// Whether the result meets the requirement.
     pub is_met: bool,
-    /// The query of the run that shows it, unless no URL can express that run.
+    /// The query string of the witness run, or `None` if no URL can express it.
     pub run: Option<String>,
 }
 
@@ -48,9 +50,9 @@ impl Cell {
 }
 
 pub fn rows(advice: &Advice) -> Vec<Row> {
-    let is_news = |row: &&Assessment| match row.requirement {
-        Requirement::LibraryRules | Requirement::Period => !row.current.is_met,
-        Requirement::Outage => row.current.required.is_some(),
+    let is_shown = |assessment: &&Assessment| match assessment.requirement {
+        Requirement::LibraryRules | Requirement::Period => !assessment.current.is_met,
+        Requirement::Outage => assessment.current.required.is_some(),
         Requirement::Work
         | Requirement::Attempts
         | Requirement::Skew
@@ -58,102 +60,104 @@ pub fn rows(advice: &Advice) -> Vec<Row> {
         | Requirement::FailoverTime
         | Requirement::Partition => true,
     };
-    let needs = advice.assessments.iter().filter(is_news).map(|row| requirement_row(advice, row));
-    needs.chain(advice.protection.map(|it| protection_row(advice, it))).collect()
+    let rows = advice
+        .assessments
+        .iter()
+        .filter(is_shown)
+        .map(|assessment| requirement_row(advice, assessment));
+    rows.chain(advice.protection.map(|it| protection_row(advice, it))).collect()
 }
 
 fn findings(
     advice: &Advice,
-    now: Finding,
+    current: Finding,
     proposed: Option<Finding>,
 ) -> impl Iterator<Item = Finding> {
-    [now].into_iter().chain(proposed.filter(|_| advice.verdict() == Verdict::Change))
+    [current].into_iter().chain(proposed.filter(|_| advice.verdict() == Verdict::Change))
 }
 
-fn requirement_row(advice: &Advice, row: &Assessment) -> Row {
-    let name = match row.requirement {
-        Requirement::LibraryRules => "The library accepts it",
+fn requirement_row(advice: &Advice, assessment: &Assessment) -> Row {
+    let name = match assessment.requirement {
+        Requirement::LibraryRules => "Accepted by the library",
         Requirement::Work => "Longest work",
-        Requirement::Attempts => "A waiter asks for",
-        Requirement::Period => "The next job can start",
-        Requirement::Skew => "A timer is late by",
-        Requirement::Pause => "Longest freeze",
-        Requirement::Outage => "Longest outage",
-        Requirement::FailoverTime => "Wait after a crash",
-        Requirement::Partition => "Two leaders after a cut",
+        Requirement::Attempts => "Acquire timeout",
+        Requirement::Period => "Next job can start",
+        Requirement::Skew => "Skew tolerance",
+        Requirement::Pause => "Pause tolerance",
+        Requirement::Outage => "Outage tolerance",
+        Requirement::FailoverTime => "Failover time",
+        Requirement::Partition => "Split brain in partition",
     };
-    let required = match (row.requirement, row.current.required) {
+    let required = match (assessment.requirement, assessment.current.required) {
         (Requirement::LibraryRules | Requirement::Period, _) => "yes".into(),
-        (Requirement::Partition, Some(length)) if length.is_zero() => "never".into(),
-        // That depends on the lease.
-        (Requirement::Attempts, _) => "until its turn".into(),
-        (Requirement::Partition, _) => "as short as can be".into(),
-        (Requirement::FailoverTime, None) => "not for ever".into(),
-        (Requirement::FailoverTime, Some(length)) => {
-            format!("at most {}", format_exact_nowrap(length))
+        (Requirement::Partition, Some(duration)) if duration.is_zero() => "never".into(),
+        // The required value depends on the lease, so it differs between the columns.
+        (Requirement::Attempts, _) => "until acquired".into(),
+        (Requirement::Partition, _) => "as short as possible".into(),
+        (Requirement::FailoverTime, None) => "finite".into(),
+        (Requirement::FailoverTime, Some(duration)) => {
+            format!("at most {}", format_exact_nowrap(duration))
         }
-        (_, length) => format_exact_nowrap(length.unwrap_or_default()),
+        (_, duration) => format_exact_nowrap(duration.unwrap_or_default()),
     };
-    let cell = |it: Finding| Cell::new(it, format_limit(row.requirement, it));
+    let cell = |it: Finding| Cell::new(it, format_limit(assessment.requirement, it));
     Row {
         name: name.into(),
         required,
-        cells: findings(advice, row.current, row.proposed).map(cell).collect(),
-        note: note(advice, row),
+        cells: findings(advice, assessment.current, assessment.proposed).map(cell).collect(),
+        note: note(advice, assessment),
     }
 }
 
-fn format_limit(need: Requirement, finding: Finding) -> String {
-    // Rounding must not make a limit look as if it missed the need.
-    let demanded = finding.required.filter(|_| finding.is_met);
-    match (need, finding.limit.duration) {
-        (_, Err(NoLimit::Unknown)) => "not known".into(),
+fn format_limit(requirement: Requirement, finding: Finding) -> String {
+    // Rounding must not make a met requirement look unmet.
+    let required = finding.required.filter(|_| finding.is_met);
+    match (requirement, finding.limit.duration) {
+        (_, Err(NoLimit::Unknown)) => "unknown".into(),
         (Requirement::LibraryRules | Requirement::Period, _) => {
             if finding.is_met { "yes" } else { "no" }.into()
         }
-        (Requirement::Partition, Ok(length)) if length.is_zero() => "never".into(),
-        (Requirement::FailoverTime | Requirement::Partition, Ok(length)) => {
-            format_exact_nowrap(demanded.map_or(round_up(length), |it| it.min(round_up(length))))
-        }
+        (Requirement::Partition, Ok(duration)) if duration.is_zero() => "never".into(),
+        (Requirement::FailoverTime | Requirement::Partition, Ok(duration)) => format_exact_nowrap(
+            required.map_or(round_up(duration), |it| it.min(round_up(duration))),
+        ),
         (Requirement::FailoverTime | Requirement::Partition | Requirement::Attempts, Err(_)) => {
-            "for ever".into()
+            "forever".into()
         }
-        (_, Ok(length)) => {
-            format_exact_nowrap(round_down(length).max(demanded.unwrap_or_default()))
+        (_, Ok(duration)) => {
+            format_exact_nowrap(round_down(duration).max(required.unwrap_or_default()))
         }
-        (_, Err(NoLimit::Unbounded)) => "any length".into(),
-        (Requirement::Work, Err(NoLimit::Impossible)) => "always fails".into(),
-        (_, Err(NoLimit::Impossible)) => "fails without one".into(),
+        (_, Err(NoLimit::Unbounded)) => "unlimited".into(),
+        (Requirement::Work, Err(NoLimit::Impossible)) => "none".into(),
+        (_, Err(NoLimit::Impossible)) => "none (fails anyway)".into(),
     }
 }
 
-fn note(advice: &Advice, row: &Assessment) -> String {
+fn note(advice: &Advice, assessment: &Assessment) -> String {
     let run = advice.proposed.unwrap_or(advice.query).run();
     let (lock, setup) = (run.params(), run.setup());
-    let notes: Vec<&str> = match row.requirement {
+    let notes: Vec<&str> = match assessment.requirement {
         Requirement::Outage => {
             let restart = (!setup.profile().persists_locks()).then_some(
-                "This leaves out a restart or a failover in which the service loses the lock.",
+                "This excludes restarts and failovers in which the service loses the lock.",
             );
-            let closed = loses_lock_when_refused(&run).then_some(
-                "This is for requests that hang. If they are refused, the client gives up within seconds.",
+            let refused = loses_lock_when_refused(&run).then_some(
+                "This assumes that requests hang. If they are refused, the client gives up within seconds.",
             );
-            restart.into_iter().chain(closed).chain(lock.notes_on(NoteTopic::Outage)).collect()
+            restart.into_iter().chain(refused).chain(lock.notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
-            vec!["This includes up to one period, until the next job is due."]
+            vec!["This includes waiting up to one period for the next scheduled run."]
         }
         Requirement::FailoverTime => lock.notes_on(NoteTopic::Failover).collect(),
         Requirement::Pause
             if setup.check.kind() == StorageCheckKind::Transaction
                 && !setup.profile().has_lease() =>
         {
-            vec![
-                "This leaves out a timeout of the transaction, which ends longer work and freezes.",
-            ]
+            vec!["This ignores any transaction timeout, which would abort longer work or pauses."]
         }
         Requirement::Skew => {
-            let short = "A job can be much shorter than its longest work. A late or frozen client then finds the lock free.";
+            let short = "A job can finish much sooner than its longest duration. A late or paused client then finds the lock free.";
             [short]
                 .into_iter()
                 .chain(lock.notes_on(NoteTopic::Skew).filter(|_| lock.once))
@@ -165,16 +169,16 @@ fn note(advice: &Advice, row: &Assessment) -> String {
     notes.join(" ")
 }
 
-fn protection_row(advice: &Advice, guard: ProtectionAssessment) -> Row {
+fn protection_row(advice: &Advice, protection: ProtectionAssessment) -> Row {
     let name = match advice.query.protected_resource() {
-        Resource::Effect => "A late client pays again",
-        Resource::Data | Resource::Work => "A late write loses data",
+        Resource::Effect => "Duplicate payment",
+        Resource::Data | Resource::Work => "Lost update",
     };
     let cell = |it: Finding| Cell::new(it, if it.is_met { "ruled out" } else { "possible" }.into());
     Row {
         name: name.into(),
         required: "never".into(),
-        cells: findings(advice, guard.current, guard.proposed).map(cell).collect(),
+        cells: findings(advice, protection.current, protection.proposed).map(cell).collect(),
         note: String::new(),
     }
 }

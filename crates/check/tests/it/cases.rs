@@ -1,4 +1,4 @@
-//! Problems that engineers have, and what the check has to say to them.
+//! Tests the checker's advice for common real-world problems.
 
 use locksim_check::adviser::{
     Reason, Requirement, Risk, Verdict, advise, lease_tradeoffs, with_proposed_settings,
@@ -9,12 +9,12 @@ use locksim_model::{Duration, Outcome, OutcomeClass, Setup, StorageCheckKind, Tr
 use locksim_params::{Params, Query, RenewalChoice};
 use locksim_test_support::{millis, run, run_query, seconds};
 
-use crate::support::{advice, proposed, query, said};
+use crate::support::{advice, proposed, query, report_text};
 
-/// The changes, as keys of a link.
-fn changes(link: &str) -> String {
-    let advice = advice(link);
-    let lock = advice.proposed.expect(link).lock;
+/// Returns the proposed changes as a query string.
+fn changes(input: &str) -> String {
+    let advice = advice(input);
+    let lock = advice.proposed.expect(input).lock;
     let pairs = advice
         .changes()
         .into_iter()
@@ -22,29 +22,35 @@ fn changes(link: &str) -> String {
     pairs.collect::<Vec<String>>().join("&")
 }
 
-fn reached(link: &str, need: Requirement) -> Duration {
-    advice(link).assessment(need).and_then(|it| it.proposed?.limit.duration.ok()).expect(link)
+fn achieved(input: &str, requirement: Requirement) -> Duration {
+    advice(input)
+        .assessment(requirement)
+        .and_then(|it| it.proposed?.limit.duration.ok())
+        .expect(input)
 }
 
-fn assert_says(link: &str, parts: &[&str]) {
-    let said = said(link);
-    let mut rest = said.as_str();
+fn assert_report_contains(input: &str, parts: &[&str]) {
+    let report = report_text(input);
+    let mut rest = report.as_str();
     for part in parts {
-        rest = rest.split_once(part).unwrap_or_else(|| panic!("{part} is not next in {said}")).1;
+        rest = rest
+            .split_once(part)
+            .unwrap_or_else(|| panic!("{part} not found in order in {report}"))
+            .1;
     }
 }
 
 #[test]
-fn a_payment_that_outlasts_its_lease_time_gets_an_idempotency_key_and_then_the_watchdog() {
-    let link = "library=redisson&renew=off&lease=10&work=25&protects=effect";
-    assert_eq!(changes(link), "storage=idempotent&lease=30&renew=on");
-    let trial = Trace::of(*advice(link).evidence.setup());
-    assert!(trial.setup.faults.is_empty() && trial.outcome.lost_updates > 0);
-    assert_says(
-        link,
+fn payment_outlasting_lease_gets_idempotency_key_then_watchdog() {
+    let input = "library=redisson&renew=off&lease=10&work=25&protects=effect";
+    assert_eq!(changes(input), "storage=idempotent&lease=30&renew=on");
+    let trace = Trace::of(*advice(input).evidence.setup());
+    assert!(trace.setup.faults.is_empty() && trace.outcome.lost_updates > 0);
+    assert_report_contains(
+        input,
         &[
-            "ends 15 s before your work",
-            "without any fault",
+            "expires 15 s before your work",
+            "even without a fault",
             "Idempotency-Key",
             "lock.lock(10000",
             "lock.lock();",
@@ -54,19 +60,19 @@ fn a_payment_that_outlasts_its_lease_time_gets_an_idempotency_key_and_then_the_w
 }
 
 #[test]
-fn the_watchdog_of_redisson_is_kept_for_a_freeze_of_12_seconds() {
-    let link = "library=redisson&work=40&pause=12&protects=work";
-    assert_eq!(advice(link).verdict(), Verdict::Keep);
-    // Its timers are late, so it is not quite two thirds of 30 s.
-    assert_eq!(reached(link, Requirement::Pause), millis(18_700));
+fn redisson_watchdog_tolerates_12_second_pause() {
+    let input = "library=redisson&work=40&pause=12&protects=work";
+    assert_eq!(advice(input).verdict(), Verdict::Keep);
+    // Redisson's timers fire late, so the tolerance is slightly under two thirds of 30 s.
+    assert_eq!(achieved(input, Requirement::Pause), millis(18_700));
 }
 
 #[test]
-fn a_stuck_task_of_laravel_gets_two_minutes_and_one_server_and_is_freed() {
-    let link = "library=laravel&every=5m&work=40&protects=work";
-    assert_eq!(changes(link), "lease=120&once=on");
-    assert_says(
-        link,
+fn stuck_laravel_task_gets_manual_unlock_shorter_lease_and_one_server() {
+    let input = "library=laravel&every=5m&work=40&protects=work";
+    assert_eq!(changes(input), "lease=120&once=on");
+    assert_report_contains(
+        input,
         &[
             "does not run for 24 h",
             "schedule:clear-cache",
@@ -78,43 +84,50 @@ fn a_stuck_task_of_laravel_gets_two_minutes_and_one_server_and_is_freed() {
 }
 
 #[test]
-fn a_job_of_20_minutes_gets_35_and_a_minimum_hold_and_the_clock_of_the_database() {
-    let link = "library=shedlock&every=24h&work=20m&protects=work";
-    assert_eq!(changes(link), "lease=35m&hold=20&db-time=on");
-    assert_says(link, &["PT10M", "PT35M", "PT20S", ".usingDbTime()"]);
+fn long_shedlock_job_gets_longer_lease_minimum_hold_and_database_clock() {
+    let input = "library=shedlock&every=24h&work=20m&protects=work";
+    assert_eq!(changes(input), "lease=35m&hold=20&db-time=on");
+    assert_report_contains(input, &["PT10M", "PT35M", "PT20S", ".usingDbTime()"]);
 }
 
 #[test]
-fn a_lock_of_redis_py_gets_a_timeout_because_the_wait_after_a_crash_is_endless() {
-    let link = "library=redis-py&work=40&protects=work";
+fn redis_py_lock_without_expiry_gets_timeout() {
+    let input = "library=redis-py&work=40&protects=work";
     assert_eq!(
-        (advice(link).reason, changes(link).as_str()),
+        (advice(input).reason, changes(input).as_str()),
         (Reason::Unmet(Requirement::FailoverTime), "lease=70")
     );
-    assert_says(link, &["stuck for ever", "timeout=None", "timeout=70"]);
+    assert_report_contains(input, &["stuck forever", "timeout=None", "timeout=70"]);
 }
 
 #[test]
-fn a_freeze_of_30_seconds_needs_a_longer_session_than_zookeeper_grants() {
-    let link = "library=curator&work=40&pause=30&protects=work";
-    assert_eq!(changes(link), "lease=75&max-session=75");
-    assert_says(
-        link,
-        &["cuts your session to 40 s", "sessionTimeoutMs(75000)", "maxSessionTimeout: 75000 ms"],
+fn long_pause_requires_raising_zookeeper_session_cap() {
+    let input = "library=curator&work=40&pause=30&protects=work";
+    assert_eq!(changes(input), "lease=75&max-session=75");
+    assert_report_contains(
+        input,
+        &[
+            "caps your session timeout at 40 s",
+            "sessionTimeoutMs(75000)",
+            "maxSessionTimeout: 75000 ms",
+        ],
     );
 }
 
 #[test]
-fn an_operator_rides_out_90_seconds_whenever_they_begin_and_whether_requests_hang_or_not() {
-    let link = "library=client-go&outage=60&protects=work";
-    // A request that hangs uses up half of the deadline.
-    assert_eq!(changes(link), "lease=190&deadline=180");
-    assert_says(link, &["Each rollout costs that wait too, unless you set ReleaseOnCancel"]);
-    assert!((seconds(190)..seconds(200)).contains(&reached(link, Requirement::FailoverTime)));
-    let lock = *proposed(link).params();
-    for (seed, form) in (0..1_000).zip(["outage", "refuse"].into_iter().cycle()) {
+fn client_go_proposal_tolerates_90_second_outage_at_any_time_in_either_mode() {
+    let input = "library=client-go&outage=60&protects=work";
+    // A hanging request uses up half of the deadline.
+    assert_eq!(changes(input), "lease=190&deadline=180");
+    assert_report_contains(
+        input,
+        &["Every rollout causes the same delay unless you set ReleaseOnCancel"],
+    );
+    assert!((seconds(190)..seconds(200)).contains(&achieved(input, Requirement::FailoverTime)));
+    let lock = *proposed(input).params();
+    for (seed, mode) in (0..1_000).zip(["outage", "refuse"].into_iter().cycle()) {
         let Params { scenario, faults, .. } = Query::parse(&format!(
-            "scenario=custom&faults={form}:service:{}ms:90",
+            "scenario=custom&faults={mode}:service:{}ms:90",
             1_000 + seed * 7
         ))
         .0
@@ -126,27 +139,28 @@ fn an_operator_rides_out_90_seconds_whenever_they_begin_and_whether_requests_han
 }
 
 #[test]
-fn that_outage_conflicts_with_a_wait_of_a_minute_and_each_can_give_way() {
+fn outage_conflicts_with_failover_time_and_either_can_be_relaxed() {
     let advice = advice("library=client-go&outage=60&wait=60&protects=work");
     assert_eq!((advice.verdict(), advice.proposed), (Verdict::Conflict, None));
-    let conflict = advice.conflict.expect("there is one");
+    let conflict = advice.conflict.expect("requirements should conflict");
     assert_eq!(
         (conflict.requirement, conflict.conflicts_with),
         (Requirement::Outage, Some(Requirement::FailoverTime))
     );
-    let ways: Vec<_> = conflict
+    let relaxations: Vec<_> = conflict
         .relaxations
         .iter()
         .map(|it| (it.query.requirements.outage, it.query.requirements.failover_time))
         .collect();
     assert_eq!(
-        ways,
-        [(60, 200), (23, 60)].map(|(outage, wait)| (Some(seconds(outage)), Some(seconds(wait))))
+        relaxations,
+        [(60, 200), (23, 60)]
+            .map(|(outage, failover_time)| (Some(seconds(outage)), Some(seconds(failover_time))))
     );
 }
 
 #[test]
-fn a_deadline_that_is_too_close_to_the_lease_gives_two_leaders_after_a_cut() {
+fn tight_deadline_causes_split_brain_on_partition() {
     let advice = advice("library=client-go&lease=60&deadline=55&interval=10&protects=work");
     assert_eq!(
         (advice.verdict(), advice.reason),
@@ -160,31 +174,34 @@ fn a_deadline_that_is_too_close_to_the_lease_gives_two_leaders_after_a_cut() {
 }
 
 #[test]
-fn patroni_takes_the_room_that_the_wait_leaves_and_says_so_and_names_failsafe_mode() {
-    let link = "library=patroni&outage=15&wait=60&protects=work";
-    assert_eq!(changes(link), "lease=56&deadline=23");
-    assert_says(
-        link,
+fn patroni_report_notes_reduced_margin_and_failsafe_mode() {
+    let input = "library=patroni&outage=15&wait=60&protects=work";
+    assert_eq!(changes(input), "lease=56&deadline=23");
+    assert_report_contains(
+        input,
         &[
             "Turn on failsafe_mode",
             "ttl: 56",
             "retry_timeout: 23",
             "failsafe_mode",
-            "no room for our usual margin",
+            "no room for the usual 50% margin",
             "watchdog.mode",
         ],
     );
 }
 
 #[test]
-fn data_in_the_database_of_the_lock_needs_no_lock() {
+fn data_in_lock_database_gets_row_lock() {
     assert_eq!(proposed("service=postgres&work=1").params().storage, StorageCheckKind::Transaction);
-    assert_says("service=postgres&work=1", &["you need no lock", "one UPDATE", "FOR UPDATE"]);
+    assert_report_contains(
+        "service=postgres&work=1",
+        &["need a separate lock", "a single UPDATE", "FOR UPDATE"],
+    );
 }
 
 #[test]
-fn the_check_at_the_storage_comes_first_and_builds_on_what_is_there() {
-    for (link, change) in [
+fn storage_check_comes_first_and_extends_existing_check() {
+    for (input, change) in [
         ("service=etcd&lease=30&work=1", "storage=conditional"),
         ("service=etcd&lease=30&work=1&storage=fencing", "fence-reads=on"),
         (
@@ -194,27 +211,27 @@ fn the_check_at_the_storage_comes_first_and_builds_on_what_is_there() {
         ("library=shedlock&work=1&hold=30&db-time=on", "storage=idempotent"),
         ("library=client-go&protects=effect", "storage=idempotent"),
     ] {
-        let advice = advice(link);
+        let advice = advice(input);
         assert_eq!(
-            (advice.reason, changes(link).as_str()),
+            (advice.reason, changes(input).as_str()),
             (Reason::Unprotected, change),
-            "{link}"
+            "{input}"
         );
         assert!(
             Outcome::of(*advice.evidence.setup()).class() <= OutcomeClass::Duplicated,
-            "{link}"
+            "{input}"
         );
         assert!(
             advice
                 .proposed_run
                 .is_some_and(|it| Outcome::of(*it.setup()).class() > OutcomeClass::Duplicated),
-            "{link}"
+            "{input}"
         );
     }
 }
 
 #[test]
-fn a_late_notice_of_etcd_fails_no_need_and_is_a_risk_with_its_length() {
+fn late_etcd_step_down_is_reported_as_risk_not_failure() {
     for lock in ["library=etcd", "service=etcd&lease=15"] {
         let advice = advice(&format!("{lock}&workload=leader&protects=work"));
         assert_eq!(advice.verdict(), Verdict::Keep);
@@ -228,14 +245,14 @@ fn a_late_notice_of_etcd_fails_no_need_and_is_a_risk_with_its_length() {
 }
 
 #[test]
-fn a_leader_whose_library_warns_it_much_too_late_has_to_stop_by_its_own_clock() {
+fn leader_notified_too_late_must_abort_on_local_clock() {
     for service in ["zookeeper", "consul", "chubby"] {
         assert_eq!(
             changes(&format!("service={service}&workload=leader&lease=30&protects=work")),
             "abort=on"
         );
     }
-    // That would stop it in any outage.
+    // Aborting on the local clock would make the leader step down in any outage.
     assert!(
         proposed("service=zookeeper&workload=leader&outage=20").setup().deadline
             >= Some(seconds(20))
@@ -243,15 +260,15 @@ fn a_leader_whose_library_warns_it_much_too_late_has_to_stop_by_its_own_clock() 
 }
 
 #[test]
-fn the_proposal_lets_a_leader_that_is_cut_off_stop_before_the_next_one_leads() {
-    for link in [
+fn proposal_prevents_split_brain_on_partition() {
+    for input in [
         "shutdown=release",
         "shutdown=release&lease=66&deadline=61",
         "shutdown=release&lease=22&deadline=20&interval=1",
         "shutdown=release&lease=137&deadline=107&interval=26",
         "deadline=14&interval=5",
     ] {
-        let lock = *proposed(&format!("library=client-go&{link}")).params();
+        let lock = *proposed(&format!("library=client-go&{input}")).params();
         let after_renewal = lock.interval.unwrap_or_default() + millis(200);
         let Params { scenario, faults, .. } =
             Query::parse(&format!("scenario=custom&faults=partition:A-service:{after_renewal}"))
@@ -260,27 +277,27 @@ fn the_proposal_lets_a_leader_that_is_cut_off_stop_before_the_next_one_leads() {
         for seed in 0..30 {
             assert!(
                 run(Params { scenario, faults, seed, ..lock }).outcome.work_overlap.is_zero(),
-                "{link}"
+                "{input}"
             );
         }
     }
 }
 
 #[test]
-fn a_waiter_gets_enough_tries_for_all_that_are_before_it() {
-    for link in [
+fn waiter_gets_enough_attempts_to_outlast_other_clients() {
+    for input in [
         "library=node-redlock&work=3",
         "library=redsync&work=7&clients=4",
         "library=redsync&work=1h",
     ] {
-        assert_eq!(Outcome::of(*proposed(link).setup()).class(), OutcomeClass::Safe, "{link}");
+        assert_eq!(Outcome::of(*proposed(input).setup()).class(), OutcomeClass::Safe, "{input}");
     }
 }
 
 #[test]
-fn renewal_is_proposed_where_the_documentation_prefers_it_or_the_wait_demands_it() {
+fn proposes_renewal_if_library_prefers_it_or_failover_time_requires_it() {
     assert_eq!(proposed("library=redis-py&work=10m").params().renewal(), RenewalChoice::Off);
-    // node-redlock prefers it too, but renews too late for any freeze.
+    // node-redlock prefers renewal, but renews too late to tolerate any pause.
     assert_eq!(
         proposed("library=node-redlock&work=20&pause=0").params().renewal(),
         RenewalChoice::On
@@ -290,20 +307,21 @@ fn renewal_is_proposed_where_the_documentation_prefers_it_or_the_wait_demands_it
 }
 
 #[test]
-fn a_minimum_hold_is_covered_by_the_lease_and_ends_within_the_period() {
-    for link in [
+fn minimum_hold_fits_within_lease_and_period() {
+    for input in [
         "service=redis&workload=cron&hold=30&work=1",
         "library=redis-py&workload=cron&work=1&skew=20",
         "library=shedlock&every=60&hold=5m&work=1",
     ] {
-        let lock = *proposed(link).params();
+        let lock = *proposed(input).params();
         assert!(
             seconds(10) <= lock.hold && lock.hold <= lock.lease && lock.hold < lock.every,
-            "{link}"
+            "{input}"
         );
     }
-    let conflict =
-        advice("library=shedlock&every=60&skew=90&work=1").conflict.expect("no hold is that long");
+    let conflict = advice("library=shedlock&every=60&skew=90&work=1")
+        .conflict
+        .expect("no hold should cover this skew");
     assert_eq!(
         (conflict.requirement, conflict.conflicts_with, conflict.relaxations.len()),
         (Requirement::Skew, Some(Requirement::Period), 2)
@@ -311,7 +329,7 @@ fn a_minimum_hold_is_covered_by_the_lease_and_ends_within_the_period() {
 }
 
 #[test]
-fn settings_with_too_many_renewals_to_try_are_not_said_to_hold() {
+fn settings_with_too_many_renewals_are_not_approved() {
     let advice = advice("service=kubernetes&lease=48h&interval=0.1&protects=work");
     assert_ne!(advice.verdict(), Verdict::Keep);
     assert_eq!(
@@ -321,24 +339,24 @@ fn settings_with_too_many_renewals_to_try_are_not_said_to_hold() {
 }
 
 #[test]
-fn the_button_below_a_run_has_the_numbers_of_the_check() {
-    for (link, check) in [
+fn next_step_remedy_matches_checker_proposal() {
+    for (input, check) in [
         ("library=client-go&scenario=outage&pause=60", "library=client-go&outage=60"),
         ("library=laravel&scenario=crash&every=5m&work=40", "library=laravel&every=5m&work=40"),
         ("library=shedlock&scenario=late&pause=2", "library=shedlock&work=0.5&skew=2"),
     ] {
         let timing = |it: Params| (it.lease, it.deadline, it.hold, it.once);
         assert_eq!(
-            crate::remedies::remedy(link).map(timing),
+            crate::remedies::remedy(input).map(timing),
             Some(timing(*proposed(check).params())),
-            "{link}"
+            "{input}"
         );
     }
 }
 
 #[test]
-fn the_settings_for_a_run_that_goes_wrong_mend_it() {
-    for link in [
+fn proposed_settings_fix_failing_run() {
+    for input in [
         "library=client-go&scenario=outage&pause=60",
         "library=client-go&scenario=outage&pause=60&outage-mode=refuse",
         "library=client-go&pause=20",
@@ -346,39 +364,39 @@ fn the_settings_for_a_run_that_goes_wrong_mend_it() {
         "library=redis-py&lease=30&work=40",
         "library=redisson&pause=31&work=60",
     ] {
-        let before = run_query(link);
-        assert!(before.outcome.class() < OutcomeClass::Protected, "{link}");
+        let before = run_query(input);
+        assert!(before.outcome.class() < OutcomeClass::Protected, "{input}");
         assert_eq!(
-            Outcome::of(*with_proposed_settings(&before.resolved).expect(link).setup()).class(),
+            Outcome::of(*with_proposed_settings(&before.resolved).expect(input).setup()).class(),
             OutcomeClass::Safe,
-            "{link}"
+            "{input}"
         );
     }
 }
 
 #[test]
-fn in_the_plot_a_longer_lease_survives_more_and_waits_longer() {
-    for link in
+fn longer_lease_increases_pause_tolerance_and_failover_time() {
+    for input in
         ["library=redisson&work=40", "library=client-go", "library=curator&work=40&lease=30"]
     {
-        let points = lease_tradeoffs(&query(link));
+        let points = lease_tradeoffs(&query(input));
         assert!(
             points.len() == 8
-                && points.iter().any(|it| it.lease_ms == query(link).lock.lease.as_millis()),
-            "{link}"
+                && points.iter().any(|it| it.lease_ms == query(input).lock.lease.as_millis()),
+            "{input}"
         );
         assert!(
             points.is_sorted_by_key(|it| it.pause_tolerance_ms)
                 && points.is_sorted_by_key(|it| it.failover_time_ms),
-            "{link}"
+            "{input}"
         );
     }
 }
 
 #[test]
-fn a_proposal_that_is_checked_again_has_no_steps_and_the_same_code() {
+fn rechecked_proposal_has_no_recommendations_and_same_code() {
     let first = advice("library=redisson&renew=off&lease=10&work=25&protects=effect");
-    let second = Report::of(&advise(&first.proposed.expect("there is one")));
+    let second = Report::of(&advise(&first.proposed.expect("should have a proposal")));
     assert_eq!(
         (second.recommendations, second.example_code),
         (Vec::new(), Report::of(&first).example_code)
@@ -386,30 +404,34 @@ fn a_proposal_that_is_checked_again_has_no_steps_and_the_same_code() {
 }
 
 #[test]
-fn the_timeout_of_the_row_lock_covers_the_work_and_the_freeze() {
-    assert_says(
+fn row_lock_timeout_covers_work_and_pause() {
+    assert_report_contains(
         "service=postgres&work=60&pause=60",
         &["idle_in_transaction_session_timeout = '180s'"],
     );
 }
 
 #[test]
-fn a_longer_wait_as_a_way_out_is_no_longer_than_it_has_to_be() {
-    for (link, wait) in
+fn relaxed_failover_time_is_minimal() {
+    for (input, failover_time) in
         [("library=laravel&every=5m&work=20m", 45 * 60), ("library=laravel&work=100", 250)]
     {
-        let conflict = advice(link).conflict.expect(link);
-        assert_eq!(conflict.relaxations[0].query.requirements.failover_time, Some(seconds(wait)));
+        let conflict = advice(input).conflict.expect(input);
+        assert_eq!(
+            conflict.relaxations[0].query.requirements.failover_time,
+            Some(seconds(failover_time))
+        );
     }
-    let conflict =
-        advice("library=shedlock&every=2&work=1").conflict.expect("our guesses are too long");
+    let conflict = advice("library=shedlock&every=2&work=1")
+        .conflict
+        .expect("default estimates should exceed the period");
     assert!(
         conflict.relaxations.iter().all(|it| it.query.requirements.work != Some(Duration::ZERO))
     );
 }
 
 #[test]
-fn lengths_that_are_long_enough_stay_when_something_else_changes() {
+fn sufficient_durations_are_kept_when_other_settings_change() {
     assert_eq!(changes("library=curator&workload=cron&work=10&protects=work"), "hold=15");
     assert_eq!(
         changes("service=postgres&workload=leader&keepalive=5&protects=work"),
@@ -418,16 +440,16 @@ fn lengths_that_are_long_enough_stay_when_something_else_changes() {
 }
 
 #[test]
-fn an_outage_can_find_a_third_of_the_session_used_up_by_a_wait() {
+fn waiting_can_consume_third_of_session_before_outage() {
     let limit = advice("library=etcd&work=45&outage=10m&protects=work")
         .assessment(Requirement::Outage)
-        .expect("it counts")
+        .expect("outage requirement should apply")
         .current;
     assert!(!limit.is_met && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
 }
 
 #[test]
-fn a_waiter_with_the_proposed_tries_outlasts_a_crash_and_an_outage_that_swallows_the_release() {
+fn proposed_attempts_outlast_crash_and_dropped_release() {
     let lock = *proposed("library=redsync&lease=100&work=10&outage=5&protects=work").params();
     for fault in ["crash:A:9", "refuse:service:9:5"] {
         let Params { scenario, faults, .. } =
@@ -437,13 +459,13 @@ fn a_waiter_with_the_proposed_tries_outlasts_a_crash_and_an_outage_that_swallows
 }
 
 #[test]
-fn the_answer_warns_of_a_renewal_that_no_outage_may_touch_and_of_an_unsafe_setting_that_is_kept() {
-    assert_says(
+fn report_warns_about_fragile_renewal_and_kept_unsafe_setting() {
+    assert_report_contains(
         "library=shedlock&work=5m&every=60&protects=work",
         &["KeepAliveLockProvider", "Any outage during a renewal"],
     );
-    assert_says(
+    assert_report_contains(
         "service=redis&work=5&lease=30&release=naive&protects=work",
-        &["Your settings hold", "only if it is still your own"],
+        &["Your settings work", "only if you still own it"],
     );
 }

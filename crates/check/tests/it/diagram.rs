@@ -1,4 +1,4 @@
-//! The timelines in the answer of the checker.
+//! Tests the timelines in the checker's report.
 
 use locksim_analysis::Run;
 use locksim_check::diagram::draw_timelines;
@@ -9,7 +9,7 @@ use crate::layout::flaw;
 use crate::properties::ADVICE;
 
 #[test]
-fn no_word_in_a_picture_of_the_check_covers_another_and_a_payment_is_named_as_one() {
+fn timelines_have_no_overlapping_labels_and_name_payments() {
     let mut flaws = Vec::new();
     for advice in ADVICE.iter() {
         let runs: Vec<Run> = advice
@@ -20,25 +20,27 @@ fn no_word_in_a_picture_of_the_check_covers_another_and_a_payment_is_named_as_on
             .map(Run::of)
             .collect();
         assert!(advice.evidence.resolved().is_some(), "{}", advice.query.print());
-        let guards = advice.query.protected_resource();
-        for picture in
-            [288.0, 336.0, 700.0].into_iter().flat_map(|width| draw_timelines(&runs, guards, width))
+        let resource = advice.query.protected_resource();
+        for diagram in [288.0, 336.0, 700.0]
+            .into_iter()
+            .flat_map(|width| draw_timelines(&runs, resource, width))
         {
-            let says = |word: &str| {
-                picture
+            let has_label = |label: &str| {
+                diagram
                     .shapes
                     .iter()
-                    .any(|it| matches!(it, Shape::Text(text) if text.content.contains(word)))
+                    .any(|it| matches!(it, Shape::Text(text) if text.content.contains(label)))
             };
-            let is_file = ["line", "data", "mail", "Saved"].into_iter().any(says);
+            let is_file =
+                ["line", "data", "mail", "Done!", "write is lost"].into_iter().any(has_label);
             assert!(
-                guards != Resource::Effect || says("Payments") && !is_file,
+                resource != Resource::Effect || has_label("Payments") && !is_file,
                 "{}",
                 advice.query.print()
             );
             flaws.extend(
-                flaw(&picture, true)
-                    .map(|it| format!("{}, {} px: {it}", advice.query.print(), picture.width)),
+                flaw(&diagram, true)
+                    .map(|it| format!("{}, {} px: {it}", advice.query.print(), diagram.width)),
             );
         }
     }

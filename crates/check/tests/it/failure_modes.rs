@@ -1,4 +1,5 @@
-//! The remedy for each failure mode. The tests of `locksim-model` check the outcomes of the same runs.
+//! Tests the remedy for each failure mode. The `locksim-model` tests check the outcomes of the same
+//! runs.
 
 use locksim_analysis::Run;
 use locksim_check::next_step::{NextStep, next_step};
@@ -11,7 +12,7 @@ use locksim_test_support::{
     query_string, run, run_query, seconds,
 };
 
-/// The settings after the next button.
+/// Returns the settings that the next-step button leads to.
 fn remedy(trace: &SimulatedRun) -> Params {
     match next_step(&Run::of(&trace.resolved)) {
         NextStep::Remedy(_, _, run) => *run.params(),
@@ -20,14 +21,14 @@ fn remedy(trace: &SimulatedRun) -> Params {
 }
 
 #[test]
-fn the_remedy_ends_overlapping_jobs_and_split_brain() {
-    for link in [OVERRUN_QUERY, SPLIT_BRAIN_QUERY] {
-        assert!(run(remedy(&run_query(link))).outcome.work_overlap.is_zero(), "{link}");
+fn remedy_prevents_overlapping_jobs_and_split_brain() {
+    for query in [OVERRUN_QUERY, SPLIT_BRAIN_QUERY] {
+        assert!(run(remedy(&run_query(query))).outcome.work_overlap.is_zero(), "{query}");
     }
 }
 
 #[test]
-fn a_kubernetes_leader_gets_fencing_for_a_pause_and_a_longer_deadline_for_an_outage() {
+fn kubernetes_leader_gets_fencing_for_pause_and_longer_deadline_for_outage() {
     let remedy_for =
         |rest| remedy(&run_query(&format!("service=kubernetes&workload=leader&lease=15&{rest}")));
     assert_eq!(remedy_for("pause=30").storage, StorageCheckKind::Fencing);
@@ -36,14 +37,14 @@ fn a_kubernetes_leader_gets_fencing_for_a_pause_and_a_longer_deadline_for_an_out
 }
 
 #[test]
-fn after_hours_of_waiting_for_a_dead_host_the_page_offers_a_shorter_keepalive() {
+fn dead_host_gets_shorter_keepalive() {
     let trace =
         run_query("service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3");
     assert_eq!(remedy(&trace).keepalive, seconds(55));
 }
 
 #[test]
-fn the_remedy_for_a_lost_postgres_session_is_a_transaction() {
+fn lost_postgres_session_gets_transaction() {
     for scenario in ["revoke", "failover"] {
         let trace = run_query(&format!("service=postgres&scenario={scenario}"));
         assert_eq!(remedy(&trace).storage, StorageCheckKind::Transaction, "{scenario}");
@@ -51,35 +52,35 @@ fn the_remedy_for_a_lost_postgres_session_is_a_transaction() {
 }
 
 #[test]
-fn the_remedy_for_a_transaction_pool_is_a_session_pool() {
+fn transaction_pool_gets_session_pool() {
     for class in [Corrupted, Stuck] {
         assert_eq!(remedy(&pooled_run(class)).pool, PoolMode::Session);
     }
 }
 
 #[test]
-fn the_remedy_for_clock_skew_in_shedlock_is_the_database_clock() {
-    let link =
+fn shedlock_clock_skew_gets_database_clock() {
+    let query =
         "service=shedlock&workload=cron&every=10m&scenario=custom&lease=2m&faults=jump:B:0:3m";
-    assert!(remedy(&run_query(link)).db_time);
+    assert!(remedy(&run_query(query)).db_time);
 }
 
 #[test]
-fn without_renewals_the_lease_ends_a_lock_whose_release_fails() {
+fn leaked_lock_expires_once_renewal_is_off() {
     let trace = run_query("library=redisson&scenario=custom&faults=leak:A:0");
-    let mended = run(remedy(&trace));
-    assert_eq!(mended.outcome.class(), Safe);
-    assert!(first_acquisition(&mended, B).0 > at_millis(30_000));
+    let fixed = run(remedy(&trace));
+    assert_eq!(fixed.outcome.class(), Safe);
+    assert!(first_acquisition(&fixed, B).0 > at_millis(30_000));
 }
 
 #[test]
-fn a_duplicated_job_gets_a_minimum_hold() {
+fn duplicated_job_gets_minimum_hold() {
     let trace = run_query("service=redis&workload=cron&scenario=normal&starts=0,2&lease=30");
     assert_eq!(remedy(&trace).hold, seconds(15));
 }
 
 #[test]
-fn a_day_of_missed_jobs_gets_a_shorter_lease() {
+fn day_of_missed_jobs_gets_shorter_lease() {
     let trace = run_query(
         "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2",
     );
@@ -87,17 +88,17 @@ fn a_day_of_missed_jobs_gets_a_shorter_lease() {
 }
 
 #[test]
-fn the_remedy_frees_a_lock_that_is_stuck_after_a_hang_or_a_crash() {
-    for link in [
+fn remedy_frees_stuck_lock_after_hang_or_crash() {
+    for query in [
         "service=redis&lease=30&renew=on&scenario=custom&faults=hang:A:0.2",
         "service=redis&lease=none&scenario=crash",
     ] {
-        assert_eq!(run(remedy(&run_query(link))).outcome.class(), Safe, "{link}");
+        assert_eq!(run(remedy(&run_query(query))).outcome.class(), Safe, "{query}");
     }
 }
 
 #[test]
-fn a_leader_that_steps_down_in_an_outage_gets_a_longer_deadline() {
+fn step_down_during_outage_gets_longer_deadline() {
     let with = |deadline| {
         run_query(&format!(
             "workload=leader&lease=30&interval=10&deadline={deadline}&scenario=custom&faults=outage:service:8:7"
@@ -107,13 +108,13 @@ fn a_leader_that_steps_down_in_an_outage_gets_a_longer_deadline() {
 }
 
 #[test]
-fn the_remedy_for_an_early_unlock_changes_nothing_else() {
-    let link = "lease=30&scenario=custom&faults=delay:A-storage:write:1";
-    assert_eq!(remedy(&run_query(&format!("{link}&unlock=early"))), *run_query(link).params());
+fn early_unlock_remedy_changes_nothing_else() {
+    let query = "lease=30&scenario=custom&faults=delay:A-storage:write:1";
+    assert_eq!(remedy(&run_query(&format!("{query}&unlock=early"))), *run_query(query).params());
 }
 
 #[test]
-fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
+fn job_and_leader_scenarios_terminate_and_violations_have_remedies() {
     for &service in ServiceKind::ALL {
         let first = with_service_defaults(&Params::default(), service);
         let scenarios =
@@ -121,9 +122,9 @@ fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
         for (workload, scenario) in
             [WorkloadKind::Cron, WorkloadKind::Leader].into_iter().flat_map(scenarios)
         {
-            let mut picker = ChoiceTracker::default();
-            let chosen = picker.apply(&first, UserChoice::Workload(workload));
-            let trace = run(picker.apply(&chosen, UserChoice::Scenario(scenario)));
+            let mut tracker = ChoiceTracker::default();
+            let chosen = tracker.apply(&first, UserChoice::Workload(workload));
+            let trace = run(tracker.apply(&chosen, UserChoice::Scenario(scenario)));
             assert_ne!(
                 trace.outcome.ending,
                 RunEndReason::Truncated,
@@ -135,7 +136,7 @@ fn every_story_of_a_job_or_a_leader_ends_and_each_harm_has_a_remedy() {
                 remedy(&trace);
             }
             assert_eq!(
-                picker.apply(trace.params(), UserChoice::Workload(WorkloadKind::Update)),
+                tracker.apply(trace.params(), UserChoice::Workload(WorkloadKind::Update)),
                 first
             );
         }

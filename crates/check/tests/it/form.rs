@@ -1,4 +1,4 @@
-//! The link and the form of the check, and the field that takes a message.
+//! Tests the checker's URL query, its form, and the message lookup.
 
 use locksim_check::query::{CheckQuery, RequirementKey};
 use locksim_check::text::Report;
@@ -17,43 +17,45 @@ fn inputs(query: &CheckQuery) -> Vec<FormField> {
 }
 
 #[test]
-fn a_link_has_no_scenario_and_names_each_mistake_by_its_key() {
-    for link in ["scenario=crash", "pause=3", "faults=crash:A:1", "ask=lease"] {
-        assert!(CheckQuery::parse(link).1[0].to_string().starts_with("There is no key"), "{link}");
+fn query_rejects_scenario_keys_and_reports_errors_by_key() {
+    for text in ["scenario=crash", "seed=3", "faults=crash:A:1", "ask=lease"] {
+        assert!(CheckQuery::parse(text).1[0].to_string().starts_with("Unknown key"), "{text}");
     }
     assert!(
         CheckQuery::parse("library=redisson&service=etcd").1[0]
             .message()
             .contains("redis with library=redisson")
     );
-    for (wrong, key, allowed) in [
+    for (invalid, key, allowed) in [
         ("pause=soon", "pause", "0 to 48h"),
         ("protects=money", "protects", "data, effect or work"),
         ("lease=0", "lease", "0.5 to 48h"),
         ("storage=fencing", "storage", "no fencing token"),
     ] {
-        let (read, notices) = CheckQuery::parse(&format!("library=redisson&work=25&{wrong}"));
+        let (parsed, notices) = CheckQuery::parse(&format!("library=redisson&work=25&{invalid}"));
         assert_eq!(
-            (read, notices.len(), notices[0].key()),
+            (parsed, notices.len(), notices[0].key()),
             (query("library=redisson&work=25"), 1, Some(key))
         );
         assert!(
-            notices[0].message().contains(allowed) && CheckForm::of(&read).find(key).is_some(),
-            "{wrong}"
+            notices[0].message().contains(allowed) && CheckForm::of(&parsed).find(key).is_some(),
+            "{invalid}"
         );
     }
 }
 
 #[test]
-fn every_setting_that_makes_a_difference_has_a_field() {
+fn every_relevant_setting_has_field() {
     for check in checks().take(sweep::input_count(200)) {
-        let (usual, own) =
-            (query(check.print().split('&').next().expect("a lock")), Query::from(check.lock));
+        let (defaults, current) = (
+            query(check.print().split('&').next().expect("query should start with the lock")),
+            Query::from(check.lock),
+        );
         let is_set = |key: &&&Key| {
-            (key.get)(&own) != (key.get)(&usual.lock.into())
+            (key.get)(&current) != (key.get)(&defaults.lock.into())
                 && (key.is_relevant)(check.run().params())
         };
-        // A storage plays no part if the lock guards only work.
+        // The storage check is irrelevant if the lock only prevents duplicate work.
         let mut keys = KEYS.iter().filter(is_set).filter(|key| key.name != "storage");
         assert!(
             keys.all(|key| CheckForm::of(&check).find(key.name).is_some()),
@@ -64,21 +66,21 @@ fn every_setting_that_makes_a_difference_has_a_field() {
 }
 
 #[test]
-fn every_field_takes_its_own_value_and_its_choices_and_explains_nonsense() {
+fn every_field_accepts_own_value_and_choices_and_explains_invalid_input() {
     for check in checks().take(sweep::input_count(100)) {
         for input in inputs(&check) {
             let (value, choices) = (input.value(&check), input.choices(&check));
-            let said = format!("{} of {}", input.key(), check.print());
+            let context = format!("{} of {}", input.key(), check.print());
             assert_eq!(
                 input.apply_input(&value, &check).map(|it| input.value(&it)),
                 Ok(value.clone()),
-                "{said}"
+                "{context}"
             );
             for choice in &choices {
                 assert_eq!(
                     input.apply_input(&choice.value, &check).map(|it| input.value(&it)).as_ref(),
                     Ok(&choice.value),
-                    "{said}"
+                    "{context}"
                 );
             }
             match choices.is_empty() {
@@ -86,30 +88,30 @@ fn every_field_takes_its_own_value_and_its_choices_and_explains_nonsense() {
                     input
                         .apply_input("x", &check)
                         .is_err_and(|it| it.contains("“x”") && it.contains(" to ")),
-                    "{said}"
+                    "{context}"
                 ),
-                false => assert!(choices.iter().any(|it| it.value == value), "{said}"),
+                false => assert!(choices.iter().any(|it| it.value == value), "{context}"),
             }
         }
     }
 }
 
 #[test]
-fn another_library_keeps_what_the_reader_said_about_their_own_system() {
+fn switching_library_keeps_requirements_and_system_settings() {
     let before = query(
         "library=shedlock&lease=2h&every=5m&storage=idempotent&latency=50&work=40&pause=9&skew=2&outage=3&wait=1h&protects=effect",
     );
-    let after = FormField::Lock.apply_input("laravel", &before).expect("it is a library");
+    let after = FormField::Lock.apply_input("laravel", &before).expect("library should be known");
     assert_eq!(
         after.print(),
         "library=laravel&storage=idempotent&every=300&latency=50&work=40&pause=9&skew=2&outage=3&wait=1h&protects=effect"
     );
-    let job = FormField::Lock.apply_input("redis-py", &before).expect("it is a library");
+    let job = FormField::Lock.apply_input("redis-py", &before).expect("library should be known");
     assert_eq!((job.lock.workload, job.lock.every), (before.lock.workload, before.lock.every));
 }
 
 #[test]
-fn only_a_leader_needs_no_work_and_a_job_waits_two_periods() {
+fn work_is_optional_for_leader_and_job_failover_defaults_to_two_periods() {
     assert!(
         query("library=redisson").is_work_missing() && !query("library=patroni").is_work_missing()
     );
@@ -125,12 +127,12 @@ fn found(text: &str) -> (String, Vec<String>) {
 }
 
 #[test]
-fn each_known_message_in_a_line_of_a_log_leads_to_its_library_and_its_symptom() {
+fn known_message_in_log_line_matches_library_and_symptom() {
     for library in LibrarySpec::all() {
         for message in library.messages {
             let line =
                 format!("2026-01-02T03:04:05Z ERROR [main] {} by node id: 4711", message.text);
-            let found = look_up(&line).expect("it is long enough");
+            let found = look_up(&line).expect("line should be long enough to look up");
             let check = found.matches[0].apply_to(&query("work=3"));
             assert!(found.is_certain && check.requirements.work.is_some(), "{line}");
             assert_eq!(
@@ -146,46 +148,47 @@ fn each_known_message_in_a_line_of_a_log_leads_to_its_library_and_its_symptom() 
 }
 
 #[test]
-fn a_name_finds_its_library_and_a_weak_match_and_a_missing_tool_say_so() {
-    for (text, says, first) in [
+fn lookup_matches_names_and_flags_fuzzy_or_unknown_input() {
+    for (text, expected, first) in [
         ("Larav", "Choose", Some("library=laravel")),
         ("controller-runtime", "Choose", Some("library=client-go")),
-        ("we use Sidekiq", "We do not have Sidekiq", Some("service=redis")),
+        ("we use Sidekiq", "We don’t model Sidekiq", Some("service=redis")),
         ("invoices were sent twice", "only share some words", Some("library=shedlock")),
-        ("Hazelcast", "neither this message nor this tool", None),
+        ("Hazelcast", "this message or tool", None),
     ] {
-        let (said, links) = found(text);
+        let (message, queries) = found(text);
         assert!(
-            said.contains(says) && links.first().and_then(|it| it.split('&').next()) == first,
-            "{text}: {said} {links:?}"
+            message.contains(expected)
+                && queries.first().and_then(|it| it.split('&').next()) == first,
+            "{text}: {message} {queries:?}"
         );
     }
 }
 
 #[test]
-fn the_numbers_of_the_reader_tell_the_causes_of_a_message_apart() {
-    let fitting = |numbers: &str| {
-        let answer = Report::of(&advice(&format!(
+fn user_values_identify_likely_cause() {
+    let likely_causes = |numbers: &str| {
+        let report = Report::of(&advice(&format!(
             "library=redisson&symptom=lock-not-owned&work=60&{numbers}"
         )));
-        let causes = symptom_info(SymptomId::LockNotOwned).causes.iter().zip(answer.causes);
+        let causes = symptom_info(SymptomId::LockNotOwned).causes.iter().zip(report.causes);
         causes
             .filter(|(_, it)| *it == Likelihood::Likely)
             .filter_map(|(it, _)| Some(it.requirement?.keyword()))
             .collect::<Vec<_>>()
     };
-    assert_eq!(fitting("renew=off&lease=10"), ["work"]);
-    assert_eq!(fitting("pause=40"), ["pause"]);
-    assert_eq!(fitting("outage=40"), ["outage"]);
+    assert_eq!(likely_causes("renew=off&lease=10"), ["work"]);
+    assert_eq!(likely_causes("pause=40"), ["pause"]);
+    assert_eq!(likely_causes("outage=40"), ["outage"]);
 }
 
 #[test]
-fn a_symptom_begins_with_its_commonest_cause_and_is_not_answered_without_its_length() {
+fn symptom_presets_most_common_cause_and_requires_its_duration() {
     let lease_time = found("attempt to unlock lock, not locked by current thread").1;
     assert_eq!(lease_time, ["library=redisson&renew=off&work=3&symptom=lock-not-owned"]);
     let described = found("My Laravel task has not run since the deployment").1;
     assert_eq!(described[0], "library=laravel&work=3&protects=work&symptom=job-stopped");
-    let missing = |link| MissingInput::of(&query(link)).map(|it| it.key);
+    let missing = |text| MissingInput::of(&query(text)).map(|it| it.key);
     assert_eq!(missing("library=patroni&symptom=primary-demoted"), Some(RequirementKey::Outage));
     assert_eq!(
         (missing("library=patroni"), missing("library=patroni&outage=0&symptom=primary-demoted")),

@@ -1,4 +1,4 @@
-//! Proposals respect the rules and the behavior of each library.
+//! Tests that proposals respect each library's rules and behavior.
 
 use locksim_check::adviser::with_proposed_settings;
 use locksim_model::Duration;
@@ -10,47 +10,47 @@ use locksim_view::text::library::validation_error;
 use crate::support::proposed;
 
 #[test]
-fn the_advice_for_client_go_leaves_room_for_a_release_that_hangs() {
+fn client_go_proposal_allows_for_hanging_release() {
     let params = *proposed("library=client-go&shutdown=release&outage=60").params();
     let faults = parse_query("scenario=custom&faults=partition:A-service:1").params;
-    let cut = run(Params { scenario: faults.scenario, faults: faults.faults, ..params });
-    assert_eq!(cut.outcome.work_overlap, Duration::ZERO);
+    let partitioned = run(Params { scenario: faults.scenario, faults: faults.faults, ..params });
+    assert_eq!(partitioned.outcome.work_overlap, Duration::ZERO);
 }
 
 #[test]
-fn settings_that_a_library_refuses_stay_and_get_its_rule_and_the_advice_keeps_that_rule() {
-    for (link, rule) in [
-        ("library=client-go&deadline=15", "below LeaseDuration, 15 s"),
-        ("service=kubernetes&workload=leader&deadline=9", "below LeaseDuration, 5 s"),
+fn invalid_library_settings_are_kept_reported_and_fixed_by_proposal() {
+    for (query, rule) in [
+        ("library=client-go&deadline=15", "less than LeaseDuration (15 s)"),
+        ("service=kubernetes&workload=leader&deadline=9", "less than LeaseDuration (5 s)"),
         ("library=client-go&interval=9", "1.2 times RetryPeriod"),
-        ("library=shedlock&hold=20m", "not be above lockAtMostFor"),
+        ("library=shedlock&hold=20m", "not exceed lockAtMostFor"),
         ("library=shedlock&lease=20&renew=on", "must be at least 30 s"),
-        ("library=patroni&lease=25", "at least loop_wait + 2 × retry_timeout, 30 s"),
+        ("library=patroni&lease=25", "at least loop_wait + 2 × retry_timeout (30 s)"),
     ] {
-        assert_eq!(parse_query(link).print(), link);
+        assert_eq!(parse_query(query).print(), query);
         assert!(
-            validation_error(parse_query(link).run()).is_some_and(|it| it.contains(rule)),
-            "{link}"
+            validation_error(parse_query(query).run()).is_some_and(|it| it.contains(rule)),
+            "{query}"
         );
-        assert_eq!(validation_error(&proposed(&format!("{link}&work=1"))), None, "{link}");
+        assert_eq!(validation_error(&proposed(&format!("{query}&work=1"))), None, "{query}");
     }
 }
 
 #[test]
-fn a_freeze_during_a_renewal_must_end_before_the_deadline_of_client_go() {
+fn pause_during_renewal_must_end_before_client_go_deadline() {
     let limit = Limits::of(parse_query("library=client-go").run().setup())
         .pause
         .duration
-        .expect("there is one");
+        .expect("pause tolerance should be finite");
     assert!((seconds(9)..seconds(10)).contains(&limit), "{limit}");
-    for link in [
+    for query in [
         "pause=12",
         "pause=12&lease=60",
         "deadline=20",
         "lease=167&deadline=107&interval=26&pause=140",
     ] {
-        let run = with_proposed_settings(parse_query(&format!("library=client-go&{link}")).run())
-            .expect(link);
-        assert!(run.setup().deadline > Some(run.params().pause), "{link}");
+        let run = with_proposed_settings(parse_query(&format!("library=client-go&{query}")).run())
+            .expect(query);
+        assert!(run.setup().deadline > Some(run.params().pause), "{query}");
     }
 }

@@ -1,4 +1,4 @@
-//! Integration tests of the checker and of the suggestion below a run.
+//! Integration tests for the checker and the next-step suggestion.
 
 mod cases;
 mod diagram;

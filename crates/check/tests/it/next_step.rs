@@ -1,4 +1,4 @@
-//! The suggestion below a run: its label, and the run that it leads to.
+//! Tests the next-step suggestion: its label and the run that it leads to.
 
 use locksim_analysis::Run;
 use locksim_check::next_step::{
@@ -12,19 +12,24 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 #[test]
-fn a_button_that_promises_a_remedy_keeps_its_word() {
-    let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
-    let mut runner = TestRunner::new_with_rng(Config::default(), random);
+fn offered_remedy_improves_outcome() {
+    let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
+    let mut runner = TestRunner::new_with_rng(Config::default(), rng);
     let strategy = mixed_setups();
-    let mut saved = 0;
+    let mut remedy_count = 0;
     for _ in 0..sweep::input_count(2_000) {
-        let run =
-            Run::of(&strategy.new_tree(&mut runner).expect("there is a setup").current().resolve());
+        let run = Run::of(
+            &strategy
+                .new_tree(&mut runner)
+                .expect("strategy should generate a setup")
+                .current()
+                .resolve(),
+        );
         if let NextStep::Remedy(benefit, _, remedy) = next_step(&run) {
-            let cured = Run::of(&remedy.params().try_resolve().expect("it can be run"));
-            let [before, after] = [&run, &cured].map(|run| &run.trace.outcome);
+            let fixed = Run::of(&remedy.params().try_resolve().expect("remedy should resolve"));
+            let [before, after] = [&run, &fixed].map(|run| &run.trace.outcome);
             assert!(
-                cured.overwritten_clients().is_empty() && after.duplicates == 0,
+                fixed.overwritten_clients().is_empty() && after.duplicates == 0,
                 "{}",
                 query_string(run.params())
             );
@@ -37,20 +42,23 @@ fn a_button_that_promises_a_remedy_keeps_its_word() {
                 "{}",
                 query_string(run.params())
             );
-            saved += 1;
+            remedy_count += 1;
         }
     }
-    assert!(saved > sweep::min_hits(100), "{saved}");
+    assert!(remedy_count > sweep::min_hits(100), "{remedy_count}");
 }
 
 #[test]
-fn a_follow_up_from_a_worker_leads_to_the_run_that_was_tried() {
+fn serialized_follow_up_leads_to_verified_run() {
     for run in
         sample(any_setups()).take(sweep::input_count(300)).map(|params| Run::of(&params.resolve()))
     {
         let sent = FollowUp::of(&Run::of(Query::parse(&query_string(run.params())).0.run()));
-        let json = serde_json::to_string(&sent).expect("it can be written");
-        assert_eq!(serde_json::from_str::<FollowUp>(&json).expect("it can be read"), sent);
+        let json = serde_json::to_string(&sent).expect("follow-up should serialize");
+        assert_eq!(
+            serde_json::from_str::<FollowUp>(&json).expect("follow-up should deserialize"),
+            sent
+        );
         if let (NextStep::Remedy(_, _, tried), FollowUpAction::ShowRun(shown)) =
             (next_step(&run), sent.action)
         {
@@ -65,7 +73,7 @@ fn a_follow_up_from_a_worker_leads_to_the_run_that_was_tried() {
 }
 
 #[test]
-fn fencing_is_recommended_exactly_where_it_would_have_helped() {
+fn fencing_is_recommended_only_where_it_helps() {
     let advised = |query| {
         button_label(&next_step(&Run::of(&run_query(query).resolved))).subtitle
             == "turn on fencing tokens"
@@ -82,7 +90,7 @@ fn fencing_is_recommended_exactly_where_it_would_have_helped() {
 }
 
 #[test]
-fn tokens_on_writes_alone_are_not_offered_where_they_let_a_late_write_in() {
+fn write_only_fencing_is_not_offered_if_late_write_is_accepted() {
     for query in [
         "latency=5000",
         "storage=fencing&pause=5.2",
@@ -98,20 +106,20 @@ fn tokens_on_writes_alone_are_not_offered_where_they_let_a_late_write_in() {
 }
 
 #[test]
-fn words_about_the_locks_in_production_name_what_they_rest_on() {
-    for (link, words) in [
+fn verdicts_and_remedies_mention_service_specific_behavior() {
+    for (query, expected) in [
         (
             "service=consul&workload=leader&scenario=outage&lease=15&pause=200",
-            "even after its own lease",
+            "even after its lease had expired",
         ),
         (
             "service=postgres&workload=cron&scenario=late&pool=transaction",
-            "stays until the pool closes",
+            "held until the pool closes",
         ),
         ("service=shedlock&scenario=failover", "replicate synchronously"),
         (
             "service=consul&workload=cron&scenario=crash&lease=60",
-            "The lock-delay held the lock back for 15 s.",
+            "The lock-delay kept the lock unavailable for 15 s.",
         ),
         ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 10"),
         (
@@ -120,11 +128,11 @@ fn words_about_the_locks_in_production_name_what_they_rest_on() {
         ),
         ("service=kubernetes&storage=fencing&lease=15&pause=30", "protected"),
     ] {
-        let trace = run_query(link);
-        let how = button_label(&next_step(&Run::of(&trace.resolved))).subtitle;
+        let trace = run_query(query);
+        let subtitle = button_label(&next_step(&Run::of(&trace.resolved))).subtitle;
         let verdict = Scene::new(trace.resolved).verdict;
-        let said = format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ");
-        let all = format!("{} {said} {how}", trace.outcome.class().keyword());
-        assert!(all.contains(words), "{link}: {all}");
+        let verdict_text = format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ");
+        let all = format!("{} {verdict_text} {subtitle}", trace.outcome.class().keyword());
+        assert!(all.contains(expected), "{query}: {all}");
     }
 }

@@ -1,4 +1,4 @@
-//! What holds for the advice on any lock.
+//! Property tests for the advice on arbitrary locks.
 
 use std::sync::LazyLock;
 
@@ -18,16 +18,16 @@ use locksim_view::Resource;
 
 use crate::support::checks;
 
-/// Sixteen checks of each library and each bare service, or a sample of them.
+/// The advice for 16 random queries per library and bare service, or for a sample of them.
 pub static ADVICE: LazyLock<Vec<Advice>> =
     LazyLock::new(|| checks().take(sweep::input_count(19 * 16)).map(|it| advise(&it)).collect());
 
-/// Each check that has a proposal, with that proposal.
+/// Returns each advice that has a proposal, paired with that proposal.
 fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
     ADVICE.iter().filter_map(|it| Some((it, it.proposed?)))
 }
 
-/// Names all checks that break a rule, and not only the first.
+/// Asserts that `holds` is true for every case, and lists all failing queries.
 fn assert_all<T>(
     cases: impl Iterator<Item = (&'static Advice, T)>,
     holds: impl Fn(&Advice, T) -> bool,
@@ -39,7 +39,7 @@ fn assert_all<T>(
 }
 
 #[test]
-fn the_sample_has_each_verdict_often() {
+fn sample_covers_every_verdict() {
     for verdict in Verdict::ALL {
         assert!(
             ADVICE.iter().filter(|it| it.verdict() == *verdict).count()
@@ -50,7 +50,7 @@ fn the_sample_has_each_verdict_often() {
 }
 
 #[test]
-fn a_check_and_its_proposal_are_read_as_they_are_printed() {
+fn query_and_proposal_round_trip() {
     let all = ADVICE
         .iter()
         .flat_map(|it| [it.query].into_iter().chain(it.proposed).map(move |query| (it, query)));
@@ -58,14 +58,14 @@ fn a_check_and_its_proposal_are_read_as_they_are_printed() {
 }
 
 #[test]
-fn the_proposal_is_kept_when_it_is_checked_again_and_has_the_same_limits() {
+fn rechecked_proposal_is_kept_with_same_limits() {
     assert_all(proposals(), |advice, proposed| {
         let again = advise(&proposed);
-        let same = |need| {
+        let same = |requirement| {
             advice
-                .assessment(need)
+                .assessment(requirement)
                 .and_then(|it| it.proposed)
-                .is_none_or(|it| again.assessment(need).is_none_or(|row| row.current == it))
+                .is_none_or(|it| again.assessment(requirement).is_none_or(|row| row.current == it))
         };
         again.verdict() == Verdict::Keep && Requirement::ALL.iter().copied().all(same)
     });
@@ -81,12 +81,12 @@ fn acquisition(trace: &Trace, since: Time) -> Option<(ClientId, Time)> {
 /// Returns the requirements that a run of the model violates, without consulting the adviser or the
 /// limits. Each fault is injected at several points while the first client holds the lock.
 fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
-    let required = |length| query.required_value(length).filter(|it| !it.is_zero());
+    let required = |key| query.required_value(key).filter(|it| !it.is_zero());
     let mut protected = *query.run().to_custom().params();
     if let Some(skew) = required(RequirementKey::Skew) {
         protected.starts = protected.starts.with(B, skew);
     }
-    // A check at the storage would hide the loss of the lock.
+    // A storage check would mask the loss of the lock.
     let lock =
         Params { storage: StorageCheckKind::Unchecked, pool: PoolMode::Session, ..protected };
     let is_exclusive =
@@ -132,7 +132,7 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
 }
 
 #[test]
-fn the_proposal_meets_each_need_and_obeys_the_rules_of_its_library() {
+fn proposal_meets_all_requirements_and_library_rules() {
     assert_all(proposals(), |advice, proposed| {
         let mut findings = advice
             .assessments
@@ -151,7 +151,7 @@ fn the_proposal_meets_each_need_and_obeys_the_rules_of_its_library() {
 }
 
 #[test]
-fn the_listed_changes_are_all_changes_and_the_headline_fits_the_verdict() {
+fn listed_changes_are_complete_and_reason_matches_verdict() {
     assert_all(proposals(), |advice, proposed| {
         let mut changed = Query::from(advice.query.lock);
         advice.changes().iter().for_each(|it| (it.key.set)(&mut changed, it.value(&proposed.lock)));
@@ -161,12 +161,12 @@ fn the_listed_changes_are_all_changes_and_the_headline_fits_the_verdict() {
 }
 
 #[test]
-fn no_lease_is_shortened_unless_the_wait_demands_it() {
+fn lease_is_shortened_only_for_failover_time() {
     let shortened = proposals().filter(|(advice, it)| {
         it.lock.lease < advice.query.lock.lease && it.run().setup().profile().has_lease()
     });
     assert_all(shortened, |advice, _| {
-        let patient = CheckQuery {
+        let relaxed = CheckQuery {
             requirements: advice
                 .query
                 .requirements
@@ -174,12 +174,14 @@ fn no_lease_is_shortened_unless_the_wait_demands_it() {
             ..advice.query
         };
         let lease = advice.query.lock.lease.finite();
-        lease.is_none_or(|own| advise(&patient).proposed.is_none_or(|it| it.lock.lease >= own))
+        lease.is_none_or(|current| {
+            advise(&relaxed).proposed.is_none_or(|it| it.lock.lease >= current)
+        })
     });
 }
 
 #[test]
-fn work_that_outlasts_a_lease_without_renewal_always_fails() {
+fn work_outlasting_unrenewed_lease_always_fails() {
     let outlasts = |it: &&Advice| {
         let lock = *it.query.run().setup();
         !lock.has_renewals()
@@ -196,84 +198,86 @@ fn work_that_outlasts_a_lease_without_renewal_always_fails() {
 }
 
 #[test]
-fn a_harder_need_never_gives_a_milder_verdict() {
+fn stricter_requirement_never_gives_milder_verdict() {
     let severity = |it: &Advice| Verdict::ALL.iter().position(|verdict| *verdict == it.verdict());
-    let harder = ADVICE.iter().flat_map(|it| {
+    let stricter = ADVICE.iter().flat_map(|it| {
         RequirementKey::ALL
             .iter()
-            .filter(|length| it.query.is_applicable(**length))
-            .map(move |&length| (it, length))
+            .filter(|key| it.query.is_applicable(**key))
+            .map(move |&key| (it, key))
     });
-    assert_all(harder.step_by(2), |advice, length| {
-        let value = match (length, advice.query.required_value(length)) {
-            (RequirementKey::FailoverTime, now) => now.unwrap_or(seconds(120)) / 2,
-            (_, now) => now.unwrap_or_default() * 5 / 4 + seconds(1),
+    assert_all(stricter.step_by(2), |advice, key| {
+        let value = match (key, advice.query.required_value(key)) {
+            (RequirementKey::FailoverTime, current) => current.unwrap_or(seconds(120)) / 2,
+            (_, current) => current.unwrap_or_default() * 5 / 4 + seconds(1),
         };
         let after = advise(&CheckQuery {
-            requirements: advice.query.requirements.with(length, Some(value)),
+            requirements: advice.query.requirements.with(key, Some(value)),
             ..advice.query
         });
-        // Settings that meet all needs get more margin only if the wait has room for it.
-        let has_lost_room = length == RequirementKey::FailoverTime
+        // Settings that meet all requirements get more margin only if the failover time allows it.
+        let has_lost_margin = key == RequirementKey::FailoverTime
             && matches!(advice.reason, Reason::LowMargin(_))
             && !after.has_margin;
-        severity(&after) >= severity(advice) || has_lost_room && advice.verdict() == Verdict::Change
+        severity(&after) >= severity(advice)
+            || has_lost_margin && advice.verdict() == Verdict::Change
     });
 }
 
 #[test]
-fn a_conflict_has_a_way_out_and_each_leads_to_settings() {
+fn every_conflict_has_satisfiable_relaxations() {
     assert_all(
         ADVICE.iter().filter_map(|it| Some((it, it.conflict.as_ref()?))),
         |advice, conflict| {
-            let leads_on = |query: &CheckQuery| {
+            let is_satisfiable = |query: &CheckQuery| {
                 advise(&CheckQuery::parse(&query.print()).0).verdict() != Verdict::Conflict
             };
             !conflict.relaxations.is_empty()
                 && conflict.relaxations.iter().all(|it| {
-                    leads_on(&it.query) && it.query.lock.storage == advice.query.lock.storage
+                    is_satisfiable(&it.query) && it.query.lock.storage == advice.query.lock.storage
                 })
         },
     );
 }
 
 #[test]
-fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
+fn recommendations_code_and_table_match_proposal() {
     assert_all(proposals(), |advice, proposed| {
-        let answer = Report::of(advice);
-        let lines = answer.recommendations.iter().flat_map(|it| {
+        let report = Report::of(advice);
+        let lines = report.recommendations.iter().flat_map(|it| {
             it.code.iter().filter(|code| !code.old.is_empty()).flat_map(|code| &code.new)
         });
         let diff = lines.map(String::as_str).collect::<Vec<&str>>().join("\n");
         let titles: String =
-            answer.recommendations.iter().map(|it| it.title.replace('\u{a0}', " ")).collect();
-        let program = answer.example_code.map(|it| it.text).unwrap_or_default();
-        let is_told = advice.changes().into_iter().all(|setting| {
-            let Some(length) = setting.value(&proposed.lock).duration() else { return true };
+            report.recommendations.iter().map(|it| it.title.replace('\u{a0}', " ")).collect();
+        let example = report.example_code.map(|it| it.text).unwrap_or_default();
+        let is_reported = advice.changes().into_iter().all(|setting| {
+            let Some(duration) = setting.value(&proposed.lock).duration() else { return true };
             let printed = FormField::Setting(setting).value(&proposed);
             let is_in_code =
-                setting.field.is_none() || diff.contains(&printed) && program.contains(&printed);
+                setting.field.is_none() || diff.contains(&printed) && example.contains(&printed);
             is_in_code
-                && [printed, locksim_view::text::format_exact(length)]
+                && [printed, locksim_view::text::format_exact(duration)]
                     .iter()
                     .any(|it| titles.contains(&format!("to {it}")))
         });
-        // A number in the table is rounded to its safe side, by less than a minute.
+        // Table values are rounded conservatively, by less than a minute.
         let listed = advice
             .assessments
             .iter()
             .filter(|it| it.requirement != Requirement::Outage || it.current.required.is_some());
         let is_in_table =
             listed.filter_map(|row| Some((row, row.proposed?))).all(|(row, finding)| {
-                let (limit, link) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
+                let (limit, witness) =
+                    (finding.limit, finding.witness().map(|it| it.print_minimal()));
                 let Some(exact) = limit.duration.ok().filter(|it| !it.is_zero()) else {
                     return true;
                 };
-                let cells = answer
+                let cells = report
                     .rows
                     .iter()
                     .filter_map(|it| it.cells.last())
-                    .filter(|it| link.is_some() && it.run == link);
+                    .filter(|it| witness.is_some() && it.run == witness);
                 cells.filter_map(|it| parse_duration(&it.text)).any(|shown| {
                     let (low, high) = if row.requirement.is_upper_bound() {
                         (exact, shown)
@@ -283,37 +287,42 @@ fn steps_code_and_table_carry_the_numbers_of_the_proposal() {
                     low <= high && high < low + seconds(60)
                 })
             });
-        is_told && is_in_table
+        is_reported && is_in_table
     });
 }
 
 #[test]
-fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
+fn headline_quotes_limit_from_table() {
     let failing = proposals().filter_map(|(it, _)| {
-        if let Reason::Unmet(need) = it.reason { Some((it, need)) } else { None }
+        if let Reason::Unmet(requirement) = it.reason { Some((it, requirement)) } else { None }
     });
     assert_all(
-        failing.filter(|(_, need)| {
+        failing.filter(|(_, requirement)| {
             matches!(
-                need,
+                requirement,
                 Requirement::Outage
                     | Requirement::FailoverTime
                     | Requirement::Partition
                     | Requirement::Attempts
             )
         }),
-        |advice, need| {
-            let (answer, finding) =
-                (Report::of(advice), advice.assessment(need).expect("it fails").current);
-            let (limit, link) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
-            let mut cells = answer
+        |advice, requirement| {
+            let (report, finding) = (
+                Report::of(advice),
+                advice
+                    .assessment(requirement)
+                    .expect("unmet requirement should be assessed")
+                    .current,
+            );
+            let (limit, witness) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
+            let mut cells = report
                 .rows
                 .iter()
                 .map(|it| &it.cells[0])
-                .filter(|it| link.is_some() && it.run == link);
+                .filter(|it| witness.is_some() && it.run == witness);
             limit.duration.is_err()
                 || cells.any(|it| {
-                    [&answer.headline, &answer.explanation]
+                    [&report.headline, &report.explanation]
                         .iter()
                         .any(|text| text.contains(&it.text))
                 })
@@ -322,31 +331,32 @@ fn the_headline_about_a_fault_or_a_wait_has_the_number_of_the_table() {
 }
 
 #[test]
-fn the_proposed_picture_has_the_same_fault_and_no_harm() {
+fn proposed_run_has_same_fault_and_no_violation() {
     let changed = ADVICE
         .iter()
         .filter(|it| matches!(it.reason, Reason::Unmet(_)))
         .filter_map(|it| Some((it, it.proposed_run?)));
-    assert_all(changed, |advice, retrial| {
-        let outcome = Outcome::of(*retrial.setup());
-        // A leader that is cut off has to step down.
+    assert_all(changed, |advice, replay| {
+        let outcome = Outcome::of(*replay.setup());
+        // A partitioned leader is expected to step down.
         let stays =
             outcome.stepdowns == 0 || advice.reason == Reason::Unmet(Requirement::Partition);
-        retrial.setup().faults == advice.evidence.setup().faults
+        replay.setup().faults == advice.evidence.setup().faults
             && outcome.lost_updates + outcome.duplicates == 0
             && stays
     });
 }
 
 #[test]
-fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived() {
+fn search_finds_no_violation_within_reported_tolerances() {
     let is_short = |it: &CheckQuery| {
         it.run().setup().profile().finite_lease() <= seconds(45)
             && it.run().setup().max_work_duration() <= seconds(13)
     };
     let searched = std::cell::Cell::new(0);
     assert_all(proposals().filter(|(_, it)| is_short(it)), |advice, proposed| {
-        // Without the check at the storage, a lost lock shows. A transaction is also the lock's own connection.
+        // Remove the storage check so that a lost lock is visible. A transaction also gives the
+        // lock a dedicated connection, so session pooling replaces it.
         let lock = Params {
             storage: StorageCheckKind::Unchecked,
             pool: PoolMode::Session,
@@ -360,11 +370,11 @@ fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived
             (Requirement::Outage, &[FaultKind::Outage, FaultKind::RefusingOutage]),
         ]
         .into_iter()
-        .all(|(need, kinds)| {
+        .all(|(requirement, kinds)| {
             let limit = advice
-                .assessment(need)
+                .assessment(requirement)
                 .and_then(|it| it.proposed)
-                .expect("it was measured")
+                .expect("proposal should be measured")
                 .limit
                 .duration;
             let bounds = Bounds {
@@ -381,9 +391,5 @@ fn the_search_finds_no_harm_in_a_freeze_or_an_outage_that_is_said_to_be_survived
             })
         })
     });
-    assert!(
-        searched.get() >= sweep::min_hits(100),
-        "only {} searches were complete",
-        searched.get()
-    );
+    assert!(searched.get() >= sweep::min_hits(100), "only {} searches completed", searched.get());
 }

@@ -1,4 +1,4 @@
-//! Helpers and random inputs for the tests of the checker.
+//! Helpers and random inputs for the checker's tests.
 
 use locksim_check::adviser::{Advice, advise};
 use locksim_check::query::{CheckQuery, Requirements, default_lock};
@@ -12,87 +12,93 @@ use proptest::option;
 use proptest::prelude::{Strategy, any};
 use proptest::sample::select;
 
-pub fn query(link: &str) -> CheckQuery {
-    let (query, notices) = CheckQuery::parse(link);
-    assert_eq!(notices, [], "{link}");
+pub fn query(text: &str) -> CheckQuery {
+    let (query, notices) = CheckQuery::parse(text);
+    assert_eq!(notices, [], "{text}");
     query
 }
 
-pub fn advice(link: &str) -> Advice {
-    advise(&query(link))
+pub fn advice(text: &str) -> Advice {
+    advise(&query(text))
 }
 
-/// The run without a fault, with the proposed settings.
-pub fn proposed(link: &str) -> Resolved {
-    advice(link).proposed.expect(link).run()
+/// Returns the fault-free run with the proposed settings.
+pub fn proposed(text: &str) -> Resolved {
+    advice(text).proposed.expect(text).run()
 }
 
-/// All that the answer says, with plain spaces.
-pub fn said(link: &str) -> String {
-    let answer = serde_json::to_string(&Report::of(&advice(link))).expect("it has only strings");
-    answer.replace('\u{a0}', " ")
+/// Returns the full report as JSON, with non-breaking spaces replaced by regular ones.
+pub fn report_text(text: &str) -> String {
+    let report =
+        serde_json::to_string(&Report::of(&advice(text))).expect("report should serialize");
+    report.replace('\u{a0}', " ")
 }
 
-fn lengths(all: &'static [u64]) -> impl Strategy<Value = Duration> {
+fn durations(all: &'static [u64]) -> impl Strategy<Value = Duration> {
     select(all).prop_map(millis)
 }
 
-/// Random checks. Every library and every bare service has its turn.
+/// Returns random checker queries, cycling through every library and bare service.
 pub fn checks() -> impl Iterator<Item = CheckQuery> {
     let libraries = LibraryId::ALL.iter().map(|&it| default_lock(Some(it), it.spec().service));
     let locks = libraries.chain(ServiceKind::ALL.iter().map(|&it| default_lock(None, it)));
     let settings = (
-        option::of(lengths(&[2_000, 5_000, 12_000, 20_000, 45_000, 60_000, 120_000])),
-        option::weighted(0.3, lengths(&[1_000, 3_000, 8_000])),
-        option::weighted(0.3, lengths(&[2_000, 9_000, 25_000])),
-        option::weighted(0.3, lengths(&[3_000, 30_000, 90_000])),
+        option::of(durations(&[2_000, 5_000, 12_000, 20_000, 45_000, 60_000, 120_000])),
+        option::weighted(0.3, durations(&[1_000, 3_000, 8_000])),
+        option::weighted(0.3, durations(&[2_000, 9_000, 25_000])),
+        option::weighted(0.3, durations(&[3_000, 30_000, 90_000])),
         option::of(select(&[RenewalChoice::On, RenewalChoice::Off][..])),
-        lengths(&[10_000, 60_000, 300_000, 3_600_000]),
+        durations(&[10_000, 60_000, 300_000, 3_600_000]),
         (select(WorkloadKind::ALL), select(StorageCheckKind::ALL), any::<[bool; 3]>()),
     );
-    let needs = (
+    let requirements = (
         option::of(select(Resource::ALL)),
-        lengths(&[100, 1_000, 4_000, 13_000, 40_000, 200_000]),
-        option::of(lengths(&[0, 1_000, 3_500, 12_000, 30_000])),
-        option::of(lengths(&[0, 2_000, 20_000])),
-        option::weighted(0.4, lengths(&[1_000, 7_000, 20_000])),
-        option::weighted(0.4, lengths(&[8_000, 25_000, 60_000, 200_000])),
+        durations(&[100, 1_000, 4_000, 13_000, 40_000, 200_000]),
+        option::of(durations(&[0, 1_000, 3_500, 12_000, 30_000])),
+        option::of(durations(&[0, 2_000, 20_000])),
+        option::weighted(0.4, durations(&[1_000, 7_000, 20_000])),
+        option::weighted(0.4, durations(&[8_000, 25_000, 60_000, 200_000])),
     );
-    locks.cycle().zip(sample((settings, needs))).map(|(usual, (settings, needs))| {
-        let (lease, interval, deadline, hold, renew, every, (workload, storage, switches)) =
-            settings;
-        let (protects, work, pause, skew, outage, failover_time) = needs;
-        let own = CheckQuery::of_lock(usual);
-        let workload =
-            if own.supported_workloads().contains(&workload) { workload } else { usual.workload };
-        let profile = usual.resolve().setup().profile();
-        let has_timing = usual.library.is_none() || usual.deadline.is_some();
-        let lock = Params {
-            lease: lease.unwrap_or(usual.lease),
-            interval: interval.filter(|_| has_timing).or(usual.interval),
-            deadline: deadline.filter(|_| has_timing).or(usual.deadline),
-            hold: hold.filter(|_| workload.is_scheduled()).unwrap_or_default(),
-            renew: renew
-                .filter(|_| usual.library != Some(LibraryId::Laravel))
-                .unwrap_or(usual.renew),
-            fence_reads: switches[0],
-            pool: if switches[1] && !profile.has_lease() {
-                PoolMode::Transaction
+    locks.cycle().zip(sample((settings, requirements))).map(
+        |(defaults, (settings, requirements))| {
+            let (lease, interval, deadline, hold, renew, every, (workload, storage, switches)) =
+                settings;
+            let (protects, work, pause, skew, outage, failover_time) = requirements;
+            let base = CheckQuery::of_lock(defaults);
+            let workload = if base.supported_workloads().contains(&workload) {
+                workload
             } else {
-                usual.pool
-            },
-            shutdown: if switches[2] && profile.is_timed_by_waiters() {
-                ShutdownMode::Release
-            } else {
-                usual.shutdown
-            },
-            workload,
-            every,
-            storage,
-            ..usual
-        };
-        let requirements =
-            Requirements { protects, work: Some(work), pause, skew, outage, failover_time };
-        CheckQuery { requirements, ..own.with_settings(lock) }
-    })
+                defaults.workload
+            };
+            let profile = defaults.resolve().setup().profile();
+            let has_timing = defaults.library.is_none() || defaults.deadline.is_some();
+            let lock = Params {
+                lease: lease.unwrap_or(defaults.lease),
+                interval: interval.filter(|_| has_timing).or(defaults.interval),
+                deadline: deadline.filter(|_| has_timing).or(defaults.deadline),
+                hold: hold.filter(|_| workload.is_scheduled()).unwrap_or_default(),
+                renew: renew
+                    .filter(|_| defaults.library != Some(LibraryId::Laravel))
+                    .unwrap_or(defaults.renew),
+                fence_reads: switches[0],
+                pool: if switches[1] && !profile.has_lease() {
+                    PoolMode::Transaction
+                } else {
+                    defaults.pool
+                },
+                shutdown: if switches[2] && profile.is_timed_by_waiters() {
+                    ShutdownMode::Release
+                } else {
+                    defaults.shutdown
+                },
+                workload,
+                every,
+                storage,
+                ..defaults
+            };
+            let requirements =
+                Requirements { protects, work: Some(work), pause, skew, outage, failover_time };
+            CheckQuery { requirements, ..base.with_settings(lock) }
+        },
+    )
 }

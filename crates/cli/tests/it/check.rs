@@ -1,18 +1,18 @@
-//! `locksim check`.
+//! Tests of `locksim check`.
 
 use serde_json::{Value, json};
 
 use super::{locksim, text};
 
-fn checked(link: &str) -> (Option<i32>, Value) {
-    let output = locksim("check", &[link, "--format", "json"]);
-    (output.status.code(), serde_json::from_slice(&output.stdout).expect("the program prints JSON"))
+fn run_check(query: &str) -> (Option<i32>, Value) {
+    let output = locksim("check", &[query, "--format", "json"]);
+    (output.status.code(), serde_json::from_slice(&output.stdout).expect("stdout is JSON"))
 }
 
 #[test]
-fn it_ends_with_0_for_keep_and_with_1_otherwise_and_its_links_lead_on() {
+fn exit_code_reflects_verdict_and_printed_queries_are_usable() {
     let (code, change) =
-        checked("https://example.org/check.html?library=redis-py&lease=30&work=40&protects=work");
+        run_check("https://example.org/check.html?library=redis-py&lease=30&work=40&protects=work");
     assert_eq!((code, &change["verdict"]), (Some(1), &json!("change")));
     assert_eq!(
         change["changes"],
@@ -25,39 +25,39 @@ fn it_ends_with_0_for_keep_and_with_1_otherwise_and_its_links_lead_on() {
             && work["proposed"]["met"] == true
             && work["now"]["us"].is_u64()
     );
-    for link in [&change["run"], &work["proposed"]["witness"]] {
+    for query in [&change["run"], &work["proposed"]["witness"]] {
         assert_eq!(
-            super::json("run", &[link.as_str().expect("a link")])["outcome"]["headline"],
+            super::json("run", &[query.as_str().expect("a query string")])["outcome"]["headline"],
             "safe"
         );
     }
-    let (code, keep) = checked(change["proposed"].as_str().expect("a link"));
+    let (code, keep) = run_check(change["proposed"].as_str().expect("a query string"));
     assert_eq!((code, &keep["verdict"], &keep["changes"]), (Some(0), &json!("keep"), &json!([])));
-    let (code, conflict) = checked("library=redisson&work=40&pause=30&wait=10");
+    let (code, conflict) = run_check("library=redisson&work=40&pause=30&wait=10");
     assert_eq!((code, &conflict["verdict"]), (Some(1), &json!("conflict")));
     assert!(["proposed", "run", "code"].iter().all(|key| conflict[key].is_null()));
 }
 
 #[test]
-fn a_bad_or_incomplete_link_ends_with_2_and_says_what_is_allowed() {
-    for (link, why) in [
-        ("library=redisson", "work is missing"),
-        ("work=1&wait=soon", "wait=soon is not possible: it takes 0 to 48h"),
+fn invalid_or_incomplete_query_exits_with_2_and_explains_error() {
+    for (query, message) in [
+        ("library=redisson", "Missing key: work."),
+        ("work=1&wait=soon", "Invalid value for wait: soon. Expected 0 to 48h"),
     ] {
-        let output = locksim("check", &[link]);
+        let output = locksim("check", &[query]);
         assert_eq!((output.status.code(), text(&output.stdout)), (Some(2), ""));
-        assert!(text(&output.stderr).contains(why), "{link}");
+        assert!(text(&output.stderr).contains(message), "{query}");
     }
 }
 
 #[test]
-fn the_text_has_the_whole_answer() {
-    let links = [
+fn text_output_contains_full_report() {
+    let queries = [
         "library=laravel&every=5m&work=40&protects=work",
         "library=patroni&outage=15&wait=60&protects=work",
         "library=redisson&work=40&pause=30&wait=10",
     ];
-    let answers =
-        links.map(|link| format!("===== {link}\n{}", text(&locksim("check", &[link]).stdout)));
-    insta::assert_snapshot!("answers", answers.join("\n"));
+    let reports =
+        queries.map(|query| format!("===== {query}\n{}", text(&locksim("check", &[query]).stdout)));
+    insta::assert_snapshot!("answers", reports.join("\n"));
 }

@@ -1,4 +1,4 @@
-//! Tests of `locksim`, from the outside.
+//! End-to-end tests of the `locksim` binary.
 
 mod check;
 mod run;
@@ -8,18 +8,18 @@ use std::process::{Command, Output};
 
 use serde_json::Value;
 
-const PROGRAM: &str = env!("CARGO_BIN_EXE_locksim");
+const BINARY: &str = env!("CARGO_BIN_EXE_locksim");
 
 fn locksim(command: &str, arguments: &[&str]) -> Output {
-    let mut program = Command::new(PROGRAM);
-    program.arg(command).args(arguments).env("NO_COLOR", "1").output().expect("the program runs")
+    let mut process = Command::new(BINARY);
+    process.arg(command).args(arguments).env("NO_COLOR", "1").output().expect("locksim starts")
 }
 
 fn text(bytes: &[u8]) -> &str {
-    std::str::from_utf8(bytes).expect("the program prints text")
+    std::str::from_utf8(bytes).expect("the output is UTF-8")
 }
 
-/// What a command prints that succeeds without a complaint.
+/// Runs a command and returns its stdout. Asserts that it succeeds with an empty stderr.
 fn printed(command: &str, arguments: &[&str]) -> String {
     let output = locksim(command, arguments);
     assert_eq!((output.status.code(), text(&output.stderr)), (Some(0), ""));
@@ -27,36 +27,40 @@ fn printed(command: &str, arguments: &[&str]) -> String {
 }
 
 fn json(command: &str, arguments: &[&str]) -> Value {
-    let printed = printed(command, &[arguments, &["--format", "json"]].concat());
-    serde_json::from_str(&printed).expect("the program prints JSON")
+    let stdout = printed(command, &[arguments, &["--format", "json"]].concat());
+    serde_json::from_str(&stdout).expect("stdout is JSON")
 }
 
 #[test]
-fn every_example_in_the_help_works() {
+fn help_examples_succeed() {
     let help = printed("--help", &[]).replace('\'', "");
     let examples: Vec<&str> =
         help.lines().filter_map(|line| line.strip_prefix("  locksim ")).collect();
     assert!(examples.len() >= 4, "{help}");
     for example in examples {
-        let words: Vec<&str> = example.split(' ').take_while(|word| *word != ">").collect();
-        assert_ne!(printed(words[0], &words[1..]), "");
+        let arguments: Vec<&str> =
+            example.split(' ').take_while(|argument| *argument != ">").collect();
+        assert_ne!(printed(arguments[0], &arguments[1..]), "");
     }
 }
 
 #[test]
-fn a_closed_pipe_is_no_error() {
-    let (reader, writer) = std::io::pipe().expect("there is a pipe");
+fn closed_pipe_is_not_an_error() {
+    let (reader, writer) = std::io::pipe().expect("a pipe can be created");
     drop(reader);
-    let output = Command::new(PROGRAM).arg("run").stdout(writer).output().expect("it runs");
+    let output = Command::new(BINARY).arg("run").stdout(writer).output().expect("locksim starts");
     assert_eq!((output.status.code(), text(&output.stderr)), (Some(0), ""));
 }
 
 #[test]
-fn each_limit_has_a_witness_and_a_number_or_a_reason() {
-    let usual = json("limits", &[]);
-    assert!(usual["lease"].is_null() && usual["settings"].is_null(), "it gives no advice");
+fn limits_report_witness_and_duration_or_reason() {
+    let limits = json("limits", &[]);
+    assert!(
+        limits["lease"].is_null() && limits["settings"].is_null(),
+        "limits must not include advice"
+    );
     for key in ["pause", "takeover"] {
-        let witness = usual[key]["witness"].as_str().expect("a link");
+        let witness = limits[key]["witness"].as_str().expect("a query string");
         assert_eq!(json("run", &[witness])["outcome"]["headline"], "safe");
     }
     assert_eq!(
@@ -64,39 +68,42 @@ fn each_limit_has_a_witness_and_a_number_or_a_reason() {
         9_500_000
     );
     let slow = json("limits", &["service=redis&work=48h&latency=5000"]);
-    for (key, why) in [("pause", "impossible"), ("takeover", "unbounded")] {
-        assert_eq!((&slow[key]["us"], &slow[key]["why"]), (&Value::Null, &why.into()));
+    for (key, reason) in [("pause", "impossible"), ("takeover", "unbounded")] {
+        assert_eq!((&slow[key]["us"], &slow[key]["why"]), (&Value::Null, &reason.into()));
     }
 }
 
 #[test]
-fn grading_gives_each_name_a_row_and_says_why_a_link_does_not_count() {
+fn grade_prints_row_per_student_and_explains_rejections() {
     let file = concat!(env!("CARGO_TARGET_TMPDIR"), "/homework.txt");
     let solved = "Ada L. https://example.org/exercises.html?exercise=1&pause=9\r\n".repeat(13);
     let others =
         b"exercise=77 \xff\x1b\nBob\texercise=1 exercise=2&scenario=check-pause&check=on&abort=on\n";
-    std::fs::write(file, [solved.as_bytes(), others].concat()).expect("it can be written");
+    std::fs::write(file, [solved.as_bytes(), others].concat()).expect("the file is writable");
     let output = locksim("grade", &[file]);
     let lines: Vec<&str> = text(&output.stdout).lines().collect();
-    let starts = [
+    let prefixes = [
         "name    score    solved  missing",
         "Ada L.  1 of 13  1       2-13",
         "Bob     1 of 13  2       1,3-13",
         "",
-        "line 14 (Ada L.): exercise=77 is not possible",
+        "line 14 (Ada L.): Invalid value for exercise: 77.",
         "line 15 (Bob): exercise 1: Not yet.",
     ];
-    assert_eq!((output.status.code(), lines.len()), (Some(1), starts.len()));
-    assert!(lines.iter().zip(starts).all(|(line, start)| line.starts_with(start)), "{lines:#?}");
+    assert_eq!((output.status.code(), lines.len()), (Some(1), prefixes.len()));
+    assert!(
+        lines.iter().zip(prefixes).all(|(line, prefix)| line.starts_with(prefix)),
+        "{lines:#?}"
+    );
 
-    std::fs::write(file, solved).expect("it can be written");
+    std::fs::write(file, solved).expect("the file is writable");
     assert!(printed("grade", &[file, "--exercises", "1"]).ends_with("1 of 1  1       none\n"));
     assert!(text(&locksim("grade", &[file, "--exercises", "1,14"]).stderr).contains("1 to 13"));
     assert!(text(&locksim("grade", &["nowhere"]).stderr).contains("cannot read nowhere"));
 }
 
 #[test]
-fn separate_arguments_mean_the_same_as_one_query() {
+fn separate_arguments_are_equivalent_to_one_query() {
     for command in ["run", "limits", "check"] {
         let joined = locksim(command, &["service=redis&lease=60&work=4"]);
         assert!(!joined.stdout.is_empty(), "{command}");

@@ -1,9 +1,9 @@
-//! `locksim run`.
+//! Tests of `locksim run`.
 
 use super::{json, locksim, printed, text};
 
 #[test]
-fn a_run_is_printed_as_json_with_its_query_its_outcome_and_its_events() {
+fn json_output_contains_query_outcome_and_events() {
     let run = json("run", &["service=etcd&scenario=pause&storage=fencing&latency=20"]);
     assert_eq!(run["query"], "storage=fencing");
     let outcome = &run["outcome"];
@@ -26,40 +26,40 @@ fn a_run_is_printed_as_json_with_its_query_its_outcome_and_its_events() {
         assert!(!outcome[name].is_null(), "{name}");
     }
 
-    let events = run["events"].as_array().expect("events are a list");
+    let events = run["events"].as_array().expect("events is an array");
     let mut last = 0;
     for event in events {
-        let at = event["at_us"].as_u64().expect("a whole number of microseconds");
+        let at = event["at_us"].as_u64().expect("at_us is an integer");
         assert!(last <= at, "{event}");
         last = at;
         assert!(["A", "B", "etcd", "storage"].iter().any(|actor| event["actor"] == *actor));
         assert!(event["kind"].as_str().is_some_and(|kind| !kind.is_empty()), "{event}");
         assert!(event["text"].is_string() || event["text"].is_null(), "{event}");
     }
-    let refusal = events.iter().find(|event| event["kind"] == "write_rejected");
-    let refusal = refusal.expect("a write is refused");
+    let rejection = events.iter().find(|event| event["kind"] == "write_rejected");
+    let rejection = rejection.expect("a write is rejected");
     assert_eq!(
-        (&refusal["actor"], &refusal["details"]["why"]["token"]["highest"]),
+        (&rejection["actor"], &rejection["details"]["reason"]["stale_token"]["highest"]),
         (&"storage".into(), &34.into())
     );
     assert_eq!(
-        refusal["text"],
-        "The storage refuses A’s write: token 33 is lower than 34, which it has seen."
+        rejection["text"],
+        "Storage rejects A’s write because it carries token 33, and storage has already seen 34."
     );
 }
 
 #[test]
-fn times_are_exact_in_json_and_rounded_to_milliseconds_in_sentences() {
+fn times_are_exact_in_json_and_rounded_to_milliseconds_in_text() {
     let query = "service=redis";
     let run = json("run", &[query]);
-    let events = run["events"].as_array().expect("events are a list");
+    let events = run["events"].as_array().expect("events is an array");
     assert!(events.iter().any(|event| event["at_us"].as_u64().is_some_and(|at| at % 1_000 != 0)));
     let log = locksim("run", &[query]);
     assert!(text(&log.stdout).contains(" 5.117 s  Redis"), "{}", text(&log.stdout));
 }
 
 #[test]
-fn without_a_query_it_is_the_default_run() {
+fn missing_query_gives_default_run() {
     let run = json("run", &[]);
     assert_eq!(run["query"], "");
     let outcome = &run["outcome"];
@@ -67,7 +67,7 @@ fn without_a_query_it_is_the_default_run() {
 }
 
 #[test]
-fn the_headline_is_one_word() {
+fn headline_is_single_keyword() {
     for query in ["service=redlock&scenario=clock-jump", "service=redis&scenario=clock-jump"] {
         assert_eq!(json("run", &[query])["outcome"]["headline"], "corrupted", "{query}");
     }
@@ -76,7 +76,7 @@ fn the_headline_is_one_word() {
 }
 
 #[test]
-fn the_log_is_printed_as_numbered_lines() {
+fn log_lines_are_numbered() {
     let output = printed("run", &["scenario=normal"]);
     let (verdict, log) = output.split_once("\n\n").expect("the verdict comes first");
     assert!(verdict.contains("Nothing is lost."), "{verdict}");
@@ -88,15 +88,15 @@ fn the_log_is_printed_as_numbered_lines() {
 }
 
 #[test]
-fn a_bad_query_is_refused_with_exit_code_2_and_a_notice() {
+fn invalid_query_exits_with_2_and_prints_notice() {
     for (query, notice) in [
         (
             "lease=0",
-            "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h.",
+            "Invalid value for lease: 0. Expected none, or 0.5 to 48h (in seconds, or with the unit ms, s, m or h).",
         ),
-        ("colour=red", "There is no key colour."),
-        ("service=redlock&storage=fencing", "service=redlock, which hands out no fencing token."),
-        ("seed=1&seed=2", "seed is given more than once."),
+        ("color=red", "Unknown key: color."),
+        ("service=redlock&storage=fencing", "service=redlock, which issues no fencing tokens."),
+        ("seed=1&seed=2", "Duplicate key: seed."),
     ] {
         let output = locksim("run", &[query]);
         assert_eq!(output.status.code(), Some(2), "{query}");
@@ -106,8 +106,8 @@ fn a_bad_query_is_refused_with_exit_code_2_and_a_notice() {
 }
 
 #[test]
-fn an_argument_that_is_not_understood_is_refused_with_exit_code_2_and_the_usage() {
-    for arguments in [&["--nonsense"][..], &["pause=3", "lease=4"]] {
+fn unknown_option_exits_with_2_and_prints_usage() {
+    for arguments in [&["--nonsense"][..], &["pause=3", "--nonsense"]] {
         let output = locksim("run", arguments);
         assert_eq!(output.status.code(), Some(2), "{arguments:?}");
         assert!(text(&output.stderr).contains("Usage: locksim"), "{}", text(&output.stderr));
@@ -115,24 +115,24 @@ fn an_argument_that_is_not_understood_is_refused_with_exit_code_2_and_the_usage(
 }
 
 #[test]
-fn a_link_is_a_query_or_a_whole_address() {
-    for link in ["pause=3", "?pause=3", "https://a.b/locks/?pause=3#own", "a.b/v1/?pause=3"] {
-        assert_eq!(json("run", &[link])["query"], "pause=3", "{link}");
+fn accepts_bare_query_or_full_url() {
+    for argument in ["pause=3", "?pause=3", "https://a.b/locks/?pause=3#own", "a.b/v1/?pause=3"] {
+        assert_eq!(json("run", &[argument])["query"], "pause=3", "{argument}");
     }
     assert_eq!(json("run", &["https://a.b/locks/#why"])["query"], "");
 }
 
 #[test]
-fn a_run_is_printed_as_svg() {
+fn prints_svg() {
     assert!(printed("run", &["--format", "svg"]).starts_with("<svg "));
 }
 
 #[test]
-fn a_run_is_printed_as_png_and_its_story_as_gif() {
+fn prints_png_and_animated_gif() {
     let file = |format| locksim("run", &["scenario=crash", "--format", format]).stdout;
     assert_eq!(resvg::tiny_skia::Pixmap::decode_png(&file("png")).expect("a PNG").width(), 1_680);
-    let story = file("gif");
-    let frames = gif::Decoder::new(story.as_slice()).expect("a GIF").into_iter();
+    let animation = file("gif");
+    let frames = gif::Decoder::new(animation.as_slice()).expect("a GIF").into_iter();
     let delays: Vec<u16> = frames.map(|frame| frame.expect("a frame").delay).collect();
     assert!(delays.len() > 20 && delays.iter().sum::<u16>() > 1_000, "{delays:?}");
 }

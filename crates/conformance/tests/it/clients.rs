@@ -1,4 +1,4 @@
-//! The model and its limits, held against the recorded runs of real clients.
+//! Checks the model and its limits against the recorded runs of real clients.
 
 use std::path::Path;
 use std::sync::LazyLock;
@@ -14,11 +14,11 @@ use locksim_params::library::LibrarySpec;
 use locksim_test_support::{A, at_millis, millis, resolve_query, seconds};
 
 fn cases() -> Vec<Case> {
-    serde_json::from_str(include_str!("../../clients.json")).expect("it is in order")
+    serde_json::from_str(include_str!("../../clients.json")).expect("clients.json is valid")
 }
 
-/// Each case with the model's runs.
-static COMPARED: LazyLock<Vec<(Case, Prediction)>> = LazyLock::new(|| {
+/// Each recorded case, paired with the model’s prediction.
+static PREDICTIONS: LazyLock<Vec<(Case, Prediction)>> = LazyLock::new(|| {
     let predict = |case: Case| {
         let model = Prediction::of(&setup(&case.query), case.seconds);
         (case, model)
@@ -26,45 +26,45 @@ static COMPARED: LazyLock<Vec<(Case, Prediction)>> = LazyLock::new(|| {
     cases().into_iter().map(predict).collect()
 });
 
-fn setup(link: &str) -> Setup {
-    *resolve_query(link).setup()
+fn setup(query: &str) -> Setup {
+    *resolve_query(query).setup()
 }
 
-const HOW_TO_MEND: &str = "run `cargo xtask conformance clients --missing`";
+const RERUN_HINT: &str = "run `cargo xtask conformance clients --missing`";
 
 #[test]
-fn each_library_has_gone_through_all_cases_that_follow_from_its_entry_and_its_limits() {
+fn every_planned_case_is_recorded() {
     let record = cases();
     let planned = LibrarySpec::all().flat_map(plan::cases);
-    let lacking = planned.filter(|case| !record.iter().any(|known| known.has_same_inputs(case)));
-    let lacking: Vec<_> = lacking.map(|case| case.query).collect();
-    assert!(lacking.is_empty(), "{HOW_TO_MEND}: {lacking:#?}");
+    let missing =
+        planned.filter(|case| !record.iter().any(|recorded| recorded.has_same_inputs(case)));
+    let missing: Vec<_> = missing.map(|case| case.query).collect();
+    assert!(missing.is_empty(), "{RERUN_HINT}: {missing:#?}");
 }
 
 #[test]
-fn no_program_has_changed_since_its_cases_were_run() {
+fn client_sources_are_unchanged_since_recorded_runs() {
     let is_stale = |case: &Case| {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let sources = ClientSources::of(&root, &case.resolved());
-        !case.has_enough_runs(&sources.expect("the program is there").hash())
+        !case.has_enough_runs(&sources.expect("the client sources are readable").hash())
     };
     let stale: Vec<_> = cases().into_iter().filter(is_stale).map(|case| case.query).collect();
-    assert!(stale.is_empty(), "{HOW_TO_MEND}: {stale:#?}");
+    assert!(stale.is_empty(), "{RERUN_HINT}: {stale:#?}");
 }
 
 #[test]
-fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_that_the_check_prints()
- {
+fn real_clients_fail_with_original_settings_and_pass_with_recommended_code() {
     let record = cases();
     for library in LibrarySpec::all().filter(|it| it.example_client().is_some()) {
         let planned = plan::advice_cases(library).expect(library.name);
-        let [old, advised] = planned
-            .map(|case| record.iter().find(|it| it.has_same_inputs(&case)).expect(HOW_TO_MEND));
-        assert!(advised.resolved().params().snippet().is_some(), "{}", advised.query);
-        for (case, passes) in [(old, false), (advised, true)] {
+        let [original, recommended] = planned
+            .map(|case| record.iter().find(|it| it.has_same_inputs(&case)).expect(RERUN_HINT));
+        assert!(recommended.resolved().params().snippet().is_some(), "{}", recommended.query);
+        for (case, passes) in [(original, false), (recommended, true)] {
             let setup = *case.resolved().setup();
             let has_crash = setup.faults.iter().any(|it| it.kind == FaultKind::Crash);
-            let is_fine = |real: &Timeline| match real.time_of(('B', ClientAction::Acquires)) {
+            let has_passed = |real: &Timeline| match real.time_of(('B', ClientAction::Acquires)) {
                 next if has_crash => next.is_some(),
                 next if setup.workload.kind().repeats() => {
                     next.is_none() && real.holder_kept_lock()
@@ -72,7 +72,7 @@ fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_th
                 next => next.is_some() && real.holder_kept_lock(),
             };
             let real: Vec<bool> =
-                case.runs.iter().flat_map(|run| &run.timeline).map(is_fine).collect();
+                case.runs.iter().flat_map(|run| &run.timeline).map(has_passed).collect();
             assert!(
                 real.len() >= 3 && real.iter().all(|it| *it == passes),
                 "{}: {real:?}",
@@ -83,7 +83,7 @@ fn each_library_fails_for_real_with_its_old_settings_and_passes_with_the_code_th
 }
 
 #[test]
-fn the_version_of_each_entry_is_the_one_that_ran() {
+fn library_spec_versions_match_recorded_runs() {
     for case in cases() {
         let (Some(library), Some(run)) = (case.resolved().params().library(), case.runs.last())
         else {
@@ -94,31 +94,35 @@ fn the_version_of_each_entry_is_the_one_that_ran() {
 }
 
 #[test]
-fn each_message_of_an_entry_is_in_the_output_of_a_real_run() {
+fn library_spec_messages_appear_in_recorded_logs() {
     let record = cases();
     for library in LibrarySpec::all() {
-        let own =
+        let library_cases =
             || record.iter().filter(|case| case.resolved().params().library() == Some(library));
         for message in library.messages {
-            assert!(own().any(|case| case.find_log_line(message).is_some()), "{}", message.text);
+            assert!(
+                library_cases().any(|case| case.find_log_line(message).is_some()),
+                "{}",
+                message.text
+            );
         }
     }
 }
 
 #[test]
-fn a_case_has_an_explanation_exactly_if_a_run_differs_from_the_model() {
+fn case_has_explanation_iff_run_differs_from_model() {
     let is_wrong = |(case, model): &&(Case, Prediction)| {
         case.runs.iter().all(|run| model.agrees_with(run)) == case.explanation.is_some()
     };
-    let wrong: Vec<_> = COMPARED.iter().filter(is_wrong).map(|(it, _)| &it.query).collect();
+    let wrong: Vec<_> = PREDICTIONS.iter().filter(is_wrong).map(|(it, _)| &it.query).collect();
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// An explanation is about certain runs and certain times. It excuses no other difference.
+/// An explanation covers only specific runs and times, so the snapshot catches any new difference.
 #[test]
-fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() {
+fn differences_from_model_match_snapshot() {
     let mut lines = Vec::new();
-    for (case, model) in COMPARED.iter() {
+    for (case, model) in PREDICTIONS.iter() {
         for (number, run) in (1..).zip(&case.runs).filter(|(_, run)| !model.agrees_with(run)) {
             lines.push(format!("{}, run {number}", case.query));
             lines.extend(model.comparison_lines(run).iter().map(|line| format!("  {line}")));
@@ -128,60 +132,61 @@ fn the_runs_that_differ_from_the_model_are_the_known_ones_and_differ_as_known() 
 }
 
 #[test]
-fn no_real_run_is_worse_than_the_limits_even_if_it_has_an_explanation() {
-    let mut broken = Vec::new();
+fn real_runs_stay_within_limits_even_if_explained() {
+    let mut violations = Vec::new();
     for case in cases() {
         let setup = setup(&case.query);
         let Some(fault) = setup.faults.first().copied() else { continue };
         let Start::At(start) = fault.start else { panic!("{}", case.query) };
         let limits = std::cell::LazyCell::new(|| Limits::of(&setup));
         for real in case.runs.iter().flat_map(|run| &run.timeline) {
-            let stays =
+            let respects =
                 |limit: Limit| real.holder_kept_lock() || !covers(limit.duration, fault.duration());
-            let holds = match fault.kind {
+            let is_within_limit = match fault.kind {
                 FaultKind::Crash | FaultKind::Shutdown | FaultKind::Partition => {
                     let next =
                         real.time_of(('B', ClientAction::Acquires)).unwrap_or(case.seconds * 1_000);
-                    let wait = at_millis(next)
+                    let failover_time = at_millis(next)
                         .since(start)
                         .saturating_sub(tolerance(setup.workload.kind()));
-                    fault.target.client() != Some(A) || covers(limits.failover.duration, wait)
+                    fault.target.client() != Some(A)
+                        || covers(limits.failover.duration, failover_time)
                 }
-                FaultKind::Pause => stays(limits.pause),
-                FaultKind::Outage => stays(limits.outage(OutageMode::Hang)),
-                FaultKind::RefusingOutage => stays(limits.outage(OutageMode::Refuse)),
-                FaultKind::StateLossOutage => stays(limits.outage(OutageMode::LoseState)),
-                // The limits say nothing about other faults.
+                FaultKind::Pause => respects(limits.pause),
+                FaultKind::Outage => respects(limits.outage(OutageMode::Hang)),
+                FaultKind::RefusingOutage => respects(limits.outage(OutageMode::Refuse)),
+                FaultKind::StateLossOutage => respects(limits.outage(OutageMode::LoseState)),
+                // The limits do not cover other faults.
                 _ => true,
             };
-            broken.extend((!holds).then(|| format!("{}: {real:?}", case.query)));
+            violations.extend((!is_within_limit).then(|| format!("{}: {real:?}", case.query)));
         }
     }
-    assert!(broken.is_empty(), "{broken:#?}");
+    assert!(violations.is_empty(), "{violations:#?}");
 }
 
-/// `docs/real-servers.md` lists these.
+/// These measurements are listed in `docs/real-servers.md`.
 #[test]
-fn the_worst_times_that_were_measured_by_hand_are_within_the_limits() {
+fn manually_measured_worst_cases_are_within_limits() {
     let kubernetes = "service=kubernetes&workload=leader&lease=15";
-    for (link, takeover) in [
+    for (query, failover_ms) in [
         (kubernetes, 22_100),
         ("service=consul&workload=leader&lease=15", 45_000),
         ("service=zookeeper&lease=60", 40_300),
         ("service=zookeeper&lease=10", 11_700),
         ("service=redis&lease=3", 3_300),
     ] {
-        let setup = setup(link);
-        let wait = millis(takeover).saturating_sub(tolerance(setup.workload.kind()));
-        assert!(covers(Limits::of(&setup).failover.duration, wait), "{link}");
+        let setup = setup(query);
+        let failover_time = millis(failover_ms).saturating_sub(tolerance(setup.workload.kind()));
+        assert!(covers(Limits::of(&setup).failover.duration, failover_time), "{query}");
     }
     assert!(!covers(Limits::of(&setup(kubernetes)).worst_outage().limit.duration, seconds(11)));
 }
 
 #[test]
-fn a_run_differs_if_something_is_early_or_late_or_missing_or_added() {
-    let link = "service=postgres&work=9&latency=0&scenario=custom&faults=crash:A:2";
-    let model = Prediction::of(&setup(link), 5);
+fn run_differs_if_milestone_is_early_late_missing_or_extra() {
+    let query = "service=postgres&work=9&latency=0&scenario=custom&faults=crash:A:2";
+    let model = Prediction::of(&setup(query), 5);
     let agrees = |rest: &[_]| {
         let log = [&[(0, ('A', ClientAction::Acquires))], rest].concat();
         let timeline = Ok(Timeline::of(WorkloadKind::Update, log));
@@ -194,9 +199,9 @@ fn a_run_differs_if_something_is_early_or_late_or_missing_or_added() {
             timeline,
         })
     };
-    let takeover = |at| (at, ('B', ClientAction::Acquires));
-    let verdicts = [1_499, 1_500, 2_500, 2_501].map(|at| agrees(&[takeover(at)]));
+    let failover = |at| (at, ('B', ClientAction::Acquires));
+    let verdicts = [1_499, 1_500, 2_500, 2_501].map(|at| agrees(&[failover(at)]));
     assert_eq!(verdicts, [false, true, true, false]);
     assert!(!agrees(&[]));
-    assert!(!agrees(&[takeover(2_000), (2_100, ('A', ClientAction::Writes))]));
+    assert!(!agrees(&[failover(2_000), (2_100, ('A', ClientAction::Writes))]));
 }

@@ -1,4 +1,4 @@
-//! The servers of a run.
+//! The servers for a black-box run.
 
 use std::net::SocketAddr;
 use std::time::Duration;
@@ -15,15 +15,15 @@ use crate::servers::kubernetes::{self, Kubernetes};
 use crate::servers::postgres::Postgres;
 use crate::servers::{ServerProcess, ServerSpec, Servers, consul};
 
-/// How far a replica of Redis is behind.
+/// The replication lag of a Redis replica.
 const REPLICATION_LAG: Duration = Duration::from_millis(300);
 
-/// Servers that all runs use. The API server is slow to start, and ends no lease by itself, so a
-/// proxy can stand for any of its faults.
+/// Servers shared by all runs. The Kubernetes API server is slow to start and never expires a Lease
+/// itself, so a proxy can simulate all of its faults.
 #[derive(Default)]
 pub struct SharedServers(OnceCell<(Kubernetes, SocketAddr)>);
 
-/// Running servers. They end when this is dropped.
+/// Running servers. Dropping this value kills them, unless they are shared.
 pub enum Backend {
     Kubernetes(SocketAddr),
     Consul { _server: Box<ServerProcess>, address: SocketAddr },
@@ -32,29 +32,30 @@ pub enum Backend {
 }
 
 impl Backend {
-    /// Starts what a link needs in `own`. What is shared outlives the run, in `whole`.
+    /// Starts the servers that a query needs in the `child` sandbox. Shared servers start in
+    /// `parent`, so that they outlive the run.
     pub async fn start(
-        [whole, own]: [&Sandbox; 2],
+        [parent, child]: [&Sandbox; 2],
         shared: &SharedServers,
         resolved: &Resolved,
-        variant: Option<SpecialCondition>,
+        condition: Option<SpecialCondition>,
     ) -> Result<Backend> {
         let fails_over = resolved.setup().faults.iter().any(|it| it.kind == FaultKind::Failover);
         Ok(match resolved.setup().service.kind() {
             ServiceKind::Kubernetes => {
-                Backend::Kubernetes(shared.0.get_or_try_init(|| kubernetes::start(whole)).await?.1)
+                Backend::Kubernetes(shared.0.get_or_try_init(|| kubernetes::start(parent)).await?.1)
             }
             ServiceKind::Consul => {
-                let (server, address) = consul::start(own).await?;
+                let (server, address) = consul::start(child).await?;
                 Backend::Consul { _server: server.into(), address }
             }
             ServiceKind::Postgres | ServiceKind::ShedLock => {
-                let mut postgres = Postgres::start(own).await?;
+                let mut postgres = Postgres::start(child).await?;
                 if fails_over {
-                    postgres.add_standby(own).await?;
+                    postgres.add_standby(child).await?;
                 }
                 if resolved.setup().profile().is_pooled() {
-                    postgres.add_pool(own).await?;
+                    postgres.add_pool(child).await?;
                 }
                 Backend::Postgres(postgres.into())
             }
@@ -63,15 +64,15 @@ impl Backend {
             | ServiceKind::Redis
             | ServiceKind::Redlock
             | ServiceKind::Chubby => {
-                let has_replica = fails_over || variant == Some(SpecialCondition::HangingReplica);
-                let needs =
+                let has_replica = fails_over || condition == Some(SpecialCondition::HangingReplica);
+                let spec =
                     ServerSpec::without_cluster(resolved, has_replica.then_some(REPLICATION_LAG));
-                Backend::Other(Servers::start(own, needs).await?.into())
+                Backend::Other(Servers::start(child, spec).await?.into())
             }
         })
     }
 
-    /// Where clients connect to.
+    /// Returns the addresses that clients connect to.
     pub fn addresses(&self) -> Vec<SocketAddr> {
         match self {
             Backend::Kubernetes(address) | Backend::Consul { address, .. } => vec![*address],
@@ -80,19 +81,19 @@ impl Backend {
         }
     }
 
-    /// The address of a replica of Redis, and its way to the primary.
+    /// Returns the Redis replica's address and the proxy between it and the primary.
     pub fn replica(&self) -> Option<(SocketAddr, &Proxy)> {
         let Backend::Other(servers) = self else { return None };
         if let Servers::Redis(redis) = &**servers { redis.replica() } else { None }
     }
 
-    /// The processes of servers that can be killed and started again.
+    /// Returns the server processes, so that they can be killed and restarted.
     pub fn processes(&mut self) -> Result<Vec<&mut ServerProcess>> {
-        let Backend::Other(servers) = self else { bail!("this server cannot restart") };
+        let Backend::Other(servers) = self else { bail!("this service does not support restarts") };
         Ok(servers.processes())
     }
 
-    /// Ends the primary. Returns the address of the new one.
+    /// Kills the primary, promotes its replica, and returns the new primary's address.
     pub async fn fail_over(&mut self, sandbox: &Sandbox) -> Result<SocketAddr> {
         match self {
             Backend::Postgres(postgres) => {

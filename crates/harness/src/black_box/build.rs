@@ -1,4 +1,4 @@
-//! Installs what a program depends on, and builds it.
+//! Builds the example clients and installs their dependencies.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -13,16 +13,17 @@ use tokio::process::Command;
 use crate::sandbox::Sandbox;
 use crate::servers::run_to_completion;
 
-/// What is built stays here for the next time.
+/// The build cache, which persists between invocations of the harness.
 const CACHE_DIR: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../target/programs");
 
-/// Debian's own Python, which every user can run.
+/// Debian's system Python, which any user can run.
 const PYTHON: &str = "/usr/bin/python3";
 
 const COPY_DEPENDENCIES_GOAL: &str =
     "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
 
-/// A JVM starts hundreds of times, and has little to do.
+/// Options for fast startup and low memory use, because the harness starts hundreds of mostly idle
+/// JVMs.
 const JVM_OPTIONS: [&str; 6] = [
     "-Xmx64m",
     "-XX:+UseSerialGC",
@@ -32,26 +33,26 @@ const JVM_OPTIONS: [&str; 6] = [
     "-XX:-BytecodeVerificationRemote",
 ];
 
-/// A program that can be started.
+/// A built example client.
 #[derive(Clone)]
 pub struct Build {
-    /// The hash of its sources.
+    /// The hash of the client's sources.
     pub hash: String,
     language: Language,
     folder: PathBuf,
     dependencies: PathBuf,
 }
 
-/// The programs that are built, by the hashes of their sources.
+/// The built example clients, keyed by source hash.
 #[derive(Default)]
 pub struct BuildCache {
     built: BTreeMap<String, Build>,
-    /// For a folder of the cache, its copy in the sandbox.
+    /// Maps each cache directory to its copy in the sandbox.
     copies: BTreeMap<PathBuf, PathBuf>,
 }
 
 impl BuildCache {
-    /// Builds a program, unless that was done before.
+    /// Returns the build of an example client, building it if it is not cached.
     pub async fn get_or_build(
         &mut self,
         sandbox: &Sandbox,
@@ -65,7 +66,7 @@ impl BuildCache {
         let mut folder =
             cached_dir(sources, async |it| compile(language, it, &dependencies).await).await?;
         if language == Language::Python {
-            // It does not run as root, and may not be allowed into the project's folder.
+            // Python clients may run as an unprivileged user who cannot read the project directory.
             dependencies = self.copy_to_sandbox(sandbox, dependencies).await?;
             folder = self.copy_to_sandbox(sandbox, folder).await?;
         }
@@ -83,14 +84,16 @@ impl BuildCache {
     }
 }
 
-/// The folder of the cache with some files, after `make` has worked in it once.
+/// Returns the cache directory for `sources`. On a cache miss, writes the files there and runs
+/// `make` in it.
 async fn cached_dir(
     sources: &ClientSources,
     make: impl AsyncFnOnce(&Path) -> Result<()>,
 ) -> Result<PathBuf> {
     let folder = Path::new(CACHE_DIR).join(sources.hash());
     if !folder.exists() {
-        // A build that was interrupted must not pass for a complete one.
+        // Build in a temporary directory so that an interrupted build is not mistaken for a
+        // complete one.
         let draft = folder.with_extension("draft");
         let _ = fs::remove_dir_all(&draft);
         fs::create_dir_all(&draft)?;
@@ -98,13 +101,13 @@ async fn cached_dir(
             fs::write(draft.join(name), text)?;
         }
         println!("Building {}", sources.files.keys().cloned().collect::<Vec<_>>().join(", "));
-        make(&draft).await.with_context(|| format!("the build in {} fails", draft.display()))?;
+        make(&draft).await.with_context(|| format!("build failed in {}", draft.display()))?;
         fs::rename(draft, &folder)?;
     }
     Ok(folder)
 }
 
-/// The folder with the packages that the manifest of a program pins.
+/// Installs the packages pinned by a client's manifest, and returns their directory.
 async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     let (manifests, program, arguments): (&[&str], _, &[&str]) = match sources.language {
         Language::Go => (&["go.mod", "go.sum"], "go", &["mod", "download"]),
@@ -121,7 +124,7 @@ async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     let (is_go, mut manifest) = (sources.language == Language::Go, sources.clone());
     ensure!(
         !is_go || has_recent_go().await,
-        "this program needs Go 1.21 or later: https://go.dev/dl"
+        "this example client requires Go 1.21 or later: https://go.dev/dl"
     );
     manifest.files.retain(|name, _| manifests.contains(&name.as_str()));
     cached_dir(&manifest, async |it| {
@@ -130,10 +133,11 @@ async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     .await
 }
 
-/// From 1.21 on, Go fetches the release that a module asks for.
+/// Returns whether Go 1.21 or later is installed. Those versions download the toolchain that a
+/// module requires.
 async fn has_recent_go() -> bool {
-    let answer = Command::new("go").args(["env", "GOTOOLCHAIN"]).output().await;
-    answer.is_ok_and(|it| !it.stdout.trim_ascii().is_empty())
+    let output = Command::new("go").args(["env", "GOTOOLCHAIN"]).output().await;
+    output.is_ok_and(|it| !it.stdout.trim_ascii().is_empty())
 }
 
 async fn compile(language: Language, folder: &Path, dependencies: &Path) -> Result<()> {
@@ -155,16 +159,16 @@ async fn compile(language: Language, folder: &Path, dependencies: &Path) -> Resu
 }
 
 impl Build {
-    /// The command that starts it in a folder of the sandbox.
-    pub fn command(&self, sandbox: &Sandbox, place: &Path, is_library: bool) -> Result<Command> {
+    /// Returns the command that starts the client in `work_dir`, a directory in the sandbox.
+    pub fn command(&self, sandbox: &Sandbox, work_dir: &Path, is_library: bool) -> Result<Command> {
         let Build { folder, dependencies, .. } = self;
         let mut command = match self.language {
             Language::Go => sandbox.command(folder.join("main")),
             Language::Java => sandbox.command("java"),
             Language::JavaScript => sandbox.command("node"),
             // Patroni starts PostgreSQL, which refuses to run as root.
-            Language::Python if is_library => sandbox.unprivileged_command(PYTHON, place)?,
-            // Our own script may need root for its packet filter.
+            Language::Python if is_library => sandbox.unprivileged_command(PYTHON, work_dir)?,
+            // Our own script may need root to set up its packet filter.
             Language::Python => sandbox.command(PYTHON),
         };
         match self.language {
@@ -176,11 +180,11 @@ impl Build {
             Language::JavaScript => command.arg(folder.join("main.mjs")),
             Language::Python => command
                 .env("PYTHONPATH", dependencies)
-                .env("HOME", place)
+                .env("HOME", work_dir)
                 .arg("-B")
                 .arg(folder.join("main.py")),
         }
-        .current_dir(place);
+        .current_dir(work_dir);
         Ok(command)
     }
 }

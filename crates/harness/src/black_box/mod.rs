@@ -1,5 +1,5 @@
-//! Runs with client programs that the harness sees only from outside. `clients.json` has the
-//! cases, and all their runs.
+//! Runs the example clients as black boxes, observing them only from outside. `clients.json`
+//! records the cases and all of their runs.
 
 mod backend;
 mod build;
@@ -28,64 +28,66 @@ use crate::sandbox::Sandbox;
 const PROJECT_ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 const RECORD_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/clients.json");
 
-/// How many runs go on at once. Most of the time they wait.
+/// The concurrency limit. Runs spend most of their time waiting.
 const MAX_CONCURRENT_RUNS: usize = 24;
 
-/// How many of them start their programs at once. More would disturb the runs that go on.
+/// The number of runs that may be starting up at the same time. More would disturb the timing of
+/// the runs in progress.
 const MAX_CONCURRENT_STARTS: usize = 2;
 
-/// Which cases are run.
+/// The options that select which cases to run.
 #[derive(clap::Args)]
 pub struct CaseSelection {
-    /// Only these libraries, or our own scripts for `consul` and `postgres`.
+    /// The libraries to run (default: all). `consul` and `postgres` select our own scripts.
     clients: Vec<String>,
-    /// Only the cases that lack runs with their present program.
+    /// Run only the cases that have too few recorded runs of the current example client.
     #[arg(long)]
     missing: bool,
-    /// Run only the first case of each client, once, and leave the record alone.
+    /// Run the first case of each client once, without recording the results.
     #[arg(long)]
     sample: bool,
-    /// Run each case whose title, group or link has this text, once, and leave the record alone.
+    /// Run each case whose title, group or query contains TEXT once, without recording the results.
     #[arg(long, value_name = "TEXT", conflicts_with = "sample")]
     only: Option<String>,
 }
 
-/// Runs cases, and adds each run to the record as soon as it ends.
+/// Runs the selected cases, and records each run as soon as it finishes.
 ///
 /// # Errors
 ///
-/// If a program does not start, or a run differs from the model in a case without an explanation.
+/// Fails if a run cannot start, or if it differs from the model and its case has no explanation.
 pub async fn run(selection: CaseSelection) -> Result<()> {
     let (record, sandbox) = (load_record()?, &Sandbox::new()?);
-    let is_kept = !selection.sample && selection.only.is_none();
+    let should_record = !selection.sample && selection.only.is_none();
     let (mut builds, mut chosen) = (BuildCache::default(), Vec::new());
-    for (place, case) in selection.select(&record)? {
+    for (index, case) in selection.select(&record)? {
         let sources =
             ClientSources::of(Path::new(PROJECT_ROOT), &crate::claims::parse_query(&case.query)?)?;
         if !selection.missing || !case.has_enough_runs(&sources.hash()) {
-            chosen.push((place, case.clone(), builds.get_or_build(sandbox, &sources).await?));
+            chosen.push((index, case.clone(), builds.get_or_build(sandbox, &sources).await?));
         }
     }
-    // Judging a run takes long enough to disturb the others.
+    // Evaluate on a separate thread, because it is slow enough to disturb the runs in progress.
     let (results, received) = mpsc::channel();
-    let judge = thread::spawn(move || evaluate_runs(record, &received, is_kept));
-    let (starting, shared) = (&Semaphore::new(MAX_CONCURRENT_STARTS), &SharedServers::default());
-    let measure = |(place, case, build): &(usize, Case, Build)| {
-        let (place, case, build) = (*place, case.clone(), build.clone());
+    let evaluator = thread::spawn(move || evaluate_runs(record, &received, should_record));
+    let (start_permits, shared) =
+        (&Semaphore::new(MAX_CONCURRENT_STARTS), &SharedServers::default());
+    let measure = |(index, case, build): &(usize, Case, Build)| {
+        let (index, case, build) = (*index, case.clone(), build.clone());
         async move {
-            let turn = starting.acquire().await?;
+            let permit = start_permits.acquire().await?;
             let trial = Trial::prepare(sandbox, shared, &case, &build).await;
-            drop(turn);
-            anyhow::Ok((place, trial.context(case.query.clone())?.measure().await))
+            drop(permit);
+            anyhow::Ok((index, trial.context(case.query.clone())?.measure().await))
         }
     };
-    let rounds = 0..if is_kept { RUNS_PER_CASE } else { 1 };
+    let rounds = 0..if should_record { RUNS_PER_CASE } else { 1 };
     let mut runs = stream::iter(rounds.flat_map(|_| &chosen).map(measure))
         .buffer_unordered(MAX_CONCURRENT_RUNS);
     let mut unstarted = 0;
     while let Some(run) = runs.next().await {
         match run {
-            Ok(run) => results.send(run).context("the record cannot be written")?,
+            Ok(run) => results.send(run).context("failed to write clients.json")?,
             Err(error) => {
                 eprintln!("NOT STARTED {error:#}");
                 unstarted += 1;
@@ -93,31 +95,37 @@ pub async fn run(selection: CaseSelection) -> Result<()> {
         }
     }
     drop(results);
-    let unexplained = judge.join().map_err(|_| anyhow!("the judge has failed"))??;
-    ensure!(unstarted == 0, "{unstarted} runs did not start; --missing runs their cases again");
-    ensure!(unexplained == 0, "{unexplained} runs differ, and clients.json does not explain why");
+    let unexplained = evaluator.join().map_err(|_| anyhow!("the evaluation thread panicked"))??;
+    ensure!(unstarted == 0, "{unstarted} runs failed to start; retry them with --missing");
+    ensure!(
+        unexplained == 0,
+        "{unexplained} runs differ from the model with no explanation in clients.json"
+    );
     Ok(())
 }
 
-/// The record, with the present cases of each library first. Those that were added by hand follow.
+/// Loads `clients.json` and merges in the currently planned cases. For each library, the planned
+/// cases come first, followed by those added by hand.
 fn load_record() -> Result<Vec<Case>> {
-    let mut known: Vec<Case> =
-        serde_json::from_slice(&fs::read(RECORD_PATH)?).context("clients.json is not in order")?;
+    let mut recorded: Vec<Case> =
+        serde_json::from_slice(&fs::read(RECORD_PATH)?).context("failed to parse clients.json")?;
     let mut record = Vec::new();
     for library in LibrarySpec::all() {
         for case in plan::cases(library) {
-            let old = known
+            let old = recorded
                 .iter()
                 .position(|it| it.has_same_inputs(&case))
-                .map(|place| known.remove(place));
+                .map(|index| recorded.remove(index));
             record.push(match old {
                 Some(old) => Case { group: case.group, title: case.title, ..old },
                 None => case,
             });
         }
-        record.extend(known.extract_if(.., |it| it.resolved().params().library() == Some(library)));
+        record.extend(
+            recorded.extract_if(.., |it| it.resolved().params().library() == Some(library)),
+        );
     }
-    record.append(&mut known);
+    record.append(&mut recorded);
     Ok(record)
 }
 
@@ -130,53 +138,60 @@ fn client_of(case: &Case) -> &'static str {
 }
 
 impl CaseSelection {
-    /// The cases to run, each with its place in the record.
+    /// Returns the cases to run, each with its index in `record`.
     fn select<'a>(&self, record: &'a [Case]) -> Result<Vec<(usize, &'a Case)>> {
         let mut known: Vec<_> = record.iter().map(client_of).collect();
         known.sort_unstable();
         known.dedup();
         for client in &self.clients {
-            ensure!(known.contains(&client.as_str()), "“{client}” is none of {}", known.join(", "));
+            ensure!(
+                known.contains(&client.as_str()),
+                "unknown client “{client}”; expected one of {}",
+                known.join(", ")
+            );
         }
         let mut chosen: Vec<(usize, &Case)> = Vec::new();
-        for (place, case) in record.iter().enumerate() {
+        for (index, case) in record.iter().enumerate() {
             let client = client_of(case);
-            let has = |text: &String| {
+            let mentions = |text: &String| {
                 [&case.title, &case.group, &case.query].iter().any(|it| it.contains(text))
             };
-            let is_wanted = (self.clients.is_empty() || self.clients.iter().any(|it| it == client))
-                && self.only.iter().all(has)
+            let is_selected = (self.clients.is_empty()
+                || self.clients.iter().any(|it| it == client))
+                && self.only.iter().all(mentions)
                 && !(self.sample && chosen.iter().any(|(_, it)| client_of(it) == client));
-            chosen.extend(is_wanted.then_some((place, case)));
+            chosen.extend(is_selected.then_some((index, case)));
         }
-        // Long runs come first, so that none is left to wait for at the end.
+        // Start the longest runs first to minimize the total time.
         chosen.sort_by_key(|(_, case)| std::cmp::Reverse(case.seconds));
         Ok(chosen)
     }
 }
 
-/// Compares each run with the model, and keeps it. Returns how many differ without an explanation.
+/// Compares each run with the model, and saves it if `should_record` is set. Returns the number of
+/// runs with unexplained mismatches.
 fn evaluate_runs(
     mut record: Vec<Case>,
     runs: &mpsc::Receiver<(usize, Measurement)>,
-    keeps: bool,
+    should_record: bool,
 ) -> Result<usize> {
     let save = |record: &[Case]| {
-        if keeps { fs::write(RECORD_PATH, clients::to_json(record)?) } else { Ok(()) }
+        if should_record { fs::write(RECORD_PATH, clients::to_json(record)?) } else { Ok(()) }
     };
     save(&record)?;
     let mut unexplained = 0;
-    for (place, run) in runs {
-        let case = &mut record[place];
+    for (index, run) in runs {
+        let case = &mut record[index];
         let model = Prediction::of(case.resolved().setup(), case.seconds);
         let agrees = model.agrees_with(&run);
-        println!("{} {}", if agrees { "agrees " } else { "DIFFERS" }, case.query);
+        println!("{} {}", if agrees { "matches" } else { "DIFFERS" }, case.query);
         if !agrees {
             println!("    {}, {}", case.group, case.title);
             model.comparison_lines(&run).iter().for_each(|line| println!("    {line}"));
         }
         run.messages.iter().for_each(|line| println!("    > {line}"));
-        // An explanation of a difference that has been mended does not excuse a new one.
+        // An explanation counts only if recent runs also differed, so that the explanation of a
+        // fixed mismatch does not hide a new one.
         let is_known = case.runs.iter().rev().take(RUNS_PER_CASE).any(|it| !model.agrees_with(it));
         unexplained += usize::from(!(agrees || is_known && case.explanation.is_some()));
         case.runs.push(run);

@@ -1,4 +1,4 @@
-//! A client's program, with all processes that it starts. `docs/real-servers.md` says how it talks.
+//! An example client's process and its descendants. `docs/real-servers.md` describes the protocol.
 
 use std::fs::{self, File};
 use std::net::SocketAddr;
@@ -23,24 +23,24 @@ use crate::sandbox::{Sandbox, processes_in};
 use crate::servers::STARTUP_TIMEOUT;
 use crate::time::{Timestamp, to_std};
 
-/// Where clients report what they do.
+/// The channel on which clients report their milestones.
 pub type MilestoneSender = UnboundedSender<(Timestamp, Milestone)>;
 
-/// A client. Its processes end when this is dropped.
+/// A running example client. Dropping this value kills all of its processes.
 pub struct ExampleProcess {
     child: Child,
     group: Pid,
     folder: PathBuf,
-    /// Lets it ask for the lock, unless it is still busy with the last time.
+    /// Tells the client to request the lock. Ignored while the previous call is still in progress.
     pub acquire_trigger: UnboundedSender<()>,
-    /// Its way to each server.
+    /// The client's proxy to each server.
     pub proxies: Vec<Proxy>,
-    /// Server and client, with their versions.
+    /// The server and client library versions, as reported by the client.
     pub versions: String,
 }
 
 impl ExampleProcess {
-    /// Starts a client, and waits until it is ready to ask for the lock.
+    /// Starts a client, and waits until it is ready to request the lock.
     pub async fn start(
         sandbox: &Sandbox,
         case: &Case,
@@ -67,14 +67,14 @@ impl ExampleProcess {
             .stderr(File::create(folder.join("log"))?)
             .process_group(0)
             .spawn()
-            .context("the program cannot be started")?;
+            .context("failed to start the example client")?;
         let group = child.id().and_then(|id| Pid::from_raw(id as i32));
         let pipes = child.stdin.take().zip(child.stdout.take());
-        let (group, (input, output)) = group.zip(pipes).context("a client ended at once")?;
+        let (group, (input, output)) = group.zip(pipes).context("the client exited immediately")?;
         let mut lines = BufReader::new(output).lines();
         let first = timeout(STARTUP_TIMEOUT, lines.next_line()).await.unwrap_or(Ok(None))?;
         let (acquire_trigger, triggers) = mpsc::unbounded_channel();
-        let mut script = ExampleProcess {
+        let mut process = ExampleProcess {
             child,
             group,
             folder,
@@ -82,49 +82,53 @@ impl ExampleProcess {
             proxies,
             versions: String::new(),
         };
-        script.versions = (first.as_deref().and_then(|line| line.strip_prefix("ready ")))
-            .with_context(|| format!("{client} is not ready: {}", script.last_line()))?
+        process.versions = (first.as_deref().and_then(|line| line.strip_prefix("ready ")))
+            .with_context(|| {
+                format!("client {client} did not become ready: {}", process.last_line())
+            })?
             .into();
         let on_not_acquired = NotAcquiredPolicy::of(&resolved, case.condition);
         tokio::spawn(ClientDriver { client, input, lines, triggers, on_not_acquired, log }.run());
-        Ok(script)
+        Ok(process)
     }
 
-    /// Sends a signal to all its processes, as a fault of its whole host would.
+    /// Sends a signal to all of the client's processes, to simulate a fault of its entire host.
     pub fn signal(&self, signal: Signal) -> Result<()> {
         let result = kill_process_group(self.group, signal);
-        // Patroni's PostgreSQL leaves the group. It ends at once on SIGQUIT too, and then leaves no
-        // shared memory behind.
+        // Patroni's PostgreSQL leaves the process group. Use SIGQUIT instead of SIGKILL for it:
+        // PostgreSQL still exits immediately, but does not leak shared memory.
         let signal = if signal == Signal::KILL { Signal::QUIT } else { signal };
         for process in processes_in(&self.folder) {
             if getpgid(Some(process)).is_ok_and(|group| group != self.group) {
-                // It may have ended meanwhile.
+                // The process may have exited in the meantime.
                 let _ = kill_process(process, signal);
             }
         }
-        result.context("a client was gone before its fault")
+        result.context("the client exited before its fault was injected")
     }
 
     /// Sends a signal only to the process that holds the lock.
     pub fn signal_holder(&self, signal: Signal) -> Result<()> {
-        let named = fs::read_to_string(self.folder.join("holder.pid")).ok();
-        let named = named.and_then(|text| Pid::from_raw(text.trim().parse().ok()?));
-        Ok(kill_process(named.unwrap_or(self.group), signal)?)
+        let holder = fs::read_to_string(self.folder.join("holder.pid")).ok();
+        let holder = holder.and_then(|text| Pid::from_raw(text.trim().parse().ok()?));
+        Ok(kill_process(holder.unwrap_or(self.group), signal)?)
     }
 
-    /// A program that has failed must not pass for a client that waits. A signal may end it only if
-    /// it `is_ended` by a fault of the case.
-    pub fn ensure_not_failed(&mut self, is_ended: bool) -> Result<()> {
-        let is_fine = |status: ExitStatus| status.success() || is_ended && status.code().is_none();
+    /// Fails if the client exited abnormally, so that a failed client is not mistaken for a waiting
+    /// one. Termination by a signal is allowed only if `was_killed` is set, meaning that one of the
+    /// case's faults killed it.
+    pub fn ensure_not_failed(&mut self, was_killed: bool) -> Result<()> {
+        let is_expected =
+            |status: ExitStatus| status.success() || was_killed && status.code().is_none();
         ensure!(
-            self.child.try_wait()?.is_none_or(is_fine),
+            self.child.try_wait()?.is_none_or(is_expected),
             "a client failed: {}",
             self.last_line()
         );
         Ok(())
     }
 
-    /// All that it has logged.
+    /// Returns everything that the client has written to stderr.
     pub fn output(&self) -> String {
         String::from_utf8_lossy(&fs::read(self.folder.join("log")).unwrap_or_default()).into()
     }
@@ -136,26 +140,26 @@ impl ExampleProcess {
 
 impl Drop for ExampleProcess {
     fn drop(&mut self) {
-        // It may have ended by itself.
+        // The client may have exited already.
         let _ = self.signal(Signal::KILL);
     }
 }
 
 fn environment(
     case: &Case,
-    name: ClientId,
+    client: ClientId,
     backend: &Backend,
     proxies: &[Proxy],
 ) -> Vec<(&'static str, String)> {
     let resolved = case.resolved();
-    let seconds = |length: locksim_model::Duration| to_std(length).as_secs_f64().to_string();
+    let seconds = |duration: locksim_model::Duration| to_std(duration).as_secs_f64().to_string();
     let list =
         |all: Vec<SocketAddr>| all.iter().map(ToString::to_string).collect::<Vec<_>>().join(",");
     let servers = list(proxies.iter().map(Proxy::address).collect());
-    let variant =
+    let condition =
         case.condition.and_then(|it| Some(serde_json::to_value(it).ok()?.as_str()?.into()));
     let skew = resolved.setup().faults.iter().find_map(|fault| match (fault.kind, fault.extent) {
-        (FaultKind::ClockJump, Extent::By(by)) if fault.target == Target::Client(name) => {
+        (FaultKind::ClockJump, Extent::By(by)) if fault.target == Target::Client(client) => {
             Some(seconds(by))
         }
         _ => None,
@@ -163,7 +167,7 @@ fn environment(
     let replica = backend.replica().filter(|_| case.condition.is_some());
     let all = [
         ("LOCK_USAGE", case.variant_name.clone()),
-        ("LOCK_CLIENT", Some(name.to_string())),
+        ("LOCK_CLIENT", Some(client.to_string())),
         ("LOCK_SERVERS", Some(servers)),
         ("LOCK_WORK", Some(seconds(resolved.setup().max_work_duration()))),
         ("LOCK_LEADS", Some(resolved.setup().workload.kind().is_leader().to_string())),
@@ -171,27 +175,27 @@ fn environment(
         ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
         // Only our own scripts need these.
         ("LOCK_DIRECT", Some(list(backend.addresses()))),
-        ("LOCK_VARIANT", variant),
+        ("LOCK_VARIANT", condition),
         ("LOCK_LINK", Some(case.query.clone())),
     ];
     all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
-/// What follows a call that ends without the lock.
+/// The action to take when a call returns without acquiring the lock.
 #[derive(Clone, Copy)]
 enum NotAcquiredPolicy {
     Report(ClientAction),
-    /// The library has no limit to its tries, but throws in an outage. Its caller tries again.
+    /// Calls the library again. It has no attempt limit, but throws during an outage.
     Retry,
     Ignore,
 }
 
 impl NotAcquiredPolicy {
-    fn of(resolved: &Resolved, variant: Option<SpecialCondition>) -> NotAcquiredPolicy {
+    fn of(resolved: &Resolved, condition: Option<SpecialCondition>) -> NotAcquiredPolicy {
         if resolved.setup().workload.kind().is_scheduled() {
             NotAcquiredPolicy::Report(ClientAction::Skips)
         } else if resolved.setup().profile().max_attempts().is_some()
-            || variant == Some(SpecialCondition::HangingReplica)
+            || condition == Some(SpecialCondition::HangingReplica)
         {
             NotAcquiredPolicy::Report(ClientAction::StopsWaiting)
         } else if resolved.setup().workload.kind().is_leader()
@@ -204,7 +208,7 @@ impl NotAcquiredPolicy {
     }
 }
 
-/// Tells a program when to ask for the lock, and passes on what it says.
+/// Tells an example client when to request the lock, and forwards the actions that it reports.
 struct ClientDriver {
     client: ClientId,
     input: ChildStdin,
@@ -215,7 +219,7 @@ struct ClientDriver {
 }
 
 impl ClientDriver {
-    /// Goes on until the program or the run ends.
+    /// Runs until the client exits or the run ends.
     async fn run(mut self) -> Option<()> {
         loop {
             self.triggers.recv().await?;
@@ -233,23 +237,23 @@ impl ClientDriver {
                     NotAcquiredPolicy::Ignore => break,
                 }
             }
-            // A timer that fires during a job starts no other one.
+            // Discard triggers that fired during the job, so that they do not start another job.
             while self.triggers.try_recv().is_ok() {}
         }
     }
 
-    /// Returns whether the program got the lock.
+    /// Makes one call, and returns whether the client acquired the lock.
     async fn run_attempt(&mut self) -> Option<bool> {
         self.input.write_all(b"\n").await.ok()?;
-        let mut had_lock = false;
+        let mut acquired = false;
         loop {
             let line = self.lines.next_line().await.ok()??;
             if line == "done" {
-                return Some(had_lock);
+                return Some(acquired);
             }
-            // `consul lock` prints lines of its own, too.
+            // Skip other output, such as the lines that `consul lock` prints itself.
             if let Ok(action) = serde_json::from_value::<ClientAction>(line.into()) {
-                had_lock |= action == ClientAction::Acquires;
+                acquired |= action == ClientAction::Acquires;
                 self.report(Timestamp::now(), action)?;
             }
         }

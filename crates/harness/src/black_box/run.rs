@@ -1,4 +1,4 @@
-//! One run, with its servers and its clients.
+//! A single black-box run, with its servers and clients.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ use crate::time::{Timestamp, sleep_until, to_std};
 
 const A: ClientId = ClientId::A;
 
-/// So much of a line with a message is kept.
+/// The length to which recorded library messages are truncated.
 const MAX_MESSAGE_CHARS: usize = 100;
 
 /// A run whose servers and clients are ready.
@@ -40,28 +40,37 @@ pub struct Trial<'a> {
 impl<'a> Trial<'a> {
     /// Starts the servers and the clients.
     pub async fn prepare(
-        whole: &Sandbox,
+        parent: &Sandbox,
         shared: &SharedServers,
         case: &'a Case,
         build: &'a Build,
     ) -> Result<Trial<'a>> {
-        let (resolved, sandbox) = (case.resolved(), whole.create_child()?);
-        let starting = Backend::start([whole, &sandbox], shared, &resolved, case.condition);
-        let backend =
-            timeout(STARTUP_TIMEOUT, starting).await.context("the server does not answer")??;
+        let (resolved, sandbox) = (case.resolved(), parent.create_child()?);
+        let starting = Backend::start([parent, &sandbox], shared, &resolved, case.condition);
+        let backend = timeout(STARTUP_TIMEOUT, starting)
+            .await
+            .context("timed out waiting for the server to start")??;
         let lock = format!("lock-{:x}", fastrand::u64(..));
         let (sender, log) = mpsc::unbounded_channel();
         let mut clients = Vec::new();
-        for name in resolved.setup().client_ids() {
+        for client in resolved.setup().client_ids() {
             clients.push(
-                ExampleProcess::start(&sandbox, case, build, &backend, name, &lock, sender.clone())
-                    .await?,
+                ExampleProcess::start(
+                    &sandbox,
+                    case,
+                    build,
+                    &backend,
+                    client,
+                    &lock,
+                    sender.clone(),
+                )
+                .await?,
             );
         }
         Ok(Trial { case, build, resolved, clients, backend, sandbox, log })
     }
 
-    /// Carries the run out. From here on it counts, whatever goes wrong.
+    /// Executes the run. From this point on the run counts, even if it fails.
     pub async fn measure(mut self) -> Measurement {
         let stalls = StallDetector::start();
         let mut timeline = self.record_timeline().await;
@@ -71,7 +80,7 @@ impl<'a> Trial<'a> {
         if let Backend::Postgres(postgres) = self.backend {
             timeline = postgres.stop().await.and(timeline);
         }
-        // Daemons need a moment to end by themselves.
+        // Give daemons time to exit on their own.
         sleep(Duration::from_millis(300)).await;
         Measurement {
             date: jiff::Zoned::now().date().to_string(),
@@ -83,7 +92,7 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// The messages of the library's entry that the clients have printed.
+    /// Returns the messages from the library spec that the clients printed.
     fn messages(&self) -> Vec<String> {
         let output: String = self.clients.iter().map(ExampleProcess::output).collect();
         let known =
@@ -94,37 +103,37 @@ impl<'a> Trial<'a> {
 
     async fn record_timeline(&mut self) -> Result<Timeline> {
         self.break_replication().await;
-        let asked = Timestamp::now();
+        let requested_at = Timestamp::now();
         self.clients[A.index()].acquire_trigger.send(())?;
-        // Programs take a while to start, so time counts from the moment when A has the lock.
+        // Clients take a while to start, so time is measured from when A acquires the lock.
         let first = timeout(STARTUP_TIMEOUT, self.log.recv()).await.ok().flatten();
-        let (heard, first) = first.context("A does not get the lock")?;
-        let mut start = if first.1 == ClientAction::Acquires { heard } else { asked };
-        let mut log = vec![(heard.since(start), first)];
+        let (received_at, first) = first.context("client A did not acquire the lock")?;
+        let mut start = if first.1 == ClientAction::Acquires { received_at } else { requested_at };
+        let mut log = vec![(received_at.since(start), first)];
         self.start_timers(start);
 
         let operations = schedule::for_case(self.case)?;
         let mut faults_start = start;
-        if let Some(((first, _), moment)) = operations.first().zip(self.case.renewal_phase) {
-            let due = to_std(first.since(Time::ZERO).saturating_sub(moment.delay()));
+        if let Some(((first, _), phase)) = operations.first().zip(self.case.renewal_phase) {
+            let due = to_std(first.since(Time::ZERO).saturating_sub(phase.delay()));
             faults_start = self.wait_for_renewal(start.after(due)).await?.before(due);
         }
         for &(at, operation) in &operations {
             let at = faults_start.after(to_std(at.since(Time::ZERO)));
-            // Even a sleep of no length could let the renewal through.
+            // Even a zero-duration sleep could let the renewal through.
             if at > Timestamp::now() {
                 sleep_until(at).await;
             }
             self.apply(operation).await?;
         }
-        // A leader's times depend only on its renewals, and Patroni has begun those long before.
+        // A leader's timing depends only on its renewals, which Patroni starts much earlier.
         if self.resolved.setup().workload.kind().is_leader() {
             start = faults_start;
         }
         sleep_until(start.after(Duration::from_secs(self.case.seconds))).await;
-        for (name, client) in self.resolved.setup().client_ids().zip(&mut self.clients) {
-            let ends = [Signal::KILL, Signal::TERM].map(|signal| Operation::Signal(name, signal));
-            client.ensure_not_failed(operations.iter().any(|(_, it)| ends.contains(it)))?;
+        for (id, client) in self.resolved.setup().client_ids().zip(&mut self.clients) {
+            let kills = [Signal::KILL, Signal::TERM].map(|signal| Operation::Signal(id, signal));
+            client.ensure_not_failed(operations.iter().any(|(_, it)| kills.contains(it)))?;
         }
         let rest = std::iter::from_fn(|| self.log.try_recv().ok());
         log.extend(rest.map(|(at, milestone)| (at.since(start), milestone)));
@@ -134,29 +143,30 @@ impl<'a> Trial<'a> {
 
     async fn break_replication(&self) {
         match (self.case.condition, self.backend.replica()) {
-            (Some(SpecialCondition::HangingReplica), Some((_, way))) => way.partition(),
-            (Some(SpecialCondition::DisconnectedReplica), Some((_, way))) => {
-                way.set_refusing(true);
-                // The client has to notice that.
+            (Some(SpecialCondition::HangingReplica), Some((_, proxy))) => proxy.partition(),
+            (Some(SpecialCondition::DisconnectedReplica), Some((_, proxy))) => {
+                proxy.set_refusing(true);
+                // Give the client time to notice the disconnect.
                 sleep(Duration::from_secs(1)).await;
             }
             _ => {}
         }
     }
 
-    /// Lets the other clients ask for the lock, and all of them again in each period of a job.
+    /// Schedules the other clients' first lock requests and, for a scheduled job, every client's
+    /// request in each later period.
     fn start_timers(&self, start: Timestamp) {
         let setup = *self.resolved.setup();
-        for name in setup.client_ids() {
-            let first = start.after(to_std(setup.clients[name].start.since(Time::ZERO)));
+        for client in setup.client_ids() {
+            let first = start.after(to_std(setup.clients[client].start.since(Time::ZERO)));
             let times = std::iter::successors(Some(first), move |at| {
                 Some(at.after(to_std(setup.workload.period()?)))
             });
-            let asks = self.clients[name.index()].acquire_trigger.clone();
+            let trigger = self.clients[client.index()].acquire_trigger.clone();
             tokio::spawn(async move {
-                for at in times.skip((name == A).into()) {
+                for at in times.skip((client == A).into()) {
                     sleep_until(at).await;
-                    if asks.send(()).is_err() {
+                    if trigger.send(()).is_err() {
                         break;
                     }
                 }
@@ -164,45 +174,47 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Waits for A's renewal that the model expects at about `due`, and returns its time.
+    /// Waits for the renewal by A that the model expects around `due`, and returns its actual time.
     async fn wait_for_renewal(&self, due: Timestamp) -> Result<Timestamp> {
         let interval = to_std(self.resolved.setup().renewal_interval());
         sleep_until(due.before(interval / 2)).await;
         let proxies = self.clients[A.index()].proxies.iter();
         let request = futures::future::select_all(proxies.map(|it| Box::pin(it.next_request())));
-        timeout(interval * 2, request).await.context("A does not renew")?;
+        timeout(interval * 2, request).await.context("client A did not renew its lease")?;
         Ok(Timestamp::now())
     }
 
     async fn apply(&mut self, operation: Operation) -> Result<()> {
         let Trial { sandbox, clients, backend, case, .. } = self;
-        let proxies = |name: ClientId| clients[name.index()].proxies.iter();
+        let proxies = |client: ClientId| clients[client.index()].proxies.iter();
         match operation {
-            Operation::Signal(name, signal)
+            Operation::Signal(client, signal)
                 if case.condition == Some(SpecialCondition::OrphanedWorker) =>
             {
-                clients[name.index()].signal_holder(signal)?
+                clients[client.index()].signal_holder(signal)?
             }
-            Operation::Signal(name, signal) => clients[name.index()].signal(signal)?,
-            Operation::Partition(name, true) => proxies(name).for_each(|it| it.partition()),
-            Operation::Partition(name, false) => proxies(name).for_each(|it| it.heal()),
-            Operation::Blackhole(name, begins) => {
-                proxies(name).for_each(|it| it.set_blackholing(begins))
+            Operation::Signal(client, signal) => clients[client.index()].signal(signal)?,
+            Operation::Partition(client, true) => proxies(client).for_each(|it| it.partition()),
+            Operation::Partition(client, false) => proxies(client).for_each(|it| it.heal()),
+            Operation::Blackhole(client, begins) => {
+                proxies(client).for_each(|it| it.set_blackholing(begins))
             }
-            Operation::Refuse(name, begins) => proxies(name).for_each(|it| it.set_refusing(begins)),
+            Operation::Refuse(client, begins) => {
+                proxies(client).for_each(|it| it.set_refusing(begins))
+            }
             Operation::KillServers => {
                 backend.processes()?.into_iter().try_for_each(|it| it.kill())?
             }
             Operation::StartServers => {
-                for program in backend.processes()? {
-                    program.restart().await?;
+                for process in backend.processes()? {
+                    process.restart().await?;
                 }
             }
-            Operation::TerminateSession(name) => {
+            Operation::TerminateSession(client) => {
                 let Backend::Postgres(postgres) = backend else {
-                    bail!("only PostgreSQL can end a session");
+                    bail!("only PostgreSQL supports terminating a session");
                 };
-                postgres.terminate_session(sandbox, name).await?
+                postgres.terminate_session(sandbox, client).await?
             }
             Operation::Failover => {
                 let primary = backend.fail_over(sandbox).await?;

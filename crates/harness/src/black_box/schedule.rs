@@ -1,21 +1,23 @@
-//! Turns the faults of a link into what the harness does, and when.
+//! Translates a query's faults into a timed sequence of harness operations.
 
 use anyhow::{Result, bail};
 use locksim_conformance::clients::{Case, RenewalPhase};
 use locksim_model::{ClientId, Duration, Fault, FaultKind, ServiceKind, Start, Target, Time};
 use rustix::process::Signal;
 
-/// A client whose renewal was held back gets this long for it to be answered before it wakes up.
-/// Otherwise its request would time out, which a freeze before the request cannot cause.
+/// The extra time that a client stays paused so that its held-back renewal gets a reply before it
+/// resumes. Otherwise the request would time out, which cannot happen if a pause begins before the
+/// request is sent.
 const RENEWAL_REPLY_DELAY: Duration = Duration::from_millis(50);
 
-/// Something that the harness does to a client or a server. A `bool` says whether a fault begins.
+/// An action on a client or the servers. A `bool` field is true when the fault begins and false
+/// when it ends.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Operation {
     Signal(ClientId, Signal),
-    /// What is sent meanwhile arrives afterwards.
+    /// Holds traffic back and delivers it when the partition heals.
     Partition(ClientId, bool),
-    /// What is sent meanwhile is never answered.
+    /// Drops requests, so that they never get a reply.
     Blackhole(ClientId, bool),
     Refuse(ClientId, bool),
     KillServers,
@@ -24,37 +26,40 @@ pub enum Operation {
     Failover,
 }
 
-/// All operations of a case, in order.
+/// Returns all operations of a case in chronological order.
 pub fn for_case(case: &Case) -> Result<Vec<(Time, Operation)>> {
     let mut all = Vec::new();
     for fault in case.resolved().setup().faults.iter() {
         let Start::At(at) = fault.start else {
-            bail!("these clients are seen from outside, so a fault has to start at a time");
+            bail!("faults for black-box clients must start at a fixed time");
         };
         all.extend(
-            fault_operations(case, fault, at)?.into_iter().map(|(after, what)| (at + after, what)),
+            fault_operations(case, fault, at)?
+                .into_iter()
+                .map(|(offset, operation)| (at + offset, operation)),
         );
     }
     all.sort_by_key(|(at, _)| *at);
     Ok(all)
 }
 
-/// The operations of one fault, each with its time since the start of that fault.
+/// Returns the operations for one fault, each with its offset from the start of the fault.
 fn fault_operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duration, Operation)>> {
     use Operation::{Blackhole, Partition, Refuse};
-    let (resolved, now, length) = (case.resolved(), Duration::ZERO, fault.duration());
+    let (resolved, now, duration) = (case.resolved(), Duration::ZERO, fault.duration());
     let during = |operation: fn(ClientId, bool) -> Operation, client| {
-        let end = fault.extent.duration().map(|length| (length, operation(client, false)));
+        let end = fault.extent.duration().map(|duration| (duration, operation(client, false)));
         [(now, operation(client, true))].into_iter().chain(end)
     };
     let signal = |client, signal| vec![(now, Operation::Signal(client, signal))];
     Ok(match (fault.kind, fault.target) {
         (FaultKind::Pause, Target::Client(client)) => {
-            let is_held = case.renewal_phase == Some(RenewalPhase::Due);
-            let wakes = if is_held { length + RENEWAL_REPLY_DELAY } else { length };
-            let mut all: Vec<_> = during(Partition, client).filter(|_| is_held).collect();
+            let holds_renewal = case.renewal_phase == Some(RenewalPhase::Due);
+            let resume_after =
+                if holds_renewal { duration + RENEWAL_REPLY_DELAY } else { duration };
+            let mut all: Vec<_> = during(Partition, client).filter(|_| holds_renewal).collect();
             all.extend(signal(client, Signal::STOP));
-            all.push((wakes, Operation::Signal(client, Signal::CONT)));
+            all.push((resume_after, Operation::Signal(client, Signal::CONT)));
             all
         }
         (FaultKind::Crash, Target::Client(client)) => signal(client, Signal::KILL),
@@ -63,25 +68,26 @@ fn fault_operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duratio
             during(Partition, client).collect()
         }
         (FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::StateLossOutage, _) => {
-            // Only HTTP gives each request a connection of its own.
+            // Blackholing works only with HTTP, where each request gets its own connection.
             let hang = if resolved.setup().service.kind() == ServiceKind::Kubernetes {
                 Blackhole
             } else {
                 Partition
             };
-            let form = if fault.kind == FaultKind::Outage { hang } else { Refuse };
+            let operation = if fault.kind == FaultKind::Outage { hang } else { Refuse };
             let mut all: Vec<_> =
-                resolved.setup().client_ids().flat_map(|it| during(form, it)).collect();
-            // A server that only hangs keeps its connections, so it runs on if its sessions outlast that.
-            let silence = length + resolved.setup().renewal_interval();
+                resolved.setup().client_ids().flat_map(|it| during(operation, it)).collect();
+            // A hung server keeps its connections, so leave it running if its sessions outlast the
+            // outage.
+            let silence = duration + resolved.setup().renewal_interval();
             let is_brief = fault.kind == FaultKind::Outage
                 && silence < resolved.setup().profile().granted_lease;
-            if let Some(start) =
+            if let Some(lead_time) =
                 restart_lead_time(resolved.setup().service.kind(), fault.kind).filter(|_| !is_brief)
             {
                 all.extend([
                     (now, Operation::KillServers),
-                    (length.saturating_sub(start), Operation::StartServers),
+                    (duration.saturating_sub(lead_time), Operation::StartServers),
                 ]);
             }
             all
@@ -90,14 +96,15 @@ fn fault_operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duratio
             vec![(now, Operation::TerminateSession(client))]
         }
         (FaultKind::Failover, _) => vec![(now, Operation::Failover)],
-        // The program starts with a wrong clock.
+        // The client is started with the clock skew already applied.
         (FaultKind::ClockJump, Target::Client(_)) if at == Time::ZERO => Vec::new(),
-        _ => bail!("these clients cannot have {:?}", fault.kind),
+        _ => bail!("unsupported fault for black-box clients: {:?}", fault.kind),
     })
 }
 
-/// How long before the end of an outage its servers are started again. `None`: they run on behind
-/// the proxies. A server with sessions must not, or it would end them meanwhile.
+/// Returns how long before the end of an outage the servers are restarted, or `None` if they keep
+/// running behind the proxies. A server with sessions must be killed, because it would otherwise
+/// expire them during the outage.
 fn restart_lead_time(service: ServiceKind, outage: FaultKind) -> Option<Duration> {
     let millis = match service {
         ServiceKind::Etcd => 1_500,

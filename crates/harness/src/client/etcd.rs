@@ -1,4 +1,4 @@
-//! A lock of etcd: a lease, and the lock call of its server.
+//! An etcd lock, built on a lease and the server's lock API.
 
 use std::cell::Cell;
 use std::sync::Arc;
@@ -14,10 +14,10 @@ use super::lease_state::LeaseState;
 use crate::protocol::{ClientConfig, Grant};
 use crate::time::{Timestamp, sleep_until};
 
-/// gRPC's code for something that does not exist.
+/// The gRPC status code `NOT_FOUND`.
 const NOT_FOUND: i32 = 5;
 
-/// The protocol of one client.
+/// The etcd lock protocol for one client.
 pub struct EtcdLock {
     client: Client,
     client_index: usize,
@@ -31,9 +31,10 @@ pub struct EtcdLock {
 struct Lease {
     id: i64,
     ttl: Duration,
-    /// When it was granted. Once a second from then on, the client checks whether it is over.
+    /// The time of the grant. From then on, the client checks once per second whether the lease has
+    /// expired.
     granted_at: Timestamp,
-    /// When the service has last answered.
+    /// The time of the service's last reply.
     last_reply_at: Cell<Timestamp>,
 }
 
@@ -44,18 +45,19 @@ enum RenewalOutcome {
 }
 
 impl EtcdLock {
-    /// Connects a client.
+    /// Connects to etcd.
     pub async fn connect(
         config: &ClientConfig,
         client_index: usize,
         lease_state: Arc<LeaseState>,
     ) -> Result<EtcdLock> {
         let endpoints: Vec<String> = config.servers.iter().map(ToString::to_string).collect();
-        // A member that is gone must not hold up the calls to the others.
+        // A dead member must not block calls to the other members.
         let options = ConnectOptions::new().with_connect_timeout(config.request_timeout);
         let mut client = Client::connect(endpoints, Some(options)).await?;
-        // The connection is made by the first call, and is not to be part of the run.
-        client.get(config.lock.as_str(), None).await.context("etcd does not answer")?;
+        // The connection is established lazily. Make a call now to keep the setup time out of the
+        // run.
+        client.get(config.lock.as_str(), None).await.context("etcd is not responding")?;
         let (requested_ttl, request_timeout) = (config.lease, config.request_timeout);
         let name = config.lock.clone();
         Ok(EtcdLock {
@@ -69,7 +71,7 @@ impl EtcdLock {
         })
     }
 
-    /// Waits for the lock, with heartbeats.
+    /// Waits for the lock while keeping the lease alive.
     pub async fn acquire(&mut self) -> Result<AcquireOutcome> {
         let (sent, lease) = self.grant_lease().await;
         self.lease_state.extend(sent.after(lease.ttl));
@@ -78,12 +80,12 @@ impl EtcdLock {
 
         let key = {
             let locking = std::pin::pin!(self.lock(id));
-            let beating = std::pin::pin!(self.keep_alive());
-            match select(locking, beating).await {
+            let renewing = std::pin::pin!(self.keep_alive());
+            match select(locking, renewing).await {
                 Either::Left((locked, _)) => locked?,
-                // The heartbeats have ended, but the service may still answer the call.
-                Either::Right((beaten, locking)) => {
-                    beaten?;
+                // Renewals have stopped, but the service may still reply to the lock call.
+                Either::Right((renewed, locking)) => {
+                    renewed?;
                     locking.await?
                 }
             }
@@ -91,28 +93,29 @@ impl EtcdLock {
         let Some(key) = key else {
             return Ok(AcquireOutcome::SessionExpired);
         };
-        // The client renews once, so that its time in the queue does not count for the lease.
+        // Renew once, so that the time spent in the queue does not count against the lease.
         let (token, _) = tokio::join!(self.token(&key), self.renew());
         Ok(AcquireOutcome::Acquired(Grant { lease: ttl, token }))
     }
 
-    /// Asks for a lease, again and again until the service answers. A member that knows of no
-    /// leader loses the request, and says so only after 7 s.
+    /// Requests a lease, retrying until the service replies. A member without a leader drops the
+    /// request, and reports the error only after 7 s.
     async fn grant_lease(&mut self) -> (Timestamp, Lease) {
         loop {
             let sent = Timestamp::now();
-            // The name of a key is that of its lease, so this is how to tell whose key it is.
+            // etcd names the key after the lease ID, so encode the client's index in the ID to
+            // identify the key's owner.
             let id = fastrand::i64(1 << 40..1 << 58) << 4 | self.client_index as i64;
             let options = LeaseGrantOptions::new().with_id(id);
-            let asking = self.client.lease_grant(ceil_seconds(self.requested_ttl), Some(options));
-            if let Ok(Ok(granted)) = timeout(self.request_timeout, asking).await {
+            let request = self.client.lease_grant(ceil_seconds(self.requested_ttl), Some(options));
+            if let Ok(Ok(granted)) = timeout(self.request_timeout, request).await {
                 let ttl = Duration::from_secs(granted.ttl().max(0) as u64);
-                let heard = Timestamp::now();
+                let replied_at = Timestamp::now();
                 let lease = Lease {
                     id: granted.id(),
                     ttl,
-                    granted_at: heard,
-                    last_reply_at: Cell::new(heard),
+                    granted_at: replied_at,
+                    last_reply_at: Cell::new(replied_at),
                 };
                 return (sent, lease);
             }
@@ -120,7 +123,8 @@ impl EtcdLock {
         }
     }
 
-    /// Calls for the lock until the service answers; none if it says that the lease is over.
+    /// Requests the lock, retrying until the service replies. Returns the client's key, or `None`
+    /// if the lease has expired.
     async fn lock(&self, lease: i64) -> Result<Option<Vec<u8>>> {
         let mut client = self.client.clone();
         loop {
@@ -128,13 +132,14 @@ impl EtcdLock {
             match client.lock(self.name.as_str(), Some(options)).await {
                 Ok(locked) => return Ok(Some(locked.key().to_vec())),
                 Err(error) if is_lease_expired(&error) => return Ok(None),
-                // A member that lost its leader drops the call; the key keeps its place.
+                // A member that loses its leader drops the call, but the key keeps its queue
+                // position.
                 Err(_) => sleep(self.request_timeout).await,
             }
         }
     }
 
-    /// The revision that created the client's key; none if that is gone already.
+    /// Returns the create revision of the client's key, or `None` if the key is already gone.
     async fn token(&self, key: &[u8]) -> Option<u64> {
         let mut client = self.client.clone();
         loop {
@@ -146,9 +151,9 @@ impl EtcdLock {
         }
     }
 
-    /// Renews the lease at every third of it, for as long as it lives. Once a second it checks
-    /// whether the lease must be over by now, as etcd's library for Go does (`client/v3/lease.go`,
-    /// `deadlineLoop`). The library for Rust leaves that to its user.
+    /// Renews the lease every third of its TTL until it is lost. Also checks once per second
+    /// whether the TTL has elapsed since the last reply, as etcd's Go client does (`deadlineLoop`
+    /// in `client/v3/lease.go`). The Rust client leaves that check to the caller.
     pub async fn keep_alive(&self) -> Result<()> {
         let Some(lease) = &self.lease else {
             return Ok(());
@@ -156,10 +161,10 @@ impl EtcdLock {
         let mut next = lease.last_reply_at.get().after(lease.ttl / 3);
         loop {
             let seconds = Timestamp::now().since(lease.granted_at).as_secs();
-            let look = lease.granted_at.after(Duration::from_secs(seconds + 1));
-            sleep_until(next.min(look)).await;
-            let looks = Timestamp::now() >= look;
-            if looks && Timestamp::now() >= lease.last_reply_at.get().after(lease.ttl) {
+            let check_at = lease.granted_at.after(Duration::from_secs(seconds + 1));
+            sleep_until(next.min(check_at)).await;
+            let is_check_due = Timestamp::now() >= check_at;
+            if is_check_due && Timestamp::now() >= lease.last_reply_at.get().after(lease.ttl) {
                 self.lease_state.mark_lost();
                 return Ok(());
             }
@@ -189,7 +194,7 @@ impl EtcdLock {
                 self.lease_state.extend(sent.after(lease.ttl));
                 RenewalOutcome::Renewed
             }
-            // This library says in this way that the service knows no such lease.
+            // The library returns this error when the service does not know the lease.
             Ok(Err(Error::LeaseKeepAliveError(_))) => RenewalOutcome::Lost,
             Ok(Err(_)) => {
                 sleep_until(sent.after(self.request_timeout)).await;
@@ -199,7 +204,7 @@ impl EtcdLock {
         }
     }
 
-    /// Revokes the lease, and with it the key, again and again until the service has heard of it.
+    /// Revokes the lease, which deletes the key. Retries until the service confirms.
     pub async fn release(&mut self) -> Result<()> {
         let Some(lease) = &self.lease else {
             return Ok(());
@@ -217,12 +222,12 @@ impl EtcdLock {
     }
 }
 
-/// A duration in whole seconds, as etcd counts them, rounded up.
+/// Rounds a duration up to whole seconds, the unit of etcd's TTLs.
 fn ceil_seconds(duration: Duration) -> i64 {
     duration.as_millis().div_ceil(1_000) as i64
 }
 
-/// Whether an answer to the lock call says that the client's lease is over.
+/// Returns whether an error from the lock call means that the client's lease has expired.
 fn is_lease_expired(error: &Error) -> bool {
     let Error::GRpcStatus(status) = error else {
         return false;

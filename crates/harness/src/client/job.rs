@@ -1,4 +1,4 @@
-//! What a client does while it holds the lock. All of it blocks the thread that it runs on.
+//! The job that a client runs while it holds the lock. All of it blocks the calling thread.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
@@ -13,15 +13,15 @@ use crate::protocol::{ClientAbortReason, ClientConfig, ClientEventKind, Grant};
 use crate::storage::{Request, Response, WriteRequest};
 use crate::time::Timestamp;
 
-/// Work is done in slices, since a process that is stopped has the rest of its work still to do: a
-/// single long sleep would be over when it wakes.
+/// Work is done in slices so that a paused process still has its remaining work to do when it
+/// resumes. A single long sleep would keep elapsing during the pause.
 const WORK_SLICE: Duration = Duration::from_millis(2);
 
-/// A slice takes longer than it should on a busy machine. One that took longer than this did so
-/// because the process was stopped in it.
+/// Slices overrun on a busy machine, but a slice that takes longer than this is assumed to have
+/// been interrupted by a pause.
 const PAUSE_THRESHOLD: Duration = Duration::from_millis(200);
 
-/// A client's job.
+/// A client's read-modify-write job.
 pub struct Job {
     config: ClientConfig,
     client_index: usize,
@@ -30,29 +30,29 @@ pub struct Job {
 }
 
 impl Job {
-    /// A job that is about to be done, with a connection to the storage.
+    /// Connects to storage and prepares the job.
     pub fn connect(
         config: ClientConfig,
         client_index: usize,
         lease_state: Arc<LeaseState>,
     ) -> Result<Job> {
-        let stream = TcpStream::connect(config.storage).context("there is no storage")?;
+        let stream = TcpStream::connect(config.storage).context("failed to connect to storage")?;
         stream.set_nodelay(true)?;
         Ok(Job { config, client_index, lease_state, storage: BufReader::new(stream) })
     }
 
-    /// Reads, works, writes.
+    /// Reads the stored value, does the work, and writes the result.
     pub fn run(mut self, grant: Grant) -> Result<()> {
         let Some(until) = self.lease_state.local_deadline() else {
-            bail!("the client holds a lock that ends at no time");
+            bail!("the client holds the lock but has no local lease deadline");
         };
         self.lease_state.mark_held();
         emit_event(ClientEventKind::Acquired { grant, until });
         wait_for_go_ahead()?;
-        let mark = grant.token.filter(|_| self.config.fence_reads);
-        let ask = Request::Read { token: mark, value: self.config.value.clone() };
-        let Response::Version(version) = self.request(&ask)? else {
-            bail!("the storage answers something else than it was asked");
+        let read_token = grant.token.filter(|_| self.config.fence_reads);
+        let read = Request::Read { token: read_token, value: self.config.value.clone() };
+        let Response::Version(version) = self.request(&read)? else {
+            bail!("unexpected response type from storage");
         };
         emit_event(ClientEventKind::Read { version });
         wait_for_go_ahead()?;
@@ -80,37 +80,39 @@ impl Job {
         emit_event(ClientEventKind::WriteSent);
         let write = WriteRequest { client, token, value, base_version: version, sent_at };
         let Response::Accepted(accepted) = self.request(&Request::Write(write))? else {
-            bail!("the storage answers something else than it was asked");
+            bail!("unexpected response type from storage");
         };
         emit_event(ClientEventKind::WriteReplied { accepted });
         Ok(())
     }
 
-    /// Works, unless the client is to obey and there is a reason to stop.
+    /// Does the work. Returns the abort reason if `abort_on_expiry` is set and the client loses its
+    /// lease or its connection.
     fn work(&self) -> Option<ClientAbortReason> {
-        let mut left = self.config.work;
-        while !left.is_zero() {
+        let mut remaining = self.config.work;
+        while !remaining.is_zero() {
             if self.config.abort_on_expiry && !self.lease_state.is_valid() {
                 return Some(ClientAbortReason::LeaseLost);
             }
             if self.config.abort_on_expiry && self.lease_state.is_disconnected() {
                 return Some(ClientAbortReason::Disconnected);
             }
-            let slice = left.min(WORK_SLICE);
-            let begin = Timestamp::now();
+            let slice = remaining.min(WORK_SLICE);
+            let start = Timestamp::now();
             sleep(slice);
-            let took = Timestamp::now().since(begin);
-            left = left.saturating_sub(if took < PAUSE_THRESHOLD { took } else { slice });
+            let elapsed = Timestamp::now().since(start);
+            remaining =
+                remaining.saturating_sub(if elapsed < PAUSE_THRESHOLD { elapsed } else { slice });
         }
         None
     }
 
-    fn request(&mut self, ask: &Request) -> Result<Response> {
-        let mut line = serde_json::to_vec(ask)?;
+    fn request(&mut self, request: &Request) -> Result<Response> {
+        let mut line = serde_json::to_vec(request)?;
         line.push(b'\n');
         self.storage.get_mut().write_all(&line)?;
-        let mut answer = String::new();
-        self.storage.read_line(&mut answer)?;
-        serde_json::from_str(&answer).context("the storage does not answer")
+        let mut reply = String::new();
+        self.storage.read_line(&mut reply)?;
+        serde_json::from_str(&reply).context("no valid response from storage")
     }
 }

@@ -1,4 +1,4 @@
-//! What a client knows of its lease, and how it tells the harness.
+//! A client's local lease state, and its communication with the harness.
 
 use std::io::BufRead as _;
 use std::sync::{Mutex, PoisonError};
@@ -8,26 +8,27 @@ use anyhow::{Result, ensure};
 use crate::protocol::{ClientEvent, ClientEventKind};
 use crate::time::Timestamp;
 
-/// Tells the harness that something has happened just now.
+/// Reports an event to the harness with the current time.
 pub fn emit_event(kind: ClientEventKind) {
-    let said = ClientEvent { at: Timestamp::now(), kind };
-    if let Ok(line) = serde_json::to_string(&said) {
+    let event = ClientEvent { at: Timestamp::now(), kind };
+    if let Ok(line) = serde_json::to_string(&event) {
         println!("{line}");
     }
 }
 
-/// Waits until the harness lets the client go on.
+/// Blocks until the harness tells the client to continue.
 ///
 /// # Errors
 ///
-/// If there is no harness any more.
+/// Fails if the harness has exited.
 pub fn wait_for_go_ahead() -> Result<()> {
     let read = std::io::stdin().lock().read_line(&mut String::new())?;
-    ensure!(read > 0, "the harness is gone");
+    ensure!(read > 0, "the harness has exited");
     Ok(())
 }
 
-/// What a client knows of its lease. Its work and its heartbeats may run on different threads.
+/// A client's local view of its lease, shared between its work and its heartbeats, which may run on
+/// different threads.
 #[derive(Debug, Default)]
 pub struct LeaseState(Mutex<LeaseStateInner>);
 
@@ -40,47 +41,48 @@ struct LeaseStateInner {
 }
 
 impl LeaseState {
-    fn with_inner<T>(&self, what: impl FnOnce(&mut LeaseStateInner) -> T) -> T {
-        what(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
+    fn with_inner<T>(&self, access: impl FnOnce(&mut LeaseStateInner) -> T) -> T {
+        access(&mut self.0.lock().unwrap_or_else(PoisonError::into_inner))
     }
 
-    /// Until when the client may rely on its lock, as far as it knows.
+    /// Returns the time until which the client believes it can rely on the lock.
     pub fn local_deadline(&self) -> Option<Timestamp> {
-        self.with_inner(|known| known.local_deadline)
+        self.with_inner(|state| state.local_deadline)
     }
 
-    /// Notes that the lease lasts until then, and says so if the client holds the lock.
+    /// Sets the local lease deadline, and reports it if the client holds the lock.
     pub fn extend(&self, until: Timestamp) {
-        let holds = self.with_inner(|known| {
-            known.local_deadline = Some(until);
-            known.is_held
+        let is_held = self.with_inner(|state| {
+            state.local_deadline = Some(until);
+            state.is_held
         });
-        if holds {
+        if is_held {
             emit_event(ClientEventKind::Extended { until });
         }
     }
 
-    /// Notes that the client holds the lock.
+    /// Records that the client holds the lock.
     pub fn mark_held(&self) {
-        self.with_inner(|known| known.is_held = true);
+        self.with_inner(|state| state.is_held = true);
     }
 
-    /// Notes that the lock is lost, and says so once.
+    /// Records that a held lock is lost, and reports the loss once.
     pub fn mark_lost(&self) {
-        let news =
-            self.with_inner(|known| known.is_held && !std::mem::replace(&mut known.is_lost, true));
-        if news {
+        let changed =
+            self.with_inner(|state| state.is_held && !std::mem::replace(&mut state.is_lost, true));
+        if changed {
             emit_event(ClientEventKind::LockLost);
         }
     }
 
-    /// Notes whether the client is in touch with the service, and says so if that is new.
-    pub fn set_disconnected(&self, in_doubt: bool) {
-        let news = self.with_inner(|known| {
-            known.is_held && std::mem::replace(&mut known.is_disconnected, in_doubt) != in_doubt
+    /// Records the connection state of a client that holds the lock, and reports any change.
+    pub fn set_disconnected(&self, disconnected: bool) {
+        let changed = self.with_inner(|state| {
+            state.is_held
+                && std::mem::replace(&mut state.is_disconnected, disconnected) != disconnected
         });
-        if news {
-            emit_event(if in_doubt {
+        if changed {
+            emit_event(if disconnected {
                 ClientEventKind::Disconnected
             } else {
                 ClientEventKind::Reconnected
@@ -88,15 +90,16 @@ impl LeaseState {
         }
     }
 
-    /// Whether the client knows of nothing that speaks against its lock.
+    /// Returns whether the lease is valid as far as the client knows: it is not reported lost, and
+    /// the local deadline has not passed.
     pub fn is_valid(&self) -> bool {
-        self.with_inner(|known| {
-            !known.is_lost && known.local_deadline.is_some_and(|until| Timestamp::now() < until)
+        self.with_inner(|state| {
+            !state.is_lost && state.local_deadline.is_some_and(|until| Timestamp::now() < until)
         })
     }
 
-    /// Whether it was told that it has lost touch.
+    /// Returns whether the library has reported that it is disconnected from the service.
     pub fn is_disconnected(&self) -> bool {
-        self.with_inner(|known| known.is_disconnected)
+        self.with_inner(|state| state.is_disconnected)
     }
 }

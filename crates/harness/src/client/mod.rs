@@ -1,8 +1,9 @@
-//! A client, which is a process of its own: gets the lock, reads, works, writes, gives it back.
+//! The built-in client, which runs in its own process. It acquires the lock, reads, works, writes
+//! and releases the lock.
 //!
-//! Everything that goes through the lock service runs on one thread, as do the heartbeats. A client
-//! that does not renew does its work on that very thread, so that the heartbeats stop: that is the
-//! mistake that the model's `renew=off` stands for. One that renews works on a thread of its own.
+//! All calls to the lock service, including heartbeats, run on one thread. A client that does not
+//! renew also does its work on that thread, which blocks the heartbeats. This is the bug that the
+//! model's `renew=off` represents. A client that renews does its work on a separate thread.
 
 mod etcd;
 mod job;
@@ -18,15 +19,15 @@ use lease_state::{LeaseState, emit_event, wait_for_go_ahead};
 
 use crate::protocol::{ClientAbortReason, ClientConfig, ClientEventKind, ClientKind, Grant};
 
-/// How the attempt to get the lock ended.
+/// The result of trying to acquire the lock.
 enum AcquireOutcome {
     Acquired(Grant),
-    /// The session was over before the client had the lock.
+    /// The session expired before the client acquired the lock.
     SessionExpired,
 }
 
-/// The client's side of the protocol with the lock service.
-#[expect(clippy::large_enum_variant, reason = "there are only a few of them")]
+/// The client side of a lock service's protocol.
+#[expect(clippy::large_enum_variant, reason = "only a few instances exist")]
 enum Lock {
     Etcd(etcd::EtcdLock),
     ZooKeeper(zookeeper::ZooKeeperLock),
@@ -36,17 +37,17 @@ enum Lock {
 impl Lock {
     async fn connect(
         config: &ClientConfig,
-        number: usize,
-        standing: Arc<LeaseState>,
+        index: usize,
+        lease_state: Arc<LeaseState>,
     ) -> Result<Lock> {
         Ok(match config.service {
             ClientKind::Etcd => {
-                Lock::Etcd(etcd::EtcdLock::connect(config, number, standing).await?)
+                Lock::Etcd(etcd::EtcdLock::connect(config, index, lease_state).await?)
             }
-            ClientKind::ZooKeeper => {
-                Lock::ZooKeeper(zookeeper::ZooKeeperLock::connect(config, number, standing).await?)
-            }
-            ClientKind::Redis => Lock::Redis(redis::RedisLock::connect(config, standing).await?),
+            ClientKind::ZooKeeper => Lock::ZooKeeper(
+                zookeeper::ZooKeeperLock::connect(config, index, lease_state).await?,
+            ),
+            ClientKind::Redis => Lock::Redis(redis::RedisLock::connect(config, lease_state).await?),
         })
     }
 
@@ -58,7 +59,7 @@ impl Lock {
         }
     }
 
-    /// Keeps the lease alive for as long as it is polled, and says so.
+    /// Renews the lease for as long as the future is polled, and reports each renewal.
     async fn keep_alive(&self) -> Result<()> {
         match self {
             Lock::Etcd(lock) => lock.keep_alive().await,
@@ -76,27 +77,27 @@ impl Lock {
     }
 }
 
-/// Carries out an order, which is given in JSON, as the client with this number, from 0 for A. This
-/// is all that a client's process does.
+/// Runs a client process. `config` is a [`ClientConfig`] in JSON, and `index` identifies the client
+/// (0 for A).
 ///
 /// # Errors
 ///
-/// If the configuration cannot be read, or something fails that a client cannot deal with.
-pub fn run(config: &str, number: &str) -> Result<()> {
+/// Fails if an argument is invalid or the client hits an unrecoverable error.
+pub fn run(config: &str, index: &str) -> Result<()> {
     let config: ClientConfig =
-        serde_json::from_str(config).context("the configuration cannot be read")?;
-    let number: usize = number.parse().context("clients have numbers")?;
+        serde_json::from_str(config).context("invalid client configuration")?;
+    let index: usize = index.parse().context("invalid client index")?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
-    let result = runtime.block_on(run_client(config, number));
-    // The run does not wait for what the libraries still do in the background.
+    let result = runtime.block_on(run_client(config, index));
+    // Do not wait for the libraries' background tasks.
     runtime.shutdown_background();
     result
 }
 
-async fn run_client(config: ClientConfig, number: usize) -> Result<()> {
-    let standing = Arc::new(LeaseState::default());
-    let job = Job::connect(config.clone(), number, standing.clone())?;
-    let mut lock = Lock::connect(&config, number, standing).await?;
+async fn run_client(config: ClientConfig, index: usize) -> Result<()> {
+    let lease_state = Arc::new(LeaseState::default());
+    let job = Job::connect(config.clone(), index, lease_state.clone())?;
+    let mut lock = Lock::connect(&config, index, lease_state).await?;
     emit_event(ClientEventKind::Ready);
     tokio::task::spawn_blocking(wait_for_go_ahead).await??;
 
@@ -120,7 +121,8 @@ async fn run_client(config: ClientConfig, number: usize) -> Result<()> {
     Ok(())
 }
 
-/// Heartbeats that go on until they fail; the work goes on without them when the lease is lost.
+/// Renews the lease, and returns only on an error. If the lease is lost, this stays pending so that
+/// the work continues without renewals.
 async fn keep_alive_forever(lock: &Lock) -> Result<()> {
     lock.keep_alive().await?;
     std::future::pending().await

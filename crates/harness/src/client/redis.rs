@@ -1,5 +1,5 @@
-//! A lock of Redis: a key with a time to live on one server, or on a majority of several, as the
-//! documentation of Redis describes both.
+//! A Redis lock: a key with a TTL on one server, or on a majority of several (Redlock). Both follow
+//! the Redis documentation.
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -16,47 +16,48 @@ use super::lease_state::{LeaseState, emit_event};
 use crate::protocol::{ClientConfig, ClientEventKind, Grant};
 use crate::time::{Timestamp, sleep_until};
 
-/// Deletes a key if it still has this value.
+/// Deletes the key if it still has the given value.
 const RELEASE_SCRIPT: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
                        return redis.call('del', KEYS[1]) else return 0 end";
 
-/// Gives a key more time if it still has this value.
+/// Resets the key's TTL if it still has the given value.
 const EXTEND_SCRIPT: &str = "if redis.call('get', KEYS[1]) == ARGV[1] then \
                       return redis.call('pexpire', KEYS[1], ARGV[2]) else return 0 end";
 
-/// How long it may take to connect to a server.
+/// The timeout for connecting to a server.
 const CONNECT_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// The protocol of one client.
+/// The Redis lock protocol for one client.
 pub struct RedisLock {
     servers: Vec<Server>,
     config: ClientConfig,
     lease_state: Arc<LeaseState>,
 }
 
-/// One server, and the connection to it if there is one.
+/// A Redis server and the connection to it, if one is open.
 struct Server {
     address: SocketAddr,
     connection: Mutex<Option<MultiplexedConnection>>,
 }
 
 impl Server {
-    /// Waits at most `patience` for the answer. Connecting has a limit of its own: its round trips
-    /// would use up Redlock's 50 ms, and a server that has just restarted would count as silent.
-    async fn request(&self, command: &Cmd, patience: Duration) -> Result<Value> {
+    /// Sends a command, and waits up to `max_wait` for the reply. Connecting has a separate
+    /// timeout, because its round trips would use up Redlock's 50 ms and make a freshly restarted
+    /// server look unresponsive.
+    async fn request(&self, command: &Cmd, max_wait: Duration) -> Result<Value> {
         let open = self.connection.lock().unwrap_or_else(PoisonError::into_inner).clone();
         if let Some(mut connection) = open {
-            match timeout(patience, command.query_async(&mut connection)).await? {
+            match timeout(max_wait, command.query_async(&mut connection)).await? {
                 // The server has dropped the connection since it was last used.
                 Err(error) if error.is_unrecoverable_error() => self.set_connection(None),
-                answer => return Ok(answer?),
+                reply => return Ok(reply?),
             }
         }
         let client = redis::Client::open(format!("redis://{}", self.address))?;
         let mut connection =
             timeout(CONNECT_TIMEOUT, client.get_multiplexed_async_connection()).await??;
         self.set_connection(Some(connection.clone()));
-        Ok(timeout(patience, command.query_async(&mut connection)).await??)
+        Ok(timeout(max_wait, command.query_async(&mut connection)).await??)
     }
 
     fn set_connection(&self, connection: Option<MultiplexedConnection>) {
@@ -64,7 +65,7 @@ impl Server {
     }
 }
 
-/// The answers to a question that went to all servers.
+/// A summary of the replies to a command that was sent to all servers.
 struct BroadcastResult {
     sent_at: Timestamp,
     succeeded: usize,
@@ -72,7 +73,7 @@ struct BroadcastResult {
 }
 
 impl RedisLock {
-    /// Connects a client to all servers.
+    /// Connects to all servers.
     pub async fn connect(config: &ClientConfig, lease_state: Arc<LeaseState>) -> Result<RedisLock> {
         let server = |&address| Server { address, connection: Mutex::default() };
         let servers: Vec<Server> = config.servers.iter().map(server).collect();
@@ -80,7 +81,7 @@ impl RedisLock {
             server
                 .request(&redis::cmd("PING"), CONNECT_TIMEOUT)
                 .await
-                .context("Redis does not answer")?;
+                .context("Redis is not responding")?;
         }
         Ok(RedisLock { servers, config: config.clone(), lease_state })
     }
@@ -89,18 +90,19 @@ impl RedisLock {
         self.servers.len() / 2 + 1
     }
 
-    /// Asks all servers at once, and waits at most `patience` for each answer.
-    async fn broadcast(&self, command: &Cmd, patience: Duration) -> BroadcastResult {
+    /// Sends a command to all servers concurrently, and waits up to `max_wait` for each reply.
+    async fn broadcast(&self, command: &Cmd, max_wait: Duration) -> BroadcastResult {
         let sent_at = Timestamp::now();
-        let asked = self.servers.iter().map(|server| server.request(command, patience));
-        let answers = join_all(asked).await;
-        let replied = answers.iter().filter(|answer| answer.is_ok()).count();
-        let agreed =
-            answers.iter().filter(|answer| matches!(answer, Ok(Value::Okay | Value::Int(1))));
+        let requests = self.servers.iter().map(|server| server.request(command, max_wait));
+        let replies = join_all(requests).await;
+        let replied = replies.iter().filter(|reply| reply.is_ok()).count();
+        let successes =
+            replies.iter().filter(|reply| matches!(reply, Ok(Value::Okay | Value::Int(1))));
         BroadcastResult { sent_at, succeeded: agreed.count(), replied }
     }
 
-    /// How long a round takes at the most: a single server is asked again when it does not answer.
+    /// Returns the timeout for one round of requests: the retry timeout with a single server, or
+    /// Redlock's per-server timeout with several.
     fn request_timeout(&self) -> Duration {
         if self.servers.len() == 1 {
             self.config.request_timeout
@@ -109,12 +111,12 @@ impl RedisLock {
         }
     }
 
-    /// Until when a lock lasts that was asked for at `sent`.
+    /// Returns the local lease deadline for a request that was sent at `sent`.
     fn local_deadline(&self, sent: Timestamp) -> Timestamp {
         sent.after(self.config.lease.saturating_sub(self.config.drift_allowance))
     }
 
-    /// Asks for the lock until a majority of the servers give it.
+    /// Requests the lock, retrying until a majority of the servers grant it.
     pub async fn acquire(&mut self) -> Result<AcquireOutcome> {
         let mut set = redis::cmd("SET");
         set.arg(&self.config.lock).arg(&self.config.value).arg("NX");
@@ -129,16 +131,16 @@ impl RedisLock {
                     token: None,
                 }));
             }
-            // A server that did not answer may have stored the key all the same, and one that said
-            // yes has stored it, even if too late.
-            let unsure = round.replied < self.servers.len() || round.succeeded > 0;
-            let quarter = self.config.retry_delay.as_micros() as u64 / 4;
+            // A server that did not reply may still have stored the key, and a server that granted
+            // the lock has stored it even if the reply came too late.
+            let may_own_key = round.replied < self.servers.len() || round.succeeded > 0;
+            let max_jitter = self.config.retry_delay.as_micros() as u64 / 4;
             let retry_in =
-                self.config.retry_delay + Duration::from_micros(fastrand::u64(0..=quarter));
+                self.config.retry_delay + Duration::from_micros(fastrand::u64(0..=max_jitter));
             let (granted, replied) = (round.succeeded as u8, round.replied as u8);
             emit_event(ClientEventKind::Denied { granted, replied, retry_in });
             let retry_at = Timestamp::now().after(retry_in);
-            if self.servers.len() > 1 || unsure {
+            if self.servers.len() > 1 || may_own_key {
                 self.broadcast(&self.release_command(), self.request_timeout()).await;
             }
             sleep_until(retry_at).await;
@@ -146,7 +148,7 @@ impl RedisLock {
         }
     }
 
-    /// Extends the lock at every third of the lease, for as long as it is there.
+    /// Renews the lock every third of the lease until it is lost.
     pub async fn keep_alive(&self) -> Result<()> {
         let mut extend = redis::cmd("EVAL");
         extend.arg(EXTEND_SCRIPT).arg(1).arg(&self.config.lock).arg(&self.config.value);
@@ -179,8 +181,8 @@ impl RedisLock {
         delete
     }
 
-    /// Deletes the keys. A single server is asked again until it has answered; of several, those
-    /// that do not answer keep the key until it ends by itself.
+    /// Deletes the keys. With a single server, retries until it replies. With several, a server
+    /// that does not reply keeps its key until the key expires.
     pub async fn release(&mut self) -> Result<()> {
         let deletion = self.release_command();
         loop {

@@ -1,4 +1,4 @@
-//! A lock of ZooKeeper: a session, and the lock recipe of the client library.
+//! A ZooKeeper lock, built on a session and the client library's lock recipe.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -12,25 +12,25 @@ use super::lease_state::LeaseState;
 use crate::protocol::{ClientConfig, Grant};
 use crate::time::{Timestamp, sleep_until};
 
-/// The protocol of one client.
+/// The ZooKeeper lock protocol for one client.
 pub struct ZooKeeperLock {
     client: Client,
-    /// What the name of the client's znode begins with.
+    /// The path prefix of the client's znode.
     prefix: String,
     session_timeout: Duration,
     request_timeout: Duration,
     lease_state: Arc<LeaseState>,
-    /// The client's own znode.
+    /// The path of the client's znode.
     znode: String,
-    /// When the last request was sent that was answered.
+    /// The send time of the last request that received a reply.
     last_acked_request: Timestamp,
 }
 
 impl ZooKeeperLock {
-    /// Connects a client, which gives it a session.
+    /// Connects to ZooKeeper, which creates a session.
     pub async fn connect(
         config: &ClientConfig,
-        number: usize,
+        client_index: usize,
         lease_state: Arc<LeaseState>,
     ) -> Result<ZooKeeperLock> {
         let servers: Vec<String> = config.servers.iter().map(ToString::to_string).collect();
@@ -38,11 +38,11 @@ impl ZooKeeperLock {
             .with_session_timeout(config.lease)
             .connect(&servers.join(","))
             .await
-            .context("ZooKeeper does not answer")?;
+            .context("ZooKeeper is not responding")?;
         let session_timeout = client.session_timeout();
         Ok(ZooKeeperLock {
             client,
-            prefix: format!("/{}/lock-{number}-", config.lock),
+            prefix: format!("/{}/lock-{client_index}-", config.lock),
             session_timeout,
             request_timeout: config.request_timeout,
             lease_state,
@@ -51,7 +51,7 @@ impl ZooKeeperLock {
         })
     }
 
-    /// Waits for the lock. The library sends heartbeats by itself.
+    /// Waits for the lock. The library sends heartbeats automatically.
     pub async fn acquire(&mut self) -> Result<AcquireOutcome> {
         let prefix = LockPrefix::new_custom(self.prefix.clone(), "lock-")?;
         let options = LockOptions::new(Acls::anyone_all());
@@ -60,10 +60,10 @@ impl ZooKeeperLock {
             Err(Error::SessionExpired | Error::RuntimeInconsistent | Error::Timeout) => {
                 return Ok(AcquireOutcome::SessionExpired);
             }
-            Err(error) => return Err(error).context("no lock was to be had"),
+            Err(error) => return Err(error).context("failed to acquire the lock"),
         };
         self.znode = held.lock_path().to_owned();
-        // The library deletes the znode when this is dropped; here that is done by `release`.
+        // Dropping the guard would delete the znode, but `release` does that explicitly.
         std::mem::forget(held);
         let (sent, stat) = loop {
             let sent = Timestamp::now();
@@ -71,7 +71,7 @@ impl ZooKeeperLock {
                 Ok(stat) => break (sent, stat),
                 Err(Error::ConnectionLoss) => sleep(self.request_timeout).await,
                 Err(Error::SessionExpired) => return Ok(AcquireOutcome::SessionExpired),
-                Err(error) => return Err(error).context("the lock cannot be looked at"),
+                Err(error) => return Err(error).context("failed to stat the lock's znode"),
             }
         };
         let Some(stat) = stat else {
@@ -83,13 +83,13 @@ impl ZooKeeperLock {
         Ok(AcquireOutcome::Acquired(Grant { lease: self.session_timeout, token }))
     }
 
-    /// Sends signs of life at every third of the timeout, and says what the library finds out.
+    /// Sends a heartbeat every third of the session timeout, and reports session state changes.
     pub async fn keep_alive(&self) -> Result<()> {
         tokio::join!(self.watch_session(), self.send_heartbeats());
         Ok(())
     }
 
-    /// Notes what the library says about the session.
+    /// Copies the library's session state into the lease state.
     async fn watch_session(&self) {
         let mut states = self.client.state_watcher();
         let mut state = states.state();
@@ -108,8 +108,8 @@ impl ZooKeeperLock {
         }
     }
 
-    /// The library's own heartbeats come when there is nothing else to send, and it does not say
-    /// when. These are visible, so that it is known until when the client may rely on its lock.
+    /// Sends explicit heartbeats. The library sends its own only when idle and does not report
+    /// them, so they cannot be used to compute the local lease deadline.
     async fn send_heartbeats(&self) {
         let mut next = self.last_acked_request.after(self.session_timeout / 3);
         loop {
@@ -129,7 +129,7 @@ impl ZooKeeperLock {
         }
     }
 
-    /// Deletes the client's znode, again and again until the service has heard of it.
+    /// Deletes the client's znode. Retries until the service confirms or the session ends.
     pub async fn release(&mut self) -> Result<()> {
         loop {
             match self.client.delete(&self.znode, None).await {

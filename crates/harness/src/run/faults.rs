@@ -1,4 +1,4 @@
-//! Carries out the faults of a run on real processes, links and servers.
+//! Injects a run's faults into the real processes, proxies and servers.
 
 use anyhow::{Result, bail};
 use locksim_model::{
@@ -17,22 +17,25 @@ impl Runner {
         self.log.fault_events.push((Timestamp::now(), actor, kind));
     }
 
-    /// The ways from a client to a server, or to all of them.
+    /// Returns a client's proxy to `server`, or all of its server proxies if `server` is `None`.
     fn proxies(&self, client: ClientId, server: Option<ServerId>) -> impl Iterator<Item = &Proxy> {
-        let of = self.participants.iter().filter(move |participant| participant.client == client);
-        of.flat_map(|participant| participant.server_proxies.iter().enumerate())
-            .filter(move |&(place, _)| server.is_none_or(|server| server.index() == place))
-            .map(|(_, link)| link)
+        let matching =
+            self.participants.iter().filter(move |participant| participant.client == client);
+        matching
+            .flat_map(|participant| participant.server_proxies.iter().enumerate())
+            .filter(move |&(index, _)| server.is_none_or(|server| server.index() == index))
+            .map(|(_, proxy)| proxy)
     }
 
-    /// Begins or ends an outage. Redis runs on behind cut links, so that a witness sees its keys end.
+    /// Begins or ends an outage. Redis keeps running behind partitioned proxies, so that the probe
+    /// can see its keys expire.
     async fn set_outage(&mut self, is_down: bool) -> Result<()> {
-        let what = if is_down {
+        let kind = if is_down {
             EventKind::OutageBegan { mode: OutageMode::Hang }
         } else {
             EventKind::OutageEnded
         };
-        self.log_fault_event(Node::Server(ServerId::FIRST), what);
+        self.log_fault_event(Node::Server(ServerId::FIRST), kind);
         match &*self.servers.lock().await {
             Servers::Etcd(etcd) => etcd.set_followers_paused(is_down)?,
             Servers::Redis(_) => self
@@ -40,21 +43,23 @@ impl Runner {
                 .iter()
                 .flat_map(|it| &it.server_proxies)
                 .for_each(if is_down { Proxy::partition } else { Proxy::heal }),
-            Servers::ZooKeeper(_) => bail!("only etcd and Redis can have an outage"),
+            Servers::ZooKeeper(_) => bail!("outages are supported only for etcd and Redis"),
         }
         Ok(())
     }
 
-    /// Begins a fault.
+    /// Injects a fault, and schedules its end if it has a duration.
     pub(super) async fn begin_fault(&mut self, fault: Fault) -> Result<()> {
-        // A server may not be as it was afterwards.
+        // The fault may change a server's state, so let the observer record the current state
+        // first.
         if fault.target.client().is_none() {
             self.observer.catch_up().await?;
         }
-        let (lasts, amount) = (fault.extent.duration(), fault.extent.amount().unwrap_or_default());
+        let (duration, amount) =
+            (fault.extent.duration(), fault.extent.amount().unwrap_or_default());
         match (fault.kind, fault.target) {
             (FaultKind::Pause, Target::Client(client)) => {
-                // Nothing happens to a client that is done, as in the model.
+                // As in the model, a fault has no effect on a client that has finished.
                 let Some(participant) =
                     self.participant(client).filter(|participant| !participant.exited)
                 else {
@@ -87,7 +92,7 @@ impl Runner {
                 self.proxies(client, server).for_each(Proxy::partition);
                 self.log_fault_event(
                     Node::Client(client),
-                    EventKind::Partitioned { server, duration: lasts },
+                    EventKind::Partitioned { server, duration },
                 );
             }
             (FaultKind::ClockJump, Target::Server(server)) => {
@@ -98,7 +103,7 @@ impl Runner {
                 self.servers.lock().await.jump_clock(server, to_std(amount))?;
             }
             (FaultKind::Hang, Target::Client(client))
-                if lasts.is_some() && fault.start == Start::at_anchor(client, Anchor::Work) =>
+                if duration.is_some() && fault.start == Start::at_anchor(client, Anchor::Work) =>
             {
                 if let Some(participant) = self.participant(client) {
                     participant.is_hung = true;
@@ -112,13 +117,13 @@ impl Runner {
             (FaultKind::Restart, Target::Server(server)) => {
                 self.log_fault_event(
                     Node::Server(server),
-                    EventKind::ServerDown { downtime: lasts },
+                    EventKind::ServerDown { downtime: duration },
                 );
                 self.servers.lock().await.stop(server)?;
             }
             (FaultKind::Failover, _) => {
-                let first = Node::Server(ServerId::FIRST);
-                let what = match self.resolved.setup().profile().protocol {
+                let first_server = Node::Server(ServerId::FIRST);
+                let kind = match self.resolved.setup().profile().protocol {
                     Protocol::Keys(rules) => EventKind::ReplicaPromoted {
                         lag: rules.replication_lag.unwrap_or_default(),
                     },
@@ -126,33 +131,34 @@ impl Runner {
                         EventKind::LeaderLost
                     }
                 };
-                self.log_fault_event(first, what);
-                let elsewhere = self.servers.lock().await.fail_over().await?;
-                if let Some(address) = elsewhere {
-                    for link in
+                self.log_fault_event(first_server, kind);
+                let new_primary = self.servers.lock().await.fail_over().await?;
+                if let Some(address) = new_primary {
+                    for proxy in
                         self.participants.iter().flat_map(|participant| &participant.server_proxies)
                     {
-                        link.redirect(address);
+                        proxy.redirect(address);
                     }
                     self.observer.redirect(address);
                 }
             }
             _ => bail!(
-                "real servers cannot have this fault: {}. Only writes can be delayed, only the clocks \
-                 of servers can be set, and a hang needs the start `work` and a length",
+                "unsupported fault on real servers: {}. Only writes can be delayed, only server \
+                 clocks can jump, and a hang must start at `work` and have a duration",
                 faults::print(&[fault].into())
             ),
         }
-        if let Some(length) = lasts {
-            // A fault from the beginning was prepared before the run, but its length counts from
-            // the start.
+        if let Some(duration) = duration {
+            // A fault at time zero is injected before the run begins, but its duration counts from
+            // the start of the run.
             let begin = Timestamp::now().max(self.log.start);
-            self.event_queue.push((begin.after(to_std(length)), ScheduledAction::EndFault(fault)));
+            self.event_queue
+                .push((begin.after(to_std(duration)), ScheduledAction::EndFault(fault)));
         }
         Ok(())
     }
 
-    /// Ends a fault that lasts for a while.
+    /// Ends a fault whose duration has elapsed.
     pub(super) async fn end_fault(&mut self, fault: Fault) -> Result<()> {
         match (fault.kind, fault.target) {
             (FaultKind::Pause, Target::Client(client)) => {
@@ -179,7 +185,7 @@ impl Runner {
                 }
             }
             (FaultKind::Outage, _) => self.set_outage(false).await?,
-            _ => bail!("{fault:?} cannot have begun"),
+            _ => bail!("cannot end {fault:?}, which was never injected"),
         }
         Ok(())
     }

@@ -1,73 +1,77 @@
-//! Who holds the lock according to the service, worked out from what the witnesses have seen.
+//! Infers who holds the lock according to the service from the probes' observations.
 
 use locksim_model::{ClientId, Event, EventKind, LockEndReason, LockValue, Node, ServerId, Token};
 
 use crate::servers::LockEntry;
 use crate::time::Timestamp;
 
-/// What a witness has seen at a server.
+/// A snapshot of the lock's state on one server.
 #[derive(Clone, Debug)]
 pub struct Observation {
-    /// When it was seen.
+    /// The time of the observation.
     pub at: Timestamp,
-    /// At which server; the first stands for a service that acts as one.
+    /// The observed server. A replicated service is represented by its first server.
     pub server: ServerId,
-    /// The places in the queue there, or the keys.
+    /// The queue entries or keys on the server.
     pub entries: Vec<LockEntry>,
 }
 
-/// How to tell from the servers who has the lock.
+/// The rule that determines the lock holder from the servers' state.
 #[derive(Clone, Copy, Debug)]
 pub enum HolderRule {
-    /// It is the first in the queue.
+    /// The holder is the first client in the queue.
     FirstInQueue,
-    /// It is the client that has keys on a majority of the servers.
+    /// The holder is the client that has keys on a majority of the servers.
     KeyMajority {
-        /// How many servers make a majority.
+        /// The number of servers that form a majority.
         majority: usize,
-        /// How many there are.
+        /// The total number of servers.
         servers: u8,
     },
 }
 
-/// What else the events of the service depend on.
+/// The facts about a run that are needed to interpret the observations.
 pub struct RunContext<'a> {
-    /// When the run began.
+    /// The start time of the run.
     pub start: Timestamp,
-    /// The token of each client that got the lock.
+    /// Returns the token of a client that acquired the lock.
     pub token_of: &'a dyn Fn(ClientId) -> Option<Token>,
-    /// When each client has begun to give the lock back.
+    /// Returns the time at which a client began to release the lock.
     pub released_at: &'a dyn Fn(ClientId) -> Option<Timestamp>,
-    /// When servers have lost what they knew.
+    /// The servers that lost their state, and the time of each loss.
     pub data_losses: &'a [(ServerId, Timestamp)],
 }
 
-/// The events of the service.
-pub fn infer_events(rule: HolderRule, sights: &[Observation], known: &RunContext) -> Vec<Event> {
+/// Returns the service-side events that the observations imply.
+pub fn infer_events(
+    rule: HolderRule,
+    observations: &[Observation],
+    context: &RunContext,
+) -> Vec<Event> {
     let mut events = Vec::new();
     let servers = match rule {
         HolderRule::FirstInQueue => 1,
         HolderRule::KeyMajority { servers, .. } => servers,
     };
-    let mut present: Vec<Vec<LockEntry>> = vec![Vec::new(); usize::from(servers)];
+    let mut current: Vec<Vec<LockEntry>> = vec![Vec::new(); usize::from(servers)];
     let mut holder: Option<ClientId> = None;
-    for sight in sights {
-        let Some(place) = present.get_mut(sight.server.index()) else {
+    for observation in observations {
+        let Some(entries) = current.get_mut(observation.server.index()) else {
             continue;
         };
-        let before = std::mem::replace(place, sight.entries.clone());
-        let mut tell = |kind| {
-            let at = sight.at.to_run_time(known.start);
-            events.push(Event { at, actor: Node::Server(sight.server), attempt: None, kind });
+        let before = std::mem::replace(entries, observation.entries.clone());
+        let mut emit = |kind| {
+            let at = observation.at.to_run_time(context.start);
+            events.push(Event { at, actor: Node::Server(observation.server), attempt: None, kind });
         };
-        let why = |client| {
-            let after = |stamp: Timestamp| stamp <= sight.at;
-            if (known.released_at)(client).is_some_and(after) {
+        let end_reason = |client| {
+            let has_passed = |time: Timestamp| time <= observation.at;
+            if (context.released_at)(client).is_some_and(has_passed) {
                 LockEndReason::Released
-            } else if known
+            } else if context
                 .data_losses
                 .iter()
-                .any(|&(server, at)| server == sight.server && after(at))
+                .any(|&(server, at)| server == observation.server && has_passed(at))
             {
                 LockEndReason::StateLost
             } else {
@@ -75,36 +79,39 @@ pub fn infer_events(rule: HolderRule, sights: &[Observation], known: &RunContext
             }
         };
         if servers > 1 {
-            for LockEntry { client, .. } in before.iter().filter(|old| !sight.entries.contains(old))
+            for LockEntry { client, .. } in
+                before.iter().filter(|old| !observation.entries.contains(old))
             {
-                tell(EventKind::KeyRemoved { client: *client, reason: why(*client) });
+                emit(EventKind::KeyRemoved { client: *client, reason: end_reason(*client) });
             }
-            for LockEntry { client, .. } in sight.entries.iter().filter(|new| !before.contains(new))
+            for LockEntry { client, .. } in
+                observation.entries.iter().filter(|new| !before.contains(new))
             {
                 let value = LockValue::new(0, *client);
-                tell(EventKind::KeySet { client: *client, value });
+                emit(EventKind::KeySet { client: *client, value });
             }
         }
-        let now = match rule {
-            HolderRule::FirstInQueue => present[0].iter().min().map(|entry| entry.client),
+        let new_holder = match rule {
+            HolderRule::FirstInQueue => current[0].iter().min().map(|entry| entry.client),
             HolderRule::KeyMajority { majority, .. } => {
                 ClientId::first(ClientId::MAX).find(|&client| {
-                    let has =
-                        |place: &&Vec<LockEntry>| place.iter().any(|entry| entry.client == client);
-                    present.iter().filter(has).count() >= majority
+                    let has_key = |entries: &&Vec<LockEntry>| {
+                        entries.iter().any(|entry| entry.client == client)
+                    };
+                    current.iter().filter(has_key).count() >= majority
                 })
             }
         };
-        if now == holder {
+        if new_holder == holder {
             continue;
         }
         if let Some(client) = holder {
-            tell(EventKind::LockEnded { client, reason: why(client) });
+            emit(EventKind::LockEnded { client, reason: end_reason(client) });
         }
-        if let Some(client) = now {
-            tell(EventKind::Granted { client, token: (known.token_of)(client) });
+        if let Some(client) = new_holder {
+            emit(EventKind::Granted { client, token: (context.token_of)(client) });
         }
-        holder = now;
+        holder = new_holder;
     }
     events
 }
@@ -113,14 +120,17 @@ pub fn infer_events(rule: HolderRule, sights: &[Observation], known: &RunContext
 mod tests {
     use super::*;
 
-    /// The events after these sights, each of which is of one server.
-    fn inferred_events(rule: HolderRule, seen: &[(usize, &[(ClientId, u64)])]) -> Vec<EventKind> {
+    /// Returns the events inferred from a sequence of (server index, entries) snapshots.
+    fn inferred_events(
+        rule: HolderRule,
+        snapshots: &[(usize, &[(ClientId, u64)])],
+    ) -> Vec<EventKind> {
         let start = Timestamp::now();
-        let sights: Vec<Observation> = seen
+        let observations: Vec<Observation> = snapshots
             .iter()
             .map(|&(server, entries)| Observation {
                 at: start,
-                server: ServerId::first(5).nth(server).expect("a server"),
+                server: ServerId::first(5).nth(server).expect("server index should be below 5"),
                 entries: entries
                     .iter()
                     .map(|&(client, position)| LockEntry { position, client })
@@ -128,9 +138,9 @@ mod tests {
             })
             .collect();
         let (tokens, released) = (|_| None, |_| None);
-        let known =
+        let context =
             RunContext { start, token_of: &tokens, released_at: &released, data_losses: &[] };
-        infer_events(rule, &sights, &known).into_iter().map(|event| event.kind).collect()
+        infer_events(rule, &observations, &context).into_iter().map(|event| event.kind).collect()
     }
 
     fn granted(client: ClientId) -> EventKind {
@@ -145,20 +155,20 @@ mod tests {
     const B: ClientId = ClientId::B;
 
     #[test]
-    fn the_first_in_the_queue_holds_the_lock() {
-        let seen: [(usize, &[_]); 4] =
+    fn first_in_queue_holds_lock() {
+        let snapshots: [(usize, &[_]); 4] =
             [(0, &[(A, 7)]), (0, &[(B, 8), (A, 7)]), (0, &[(B, 8)]), (0, &[])];
-        let wanted = [granted(A), expired(A), granted(B), expired(B)];
-        assert_eq!(inferred_events(HolderRule::FirstInQueue, &seen), wanted);
+        let expected = [granted(A), expired(A), granted(B), expired(B)];
+        assert_eq!(inferred_events(HolderRule::FirstInQueue, &snapshots), expected);
     }
 
     #[test]
-    fn a_client_with_a_majority_holds_the_lock_until_one_server_too_many_forgets() {
+    fn client_holds_lock_until_it_loses_majority() {
         let rule = HolderRule::KeyMajority { majority: 2, servers: 3 };
-        let seen: [(usize, &[_]); 4] =
+        let snapshots: [(usize, &[_]); 4] =
             [(0, &[(A, 0)]), (1, &[(A, 0)]), (1, &[(B, 0)]), (2, &[(B, 0)])];
-        let told = inferred_events(rule, &seen);
-        let lock: Vec<&EventKind> = told
+        let events = inferred_events(rule, &snapshots);
+        let lock: Vec<&EventKind> = events
             .iter()
             .filter(|kind| matches!(kind, EventKind::Granted { .. } | EventKind::LockEnded { .. }))
             .collect();

@@ -1,4 +1,5 @@
-//! What was seen of a run, put into the words of the model, so that the same judge can judge it.
+//! Converts the observations of a real run into a model trace, so that the same code computes the
+//! outcome of both.
 
 use locksim_model::{
     AbortPolicy, AbortReason, ClientId, Event, EventKind, LockValue, Node, Outcome, Period,
@@ -11,27 +12,27 @@ use crate::protocol::{ClientAbortReason, ClientEvent, ClientEventKind, Grant};
 use crate::storage::{ReceivedWrite, StorageRejection};
 use crate::time::Timestamp;
 
-/// Everything that was seen of a run.
+/// Everything that was recorded during a run.
 pub struct RunLog {
-    /// When the run began.
+    /// The start time of the run.
     pub start: Timestamp,
-    /// What the clients said.
+    /// The events that the clients reported.
     pub client_events: Vec<(ClientId, ClientEvent)>,
-    /// What became of the writes.
+    /// The writes that storage received, with their results.
     pub received_writes: Vec<ReceivedWrite>,
-    /// What the witnesses saw.
+    /// The lock states that the probes observed.
     pub observations: Vec<Observation>,
-    /// What the harness did.
+    /// The faults that the harness injected and ended.
     pub fault_events: Vec<(Timestamp, Node, EventKind)>,
 }
 
 impl RunLog {
-    /// The run as the model would tell it.
+    /// Converts the log into a model trace.
     pub fn trace(&self, resolved: Resolved) -> Trace {
         let mut events = self.convert_client_events(&resolved);
         events.extend(self.local_expiry_events());
         events.extend(
-            self.received_writes.iter().map(|arrival| self.write_event(arrival, &resolved)),
+            self.received_writes.iter().map(|received| self.write_event(received, &resolved)),
         );
         events
             .extend(self.fault_events.iter().map(|&(at, actor, kind)| self.event(at, actor, kind)));
@@ -42,21 +43,24 @@ impl RunLog {
         Trace { setup: *resolved.setup(), events, end, outcome }
     }
 
-    /// The fencing token of each client that got the lock.
+    /// Returns the client's fencing token, if it acquired the lock with one.
     pub fn token(&self, client: ClientId) -> Option<u64> {
         self.grant(client).and_then(|grant| grant.token)
     }
 
-    /// The lease and the token with which a client got the lock, if it did.
+    /// Returns the client's lease and token, if it acquired the lock.
     pub fn grant(&self, client: ClientId) -> Option<Grant> {
-        self.events_of(client).find_map(|said| match said.kind {
+        self.events_of(client).find_map(|event| match event.kind {
             ClientEventKind::Acquired { grant, .. } => Some(grant),
             _ => None,
         })
     }
 
     fn events_of(&self, client: ClientId) -> impl Iterator<Item = &ClientEvent> {
-        self.client_events.iter().filter(move |(who, _)| *who == client).map(|(_, said)| said)
+        self.client_events
+            .iter()
+            .filter(move |(sender, _)| *sender == client)
+            .map(|(_, event)| event)
     }
 
     fn event(&self, at: Timestamp, actor: Node, kind: EventKind) -> Event {
@@ -64,10 +68,10 @@ impl RunLog {
     }
 
     fn convert_client_events(&self, resolved: &Resolved) -> Vec<Event> {
-        let told = |&(client, ref said): &(ClientId, ClientEvent)| {
+        let convert = |&(client, ref event): &(ClientId, ClientEvent)| {
             let token = self.token(client).map(Token::from);
             let value = Some(LockValue::new(0, client));
-            let kind = match said.kind {
+            let kind = match event.kind {
                 ClientEventKind::Ready | ClientEventKind::AboutToWrite => return None,
                 ClientEventKind::Requested => EventKind::LockRequested,
                 ClientEventKind::Denied { granted, replied, retry_in } => {
@@ -111,36 +115,41 @@ impl RunLog {
                 ClientEventKind::Releasing => EventKind::Releasing,
                 ClientEventKind::Finished => EventKind::Finished,
             };
-            Some(self.event(said.at, Node::Client(client), kind))
+            Some(self.event(event.at, Node::Client(client), kind))
         };
-        self.client_events.iter().filter_map(told).collect()
+        self.client_events.iter().filter_map(convert).collect()
     }
 
-    /// Who wrote the value of a version.
+    /// Returns the client that wrote the given version.
     fn writer_of(&self, version: u64) -> Option<ClientId> {
-        let wrote = |arrival: &&ReceivedWrite| arrival.result == Ok(version);
-        self.received_writes.iter().find(wrote).map(|arrival| arrival.client)
+        let wrote = |received: &&ReceivedWrite| received.result == Ok(version);
+        self.received_writes.iter().find(wrote).map(|received| received.client)
     }
 
     fn base_version(&self, client: ClientId) -> Version {
-        let read = self.events_of(client).find_map(|said| match said.kind {
+        let read = self.events_of(client).find_map(|event| match event.kind {
             ClientEventKind::Read { version } => Some(version),
             _ => None,
         });
         Version::from(read.unwrap_or_default())
     }
 
-    /// No client says that its promise is over, so it follows from the times that they have named.
+    /// Derives the local lease expiries, which clients do not report, from the deadlines that they
+    /// do report.
     fn local_expiry_events(&self) -> Vec<Event> {
-        let mut ends = Vec::new();
+        let mut expiries = Vec::new();
         for client in ClientId::first(ClientId::MAX) {
             let mut until: Option<Timestamp> = None;
-            for said in self.events_of(client) {
-                if let Some(over) = until.filter(|&over| over <= said.at) {
-                    ends.push(self.event(over, Node::Client(client), EventKind::LocalLeaseExpired));
+            for event in self.events_of(client) {
+                if let Some(deadline) = until.filter(|&deadline| deadline <= event.at) {
+                    expiries.push(self.event(
+                        deadline,
+                        Node::Client(client),
+                        EventKind::LocalLeaseExpired,
+                    ));
                     until = None;
                 }
-                match said.kind {
+                match event.kind {
                     ClientEventKind::Acquired { until: end, .. }
                     | ClientEventKind::Extended { until: end } => {
                         until = Some(end);
@@ -149,16 +158,20 @@ impl RunLog {
                     _ => {}
                 }
             }
-            // Nothing more is heard of a client that has died.
-            if let Some(over) = until {
-                ends.push(self.event(over, Node::Client(client), EventKind::LocalLeaseExpired));
+            // A crashed client reports nothing further, so its last deadline expires.
+            if let Some(deadline) = until {
+                expiries.push(self.event(
+                    deadline,
+                    Node::Client(client),
+                    EventKind::LocalLeaseExpired,
+                ));
             }
         }
-        ends
+        expiries
     }
 
-    fn write_event(&self, arrival: &ReceivedWrite, resolved: &Resolved) -> Event {
-        let ReceivedWrite { at, write, client, result } = arrival;
+    fn write_event(&self, received: &ReceivedWrite, resolved: &Resolved) -> Event {
+        let ReceivedWrite { at, write, client, result } = received;
         let write = Write {
             client: *client,
             period: (resolved.setup().workload.kind() == WorkloadKind::Cron)
@@ -170,9 +183,9 @@ impl RunLog {
         };
         let kind = match result {
             Ok(version) => EventKind::WriteAccepted { write, version: Version::from(*version) },
-            Err(why) => EventKind::WriteRejected {
+            Err(rejection) => EventKind::WriteRejected {
                 write,
-                reason: match why {
+                reason: match rejection {
                     StorageRejection::StaleToken(highest) => {
                         RejectReason::StaleToken { highest: Token::from(*highest) }
                     }
@@ -199,7 +212,7 @@ impl RunLog {
                 HolderRule::FirstInQueue
             }
         };
-        let forgot: Vec<(ServerId, Timestamp)> = self
+        let data_losses: Vec<(ServerId, Timestamp)> = self
             .fault_events
             .iter()
             .filter_map(|&(at, actor, kind)| match (actor, kind) {
@@ -210,34 +223,34 @@ impl RunLog {
                 _ => None,
             })
             .collect();
-        let known = RunContext {
+        let context = RunContext {
             start: self.start,
             token_of: &|client| self.token(client).map(Token::from),
             released_at: &|client| {
-                let released = |said: &&ClientEvent| said.kind == ClientEventKind::Releasing;
-                self.events_of(client).find(released).map(|said| said.at)
+                let released = |event: &&ClientEvent| event.kind == ClientEventKind::Releasing;
+                self.events_of(client).find(released).map(|event| event.at)
             },
-            data_losses: &forgot,
+            data_losses: &data_losses,
         };
-        ground_truth::infer_events(rule, &self.observations, &known)
+        ground_truth::infer_events(rule, &self.observations, &context)
     }
 
     fn run_end(&self, at: Time, resolved: &Resolved) -> RunEnd {
         let mut end = RunEnd { at, guarantee: resolved.setup().guarantee(), ..RunEnd::default() };
         for client in resolved.setup().client_ids() {
-            let dead = self.fault_events.iter().any(|&(_, actor, kind)| {
+            let crashed = self.fault_events.iter().any(|&(_, actor, kind)| {
                 actor == Node::Client(client) && kind == EventKind::Crashed
             });
-            let said = |is: fn(&ClientEventKind) -> bool| {
-                self.events_of(client).any(|said| is(&said.kind))
+            let reported = |predicate: fn(&ClientEventKind) -> bool| {
+                self.events_of(client).any(|event| predicate(&event.kind))
             };
-            let over = said(|what| {
-                matches!(what, ClientEventKind::Finished | ClientEventKind::Aborted { .. })
+            let finished = reported(|kind| {
+                matches!(kind, ClientEventKind::Finished | ClientEventKind::Aborted { .. })
             });
-            if dead || over {
+            if crashed || finished {
                 continue;
             }
-            if said(|what| matches!(what, ClientEventKind::Acquired { .. })) {
+            if reported(|kind| matches!(kind, ClientEventKind::Acquired { .. })) {
                 end.unfinished.push(client);
             } else {
                 end.waiting.push(client);

@@ -1,6 +1,6 @@
-//! One run of a link with real servers and real processes.
+//! Executes one query with real servers and real client processes.
 //!
-//! It follows the same list of faults as the model, and its result is a trace like the model's.
+//! A real run injects the same faults as the model, and produces a trace in the same format.
 
 mod faults;
 mod ground_truth;
@@ -34,46 +34,46 @@ use crate::servers::Servers;
 use crate::storage::Storage;
 use crate::time::{Timestamp, sleep_until, to_std};
 
-/// How much longer than planned the last write may take to arrive.
+/// The time to wait for in-flight writes, in addition to the longest fault.
 const WRITE_GRACE_PERIOD: Duration = Duration::from_millis(250);
 
-/// How long a client may take to get ready.
+/// The time that clients have to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// How much longer than in the model a run may take before it is given up.
+/// The time by which a run may exceed the model's duration before it is aborted.
 const RUN_GRACE_PERIOD: Duration = Duration::from_secs(30);
 
-/// Servers that several runs can use.
+/// A handle to servers that several runs can share.
 pub type ServersHandle = Arc<tokio::sync::Mutex<Servers>>;
 
-/// What was seen of a run.
+/// The result of a real run.
 pub struct ObservedRun {
-    /// The run as the model would tell it.
+    /// The observed events as a model trace.
     pub trace: Trace,
-    /// The real fencing token of each client that got the lock, in the order in which they did.
+    /// The real fencing token of each client that acquired the lock, in order of acquisition.
     pub tokens: Vec<(ClientId, u64)>,
-    /// The lease that the service has granted to A.
+    /// The lease duration that the service granted to A.
     pub granted_lease: Option<Duration>,
-    /// How often the run was begun again because the machine stood still.
+    /// The number of times the run was retried because the machine stalled.
     pub stall_retries: u32,
 }
 
-/// If the machine stands still for longer than this during a run, the run shows nothing. A client
-/// of Redlock does not wait any longer for a server.
+/// The longest machine stall that does not invalidate a run. It equals Redlock's per-server
+/// timeout.
 const MAX_STALL: Duration = Duration::from_millis(50);
 
-/// How often a run is tried before the machine counts as too busy.
+/// The number of stalled attempts after which the machine is considered too busy.
 const MAX_ATTEMPTS: u32 = 5;
 
-/// Runs a link on real servers, under a name that no other run on these servers uses.
+/// Runs a query on real servers. No other run on those servers may use the name `lock`.
 ///
-/// If the machine stood still during a run, the run is repeated, on the servers that `servers`
-/// returns then. Only the clock decides that, and not the result of the run.
+/// If the machine stalls, the run is retried on the servers from a new call to `servers`. Retries
+/// depend only on the stall, never on the run's result.
 ///
 /// # Errors
 ///
-/// If something fails that is not a fault of the link, such as a client that does not get ready,
-/// or if the machine is too busy.
+/// Fails if the machine is too busy, or on any failure other than the query's own faults, such as a
+/// client that never becomes ready.
 pub async fn run(
     sandbox: &Sandbox,
     resolved: Resolved,
@@ -84,13 +84,13 @@ pub async fn run(
         let servers = servers().await?;
         let stalls = StallDetector::start();
         let observed = run_once(sandbox, &servers, resolved, &format!("{lock}-{attempt}")).await;
-        let still = stalls.longest_stall();
-        if still <= MAX_STALL {
+        let stall = stalls.longest_stall();
+        if stall <= MAX_STALL {
             return Ok(ObservedRun { stall_retries: attempt, ..observed? });
         }
-        println!("                  made again, since the machine stood still for {still:?}");
+        println!("                  retrying because the machine stalled for {stall:?}");
     }
-    bail!("the machine is too busy: it stood still during each of {MAX_ATTEMPTS} runs")
+    bail!("the machine is too busy: it stalled during all {MAX_ATTEMPTS} attempts")
 }
 
 async fn run_once(
@@ -99,38 +99,36 @@ async fn run_once(
     resolved: Resolved,
     lock: &str,
 ) -> Result<ObservedRun> {
-    let mut stage = Runner::prepare(sandbox, servers, resolved, lock).await?;
-    stage.execute().await?;
-    Ok(stage.into_observed())
+    let mut runner = Runner::prepare(sandbox, servers, resolved, lock).await?;
+    runner.execute().await?;
+    Ok(runner.into_observed())
 }
 
-/// Something that is due at a certain time.
+/// An action in the runner's event queue.
 #[derive(Clone, Copy, Debug)]
 enum ScheduledAction {
-    /// A client may ask for the lock.
+    /// Tells a client to request the lock.
     StartClient(ClientId),
-    /// A fault begins.
     BeginFault(Fault),
-    /// A fault ends.
     EndFault(Fault),
 }
 
-/// A client and its links to the servers and the storage.
+/// A client process with its proxies to the lock servers and to storage.
 struct Participant {
     client: ClientId,
     process: ClientProcess,
     server_proxies: Vec<Proxy>,
     storage_proxy: Proxy,
-    /// How much longer than usual its next write takes.
+    /// Additional latency for the client's next write.
     next_write_delay: Duration,
-    /// Whether the process has ended.
+    /// Whether the process has exited.
     exited: bool,
     crashed: bool,
-    /// Whether its work is kept waiting. Its renewals run on another thread.
+    /// Whether the client's work is hung. Its renewals continue on another thread.
     is_hung: bool,
 }
 
-/// All that takes part in a run.
+/// The components and state of one run.
 struct Runner {
     resolved: Resolved,
     servers: ServersHandle,
@@ -138,7 +136,7 @@ struct Runner {
     storage: Storage,
     messages: mpsc::UnboundedReceiver<(ClientId, ClientMessage)>,
     event_queue: Vec<(Timestamp, ScheduledAction)>,
-    /// Faults that wait for a client to come to a point of its job.
+    /// Faults that start when a client reaches a given anchor in its job.
     pending_faults: Vec<Fault>,
     observer: LockObserver,
     log: RunLog,
@@ -151,15 +149,15 @@ impl Runner {
         resolved: Resolved,
         lock: &str,
     ) -> Result<Runner> {
-        if let Some(what) = unsupported::unsupported_setting(resolved) {
-            bail!("{what} cannot be run on real servers");
+        if let Some(setting) = unsupported::unsupported_setting(resolved) {
+            bail!("{setting} is not supported on real servers");
         }
         let service = ClientKind::of(resolved.setup().service.kind())
-            .context("the harness has no client of its own for this service")?;
+            .context("the harness has no built-in client for this service")?;
         let latency = to_std(resolved.setup().latency);
         let storage = Storage::start(sandbox.ip(), resolved.setup().check.kind()).await?;
-        let (to, messages) = mpsc::unbounded_channel();
-        let (addresses, witnesses) = {
+        let (sender, messages) = mpsc::unbounded_channel();
+        let (addresses, probes) = {
             let servers = servers.lock().await;
             (servers.addresses(), servers.probes(lock).await?)
         };
@@ -201,7 +199,7 @@ impl Runner {
                 ),
                 naive_release: keys.is_some_and(|it| it.release == ReleaseMode::Naive),
             };
-            let process = ClientProcess::start(sandbox, client, &config, to.clone())?;
+            let process = ClientProcess::start(sandbox, client, &config, sender.clone())?;
             let (server_proxies, storage_proxy) = (proxies, to_storage);
             let (next_write_delay, exited, crashed) = (Duration::ZERO, false, false);
             participants.push(Participant {
@@ -215,11 +213,13 @@ impl Runner {
                 is_hung: false,
             });
         }
-        // Only a crashed Redis loses its keys. During a failover, silence says nothing about them.
+        // Only a crashed Redis server loses its keys. A failed poll during a failover does not mean
+        // that the keys are gone.
         let crashes = |fault: &Fault| matches!(fault.kind, locksim_model::FaultKind::Restart);
-        let keep = matches!(resolved.setup().profile().protocol, Protocol::Sessions(_))
-            || !resolved.setup().faults.iter().any(crashes);
-        let mut stage = Runner {
+        let keep_last_on_error =
+            matches!(resolved.setup().profile().protocol, Protocol::Sessions(_))
+                || !resolved.setup().faults.iter().any(crashes);
+        let mut runner = Runner {
             resolved,
             servers: servers.clone(),
             participants,
@@ -227,7 +227,7 @@ impl Runner {
             messages,
             event_queue: Vec::new(),
             pending_faults: Vec::new(),
-            observer: LockObserver::start(witnesses, keep),
+            observer: LockObserver::start(probes, keep_last_on_error),
             log: RunLog {
                 start: Timestamp::now(),
                 client_events: Vec::new(),
@@ -236,10 +236,10 @@ impl Runner {
                 fault_events: Vec::new(),
             },
         };
-        timeout(READY_TIMEOUT, stage.wait_until_ready())
+        timeout(READY_TIMEOUT, runner.wait_until_ready())
             .await
-            .context("a client does not get ready")??;
-        Ok(stage)
+            .context("timed out waiting for the clients to become ready")??;
+        Ok(runner)
     }
 
     async fn wait_until_ready(&mut self) -> Result<()> {
@@ -250,31 +250,36 @@ impl Runner {
                     _,
                     ClientMessage::Event(ClientEvent { kind: ClientEventKind::Ready, .. }),
                 )) => ready += 1,
-                Some((client, ClientMessage::Exited(problem))) => {
-                    bail!("client {client} ended before the run: {}", problem.unwrap_or_default());
+                Some((client, ClientMessage::Exited(error))) => {
+                    bail!(
+                        "client {client} exited before the run started: {}",
+                        error.unwrap_or_default()
+                    );
                 }
-                Some((client, ClientMessage::Event(_))) => bail!("client {client} does not wait"),
-                None => bail!("the clients are gone"),
+                Some((client, ClientMessage::Event(_))) => {
+                    bail!("client {client} started too early")
+                }
+                None => bail!("all clients have exited"),
             }
         }
         Ok(())
     }
 
-    /// Plays the run to its end.
+    /// Drives the run to completion.
     async fn execute(&mut self) -> Result<()> {
         let start = self.start_time();
         self.log.start = start;
         for participant in &self.participants {
-            let asks = self.resolved.setup().clients[participant.client].start.since(Time::ZERO);
+            let offset = self.resolved.setup().clients[participant.client].start.since(Time::ZERO);
             self.event_queue.push((
-                start.after(to_std(asks)),
+                start.after(to_std(offset)),
                 ScheduledAction::StartClient(participant.client),
             ));
         }
         let faults = self.resolved.setup().faults;
         for &fault in faults.iter() {
             match fault.start {
-                // A fault from the beginning has to be there before the first client asks.
+                // A fault at time zero must be in place before the first lock request.
                 Start::At(at) if at.as_micros() == 0 => self.begin_fault(fault).await?,
                 Start::At(at) => {
                     let at = start.after(Duration::from_micros(at.as_micros()));
@@ -283,17 +288,18 @@ impl Runner {
                 Start::After { .. } => self.pending_faults.push(fault),
             }
         }
-        let length = Duration::from_micros(Trace::of(*self.resolved.setup()).end.as_micros());
-        let limit = start.after(length + RUN_GRACE_PERIOD);
+        let model_duration =
+            Duration::from_micros(Trace::of(*self.resolved.setup()).end.as_micros());
+        let limit = start.after(model_duration + RUN_GRACE_PERIOD);
         while !self.is_finished() {
             let next = self.event_queue.iter().map(|&(at, _)| at).min().unwrap_or(limit);
             tokio::select! {
-                heard = self.messages.recv() => {
-                    let (client, heard) = heard.context("the clients are gone")?;
-                    self.handle_message(client, heard).await?;
+                message = self.messages.recv() => {
+                    let (client, message) = message.context("all clients have exited")?;
+                    self.handle_message(client, message).await?;
                 }
                 () = sleep_until(next.min(limit)) => {
-                    ensure!(Timestamp::now() < limit, "the run does not end: {}", self.describe_unfinished());
+                    ensure!(Timestamp::now() < limit, "the run timed out: {}", self.describe_unfinished());
                     self.run_due_actions(next).await?;
                 }
             }
@@ -301,8 +307,9 @@ impl Runner {
         self.settle().await
     }
 
-    /// When the run begins. Where sessions end together, it begins at one of these times, as in the
-    /// model. They are multiples of the bucket on the clock that times the run.
+    /// Returns the start time for the run. If sessions expire in buckets, the run starts on a
+    /// bucket boundary, as in the model. The boundaries are multiples of the bucket size on the
+    /// monotonic clock.
     fn start_time(&self) -> Timestamp {
         let soon = Timestamp::now().after(Duration::from_millis(50));
         match self.resolved.setup().profile().protocol {
@@ -316,26 +323,26 @@ impl Runner {
         }
     }
 
-    /// Whether everybody is done or dead. A pause that is not over keeps its client from that.
+    /// Returns whether all clients have exited. A paused client cannot exit until it resumes.
     fn is_finished(&self) -> bool {
         self.participants.iter().all(|participant| participant.exited)
     }
 
-    /// Who is not done, and what each of them said last.
+    /// Lists the clients that are still running, each with its last event.
     fn describe_unfinished(&self) -> String {
-        let left =
+        let unfinished =
             self.participants.iter().filter(|participant| !participant.exited).map(|participant| {
-                let mut said = self.log.client_events.iter().rev();
-                let last = said.find(|(client, _)| *client == participant.client);
-                let last = last.map_or("nothing".into(), |(_, said)| format!("{:?}", said.kind));
-                format!("{} said {last} last", participant.client)
+                let mut events = self.log.client_events.iter().rev();
+                let last = events.find(|(client, _)| *client == participant.client);
+                let last = last.map_or("none".into(), |(_, event)| format!("{:?}", event.kind));
+                format!("client {} (last event: {last})", participant.client)
             });
-        left.collect::<Vec<String>>().join("; ")
+        unfinished.collect::<Vec<String>>().join("; ")
     }
 
-    /// Waits for what is still on its way, and for the witnesses to see the end of it.
+    /// Waits for in-flight writes to arrive and for the observer to see the final state.
     async fn settle(&mut self) -> Result<()> {
-        let sent = |said: &&(ClientId, ClientEvent)| said.1.kind == ClientEventKind::WriteSent;
+        let sent = |entry: &&(ClientId, ClientEvent)| entry.1.kind == ClientEventKind::WriteSent;
         let sent = self.log.client_events.iter().filter(sent).count();
         let longest = self.resolved.setup().faults.iter().map(|fault| fault.duration()).max();
         let limit =
@@ -344,7 +351,7 @@ impl Runner {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         self.observer.catch_up().await?;
-        // The run is over, so that it does not matter how long a server takes to tell the time.
+        // Verify clock jumps only now, when the time that it takes cannot affect the run.
         for (_, actor, kind) in &self.log.fault_events {
             if let (Node::Server(server), EventKind::ServerClockJumped { .. }) = (actor, kind) {
                 self.servers.lock().await.verify_clock_jump(*server).await?;
@@ -353,28 +360,28 @@ impl Runner {
         Ok(())
     }
 
-    async fn handle_message(&mut self, client: ClientId, heard: ClientMessage) -> Result<()> {
-        match heard {
-            ClientMessage::Exited(problem) => {
+    async fn handle_message(&mut self, client: ClientId, message: ClientMessage) -> Result<()> {
+        match message {
+            ClientMessage::Exited(error) => {
                 let Some(participant) = self.participant(client) else {
                     return Ok(());
                 };
                 participant.exited = true;
-                if let Some(problem) = problem.filter(|_| !participant.crashed) {
-                    bail!("client {client} failed: {problem}");
+                if let Some(error) = error.filter(|_| !participant.crashed) {
+                    bail!("client {client} failed: {error}");
                 }
             }
-            ClientMessage::Event(said) => {
-                let (at, what) = (said.at, said.kind.clone());
-                self.log.client_events.push((client, said));
-                if let Some(anchor) = anchor_of(&what) {
+            ClientMessage::Event(event) => {
+                let (at, kind) = (event.at, event.kind.clone());
+                self.log.client_events.push((client, event));
+                if let Some(anchor) = anchor_of(&kind) {
                     self.trigger_anchored_faults(client, anchor, at).await?;
                 }
-                if what.is_sync_point()
+                if kind.is_sync_point()
                     && let Some(participant) = self.participant(client)
                     && !participant.is_hung
                 {
-                    if what == ClientEventKind::AboutToWrite {
+                    if kind == ClientEventKind::AboutToWrite {
                         participant
                             .storage_proxy
                             .delay_next(std::mem::take(&mut participant.next_write_delay));
@@ -386,19 +393,19 @@ impl Runner {
         Ok(())
     }
 
-    /// A client has come to a point of its job. Faults that begin right there come before it may go
-    /// on.
+    /// Starts or schedules the faults tied to the anchor that a client has just reached. Faults
+    /// without an offset start before the client may continue.
     async fn trigger_anchored_faults(
         &mut self,
         client: ClientId,
         anchor: Anchor,
         at: Timestamp,
     ) -> Result<()> {
-        let mut rest = Vec::new();
+        let mut pending = Vec::new();
         for fault in std::mem::take(&mut self.pending_faults) {
             match fault.start {
-                Start::After { client: whose, anchor: point, offset }
-                    if (whose, point) == (client, anchor) =>
+                Start::After { client: fault_client, anchor: fault_anchor, offset }
+                    if (fault_client, fault_anchor) == (client, anchor) =>
                 {
                     if offset.is_zero() {
                         self.begin_fault(fault).await?;
@@ -407,21 +414,21 @@ impl Runner {
                             .push((at.after(to_std(offset)), ScheduledAction::BeginFault(fault)));
                     }
                 }
-                Start::After { .. } | Start::At(_) => rest.push(fault),
+                Start::After { .. } | Start::At(_) => pending.push(fault),
             }
         }
-        self.pending_faults = rest;
+        self.pending_faults = pending;
         Ok(())
     }
 
-    /// Does everything that is due by now.
+    /// Executes all actions that are due by `now`.
     async fn run_due_actions(&mut self, now: Timestamp) -> Result<()> {
         let (due, later) = std::mem::take(&mut self.event_queue)
             .into_iter()
             .partition::<Vec<_>, _>(|&(at, _)| at <= now);
         self.event_queue = later;
-        for (_, due) in due {
-            match due {
+        for (_, action) in due {
+            match action {
                 ScheduledAction::StartClient(client) => {
                     if let Some(participant) = self.participant(client) {
                         participant.process.send_go_ahead().await;
@@ -442,8 +449,8 @@ impl Runner {
         self.log.received_writes = self.storage.received_writes();
         self.log.observations = self.observer.observations();
         let mut tokens: Vec<(ClientId, u64)> = Vec::new();
-        for (client, said) in &self.log.client_events {
-            if let ClientEventKind::Acquired { grant, .. } = &said.kind {
+        for (client, event) in &self.log.client_events {
+            if let ClientEventKind::Acquired { grant, .. } = &event.kind {
                 tokens.extend(grant.token.map(|token| (*client, token)));
             }
         }
@@ -457,9 +464,9 @@ impl Runner {
     }
 }
 
-/// The point of its job to which a client has come.
-fn anchor_of(what: &ClientEventKind) -> Option<Anchor> {
-    match what {
+/// Returns the fault anchor that corresponds to a client event, if any.
+fn anchor_of(kind: &ClientEventKind) -> Option<Anchor> {
+    match kind {
         ClientEventKind::Acquired { .. } => Some(Anchor::Acquired),
         ClientEventKind::Read { .. } => Some(Anchor::Work),
         ClientEventKind::Checked { valid: true } => Some(Anchor::Checked),

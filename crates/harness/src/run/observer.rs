@@ -1,4 +1,4 @@
-//! Witnesses ask the servers of a lock all the time who has it.
+//! Continuously polls the lock servers to find out who holds the lock.
 
 use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -14,36 +14,35 @@ use super::ground_truth::Observation;
 use crate::servers::Probe;
 use crate::time::Timestamp;
 
-/// How often a witness looks. So it sees a change at most this long, and the time of an answer,
-/// after it has happened.
+/// The delay between polls. A probe sees a change within this interval plus the request latency.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// How long a service may need before it answers a witness again.
+/// The time that a service has to start replying to its probe again.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(15);
 
-/// How long a witness waits for an answer before it asks again.
+/// The time that a probe waits for a reply before retrying.
 const POLL_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// One witness at each server, or one for a service that acts as one.
+/// Runs one probe per server, or a single probe for a replicated service.
 pub struct LockObserver {
     observations: Arc<Mutex<Vec<Observation>>>,
-    /// The address at which they look, if that has changed.
+    /// The address that the probes have been redirected to, if any.
     address: watch::Sender<Option<SocketAddr>>,
-    /// How often each of them has seen something.
+    /// The number of polls that each probe has completed.
     poll_counts: Vec<watch::Receiver<u64>>,
     tasks: Vec<JoinHandle<()>>,
 }
 
 impl LockObserver {
-    /// Lets them begin. With `keep`, a server that does not answer counts as unchanged, and
-    /// otherwise as empty.
-    pub fn start(witnesses: Vec<Probe>, keep_last_on_error: bool) -> LockObserver {
+    /// Starts polling. A server that does not reply counts as unchanged if `keep_last_on_error` is
+    /// set, and as empty otherwise.
+    pub fn start(probes: Vec<Probe>, keep_last_on_error: bool) -> LockObserver {
         let observations = Arc::default();
         let address = watch::Sender::new(None);
         let (mut poll_counts, mut tasks) = (Vec::new(), Vec::new());
-        for (server, probe) in ServerId::first(ServerId::MAX).zip(witnesses) {
-            let (poll_count, counted) = watch::channel(0);
-            let watcher = ProbeTask {
+        for (server, probe) in ServerId::first(ServerId::MAX).zip(probes) {
+            let (poll_count, receiver) = watch::channel(0);
+            let task = ProbeTask {
                 probe,
                 server,
                 keep_last_on_error,
@@ -51,34 +50,34 @@ impl LockObserver {
                 address: address.subscribe(),
                 poll_count,
             };
-            poll_counts.push(counted);
-            tasks.push(tokio::spawn(watcher.run()));
+            poll_counts.push(receiver);
+            tasks.push(tokio::spawn(task.run()));
         }
         LockObserver { observations, address, poll_counts, tasks }
     }
 
-    /// Lets them look at another server from now on.
+    /// Points the probes at another server.
     pub fn redirect(&self, address: SocketAddr) {
         self.address.send_replace(Some(address));
     }
 
-    /// Waits until all of them have seen how things are now.
+    /// Waits until every probe has observed the current state.
     ///
     /// # Errors
     ///
-    /// If one of them sees nothing.
+    /// Fails if a probe gets no reply within the timeout.
     pub async fn catch_up(&mut self) -> Result<()> {
-        // The looks that are going on may have begun before.
-        let wanted: Vec<u64> = self.poll_counts.iter().map(|looks| *looks.borrow() + 2).collect();
-        for (looks, wanted) in self.poll_counts.iter_mut().zip(wanted) {
+        // Wait for two more polls, because the one in flight may have started before this call.
+        let targets: Vec<u64> = self.poll_counts.iter().map(|polls| *polls.borrow() + 2).collect();
+        for (polls, target) in self.poll_counts.iter_mut().zip(targets) {
             let caught_up =
-                timeout(CATCH_UP_TIMEOUT, looks.wait_for(|&count| count >= wanted)).await;
-            caught_up.context("the lock service tells nobody any more who holds the lock")??;
+                timeout(CATCH_UP_TIMEOUT, polls.wait_for(|&count| count >= target)).await;
+            caught_up.context("the lock service stopped responding to the observer")??;
         }
         Ok(())
     }
 
-    /// What they have seen so far.
+    /// Returns the observations so far.
     pub fn observations(&self) -> Vec<Observation> {
         self.observations.lock().unwrap_or_else(PoisonError::into_inner).clone()
     }
@@ -90,7 +89,7 @@ impl Drop for LockObserver {
     }
 }
 
-/// One witness at work.
+/// The background task that polls one probe.
 struct ProbeTask {
     probe: Probe,
     server: ServerId,
@@ -101,7 +100,7 @@ struct ProbeTask {
 }
 
 impl ProbeTask {
-    /// Notes whenever something has changed.
+    /// Polls forever, and records an observation whenever the lock's state changes.
     async fn run(mut self) {
         let mut last = Vec::new();
         loop {
@@ -110,14 +109,17 @@ impl ProbeTask {
             {
                 self.probe.redirect(address);
             }
-            let answer = timeout(POLL_TIMEOUT, self.probe.poll()).await.ok().flatten();
-            if let Some(mut entries) = answer.or_else(|| (!self.keep_last_on_error).then(Vec::new))
-            {
+            let reply = timeout(POLL_TIMEOUT, self.probe.poll()).await.ok().flatten();
+            if let Some(mut entries) = reply.or_else(|| (!self.keep_last_on_error).then(Vec::new)) {
                 entries.sort_unstable();
                 if entries != last {
                     last.clone_from(&entries);
-                    let sight = Observation { at: Timestamp::now(), server: self.server, entries };
-                    self.observations.lock().unwrap_or_else(PoisonError::into_inner).push(sight);
+                    let observation =
+                        Observation { at: Timestamp::now(), server: self.server, entries };
+                    self.observations
+                        .lock()
+                        .unwrap_or_else(PoisonError::into_inner)
+                        .push(observation);
                 }
                 self.poll_count.send_modify(|count| *count += 1);
             }

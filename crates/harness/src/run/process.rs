@@ -1,4 +1,4 @@
-//! A client's process, seen from outside: what it says, and what is done to it.
+//! The harness's handle to a built-in client's process: its output and the signals sent to it.
 
 use std::fs;
 use std::process::Stdio;
@@ -16,34 +16,34 @@ use tokio::time::sleep;
 use crate::protocol::{ClientConfig, ClientEvent};
 use crate::sandbox::Sandbox;
 
-/// The first word of a client's command line.
+/// The hidden subcommand that runs a client.
 pub const CLIENT_SUBCOMMAND: &str = "client";
 
-/// What the harness hears of a client.
+/// A message to the harness about a client process.
 pub enum ClientMessage {
-    /// It says something.
+    /// The client reported an event.
     Event(ClientEvent),
-    /// It has ended. The message says what went wrong, if anything did.
+    /// The process exited, with an error message if it failed.
     Exited(Option<String>),
 }
 
-/// A client's process. It ends when this is dropped.
+/// A running client process, which is killed when the receiver of its messages is dropped.
 pub struct ClientProcess {
     pid: Pid,
     stdin: ChildStdin,
 }
 
 impl ClientProcess {
-    /// Starts a client. What it says goes to `to`.
+    /// Starts a client, and forwards its messages to `sender`.
     ///
     /// # Errors
     ///
-    /// If no process can be started.
+    /// Fails if the process cannot be spawned.
     pub fn start(
         sandbox: &Sandbox,
         client: ClientId,
         config: &ClientConfig,
-        to: mpsc::UnboundedSender<(ClientId, ClientMessage)>,
+        sender: mpsc::UnboundedSender<(ClientId, ClientMessage)>,
     ) -> Result<ClientProcess> {
         let program = std::env::current_exe()?;
         let mut child = sandbox
@@ -53,56 +53,57 @@ impl ClientProcess {
             .stdout(Stdio::piped())
             .stderr(Stdio::piped())
             .spawn()
-            .context("a client cannot be started")?;
+            .context("failed to start a client")?;
         let pid = child.id().and_then(|id| Pid::from_raw(id as i32));
         let (Some(pid), Some(stdin)) = (pid, child.stdin.take()) else {
-            bail!("a client ended at once");
+            bail!("the client exited immediately");
         };
-        tokio::spawn(forward_output(client, child, to));
+        tokio::spawn(forward_output(client, child, sender));
         Ok(ClientProcess { pid, stdin })
     }
 
-    /// Lets the client go on. One that is stopped goes on when it wakes.
+    /// Tells the client to continue. A paused client continues when it resumes.
     pub async fn send_go_ahead(&mut self) {
-        // If the client is gone, its end is reported elsewhere.
+        // If the client has exited, `forward_output` reports that.
         let _ = self.stdin.write_all(b"\n").await;
     }
 
-    /// Stops the process, and returns once it is stopped; false if it has ended by itself.
+    /// Sends SIGSTOP, and waits until the process has stopped. Returns false if it has already
+    /// exited.
     ///
     /// # Errors
     ///
-    /// If the process goes on.
+    /// Fails if the process does not stop.
     pub async fn pause(&self) -> Result<bool> {
         if !self.signal(Signal::STOP)? {
             return Ok(false);
         }
         for _ in 0..200 {
             let status = fs::read_to_string(format!("/proc/{}/stat", self.pid)).unwrap_or_default();
-            // The state follows the name, which is in brackets.
+            // The state field follows the command name, which is in parentheses.
             match status.rsplit_once(") ").and_then(|(_, rest)| rest.chars().next()) {
                 Some('T') => return Ok(true),
                 None | Some('Z' | 'X') => return Ok(false),
                 Some(_) => sleep(Duration::from_millis(1)).await,
             }
         }
-        bail!("a client does not stop")
+        bail!("the client did not stop after SIGSTOP")
     }
 
-    /// Lets a process that was stopped go on; false if it is gone.
+    /// Resumes a paused process. Returns false if it has already exited.
     ///
     /// # Errors
     ///
-    /// If that is not allowed.
+    /// Fails if the signal cannot be sent.
     pub fn resume(&self) -> Result<bool> {
         self.signal(Signal::CONT)
     }
 
-    /// Ends the process; false if it has ended by itself.
+    /// Kills the process. Returns false if it has already exited.
     ///
     /// # Errors
     ///
-    /// If that is not allowed.
+    /// Fails if the signal cannot be sent.
     pub fn crash(&self) -> Result<bool> {
         self.signal(Signal::KILL)
     }
@@ -111,42 +112,42 @@ impl ClientProcess {
         match kill_process(self.pid, signal) {
             Ok(()) => Ok(true),
             Err(Errno::SRCH) => Ok(false),
-            Err(error) => Err(error).context("a client cannot be stopped, woken or ended"),
+            Err(error) => Err(error).context("failed to signal the client"),
         }
     }
 }
 
-/// Passes on what a client says until it ends. The process is killed when this task is.
+/// Forwards a client's events until it exits. The process is killed if this task ends first.
 async fn forward_output(
     client: ClientId,
     mut child: Child,
-    to: mpsc::UnboundedSender<(ClientId, ClientMessage)>,
+    sender: mpsc::UnboundedSender<(ClientId, ClientMessage)>,
 ) {
     let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
-    let speech = async {
+    let forward_events = async {
         let mut lines = BufReader::new(stdout?).lines();
         while let Ok(Some(line)) = lines.next_line().await {
-            let said = serde_json::from_str(&line).ok()?;
-            to.send((client, ClientMessage::Event(said))).ok()?;
+            let event = serde_json::from_str(&line).ok()?;
+            sender.send((client, ClientMessage::Event(event))).ok()?;
         }
         Some(())
     };
-    let complaint = async {
+    let read_stderr = async {
         let mut text = String::new();
         stderr?.read_to_string(&mut text).await.ok()?;
         Some(text)
     };
-    let listened = async { tokio::join!(speech, complaint).1.unwrap_or_default() };
+    let drained = async { tokio::join!(forward_events, read_stderr).1.unwrap_or_default() };
     let text = tokio::select! {
-        text = listened => text,
-        // There is nobody left to tell.
-        () = to.closed() => return,
+        text = drained => text,
+        // The receiver was dropped.
+        () = sender.closed() => return,
     };
     let status = child.wait().await;
-    let problem = match status {
+    let failure = match status {
         Ok(status) if status.success() => None,
         Ok(status) => Some(format!("{status}; {}", text.trim())),
         Err(error) => Some(error.to_string()),
     };
-    let _ = to.send((client, ClientMessage::Exited(problem)));
+    let _ = sender.send((client, ClientMessage::Exited(failure)));
 }

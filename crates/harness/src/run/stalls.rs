@@ -1,4 +1,4 @@
-//! Whether the machine kept up with a run.
+//! Detects scheduling stalls of the machine, which invalidate a run's timing.
 
 use std::time::Duration;
 
@@ -8,25 +8,24 @@ use tokio::time::sleep;
 
 use crate::time::Timestamp;
 
-/// How often the clock is looked at.
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 
-/// Looks at the clock all the time, and notices when the machine stood still.
+/// A background task that samples the clock and records the longest stall.
 pub struct StallDetector {
     longest: watch::Receiver<Duration>,
     task: JoinHandle<()>,
 }
 
 impl StallDetector {
-    /// Begins to look.
+    /// Starts sampling.
     pub fn start() -> StallDetector {
-        let (tell, longest) = watch::channel(Duration::ZERO);
+        let (sender, longest) = watch::channel(Duration::ZERO);
         let task = tokio::spawn(async move {
             loop {
-                let begin = Timestamp::now();
+                let start = Timestamp::now();
                 sleep(SAMPLE_INTERVAL).await;
-                let stall = Timestamp::now().since(begin).saturating_sub(SAMPLE_INTERVAL);
-                tell.send_if_modified(|longest| {
+                let stall = Timestamp::now().since(start).saturating_sub(SAMPLE_INTERVAL);
+                sender.send_if_modified(|longest| {
                     let longer = stall > *longest;
                     *longest = stall.max(*longest);
                     longer
@@ -36,7 +35,7 @@ impl StallDetector {
         StallDetector { longest, task }
     }
 
-    /// The longest time for which the machine stood still.
+    /// Returns the longest stall so far.
     pub fn longest_stall(&self) -> Duration {
         *self.longest.borrow()
     }

@@ -1,10 +1,10 @@
-//! A process's wall clock, set while it runs.
+//! Adjusts the wall clock of a running process.
 //!
-//! Programs read the time from a page that the kernel maps into each process, the vDSO. Programs in
-//! Go do so too, though they do without the C library. Every process gets a copy of its own as soon
-//! as something is written there. So three functions in that page are replaced by ones that ask the
-//! kernel and add an offset to wall-clock time. Writing the offset sets the clock. The monotonic
-//! clock stays as it is. Works on Linux with x86-64 processors.
+//! Programs read the time through the vDSO, which the kernel maps into every process. That includes
+//! Go programs, which bypass the C library. The mapping is copy-on-write, so patching it affects
+//! only one process. This module replaces three vDSO functions with versions that make the system
+//! call and add an offset to the wall-clock time. Writing a new offset sets the clock. The
+//! monotonic clock is unaffected. Works only on x86-64 Linux.
 
 use std::fs::{self, File};
 use std::io::ErrorKind;
@@ -16,10 +16,10 @@ use object::{Object as _, ObjectSymbol as _};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
 
-/// Where each replacement keeps the clock's offset, in bytes from its beginning.
+/// The position of the clock offset within each patch, in bytes.
 const OFFSET_SLOT: u64 = 32;
 
-/// A function of the vDSO, and what takes its place.
+/// A vDSO function and the machine code that replaces it.
 struct VdsoPatch {
     name: &'static str,
     code: &'static [u8],
@@ -66,66 +66,65 @@ const VDSO_PATCHES: [VdsoPatch; 3] = [
     },
 ];
 
-/// A process's wall clock.
+/// The adjustable wall clock of a process.
 pub struct ProcessClock {
     memory: File,
     offset_addresses: Vec<u64>,
-    /// How far it is ahead of the machine's.
+    /// The amount by which the clock is ahead of the system clock.
     offset: Duration,
 }
 
 impl ProcessClock {
-    /// Prepares the clock of a process to be set. Until then it shows the right time.
+    /// Patches a process so that its clock can be adjusted. The offset starts at zero.
     ///
     /// # Errors
     ///
-    /// If this machine does not allow that. The message says why.
+    /// Fails if the platform or the kernel does not allow the patch.
     pub async fn attach(process: Pid) -> Result<ProcessClock> {
         ensure!(
             cfg!(all(target_os = "linux", target_arch = "x86_64")),
-            "a process's clock can only be set on Linux with an x86-64 processor"
+            "clock jumps are supported only on x86-64 Linux"
         );
         let (begin, end) = vdso_range(process)?;
         let memory = File::options()
             .read(true)
             .write(true)
             .open(format!("/proc/{process}/mem"))
-            .context("a process's memory cannot be opened")?;
+            .context("failed to open the process's memory")?;
         let mut page = vec![0; (end - begin) as usize];
-        memory.read_exact_at(&mut page, begin).context("the vDSO cannot be read")?;
-        let functions = object::File::parse(page.as_slice()).context("the vDSO is no library")?;
+        memory.read_exact_at(&mut page, begin).context("failed to read the vDSO")?;
+        let functions = object::File::parse(page.as_slice()).context("failed to parse the vDSO")?;
 
         pause_outside_range(process, begin..end).await?;
         let written = patch_vdso(&memory, begin, &functions);
         kill_process(process, Signal::CONT)?;
-        let offset_addresses =
-            written.context("this machine's kernel does not let a clock be set")?;
+        let offset_addresses = written.context("this kernel does not allow patching the vDSO")?;
         Ok(ProcessClock { memory, offset_addresses, offset: Duration::ZERO })
     }
 
-    /// How far the clock was set ahead of the machine's.
+    /// Returns how far the clock has been set ahead of the system clock.
     pub fn offset(&self) -> Duration {
         self.offset
     }
 
-    /// Sets the clock forward by so many whole seconds.
+    /// Moves the clock forward.
     ///
     /// # Errors
     ///
-    /// If it is to jump by a fraction of a second, or the process is gone.
+    /// Fails if `by` is not a whole number of seconds, or if the process has exited.
     pub fn jump(&mut self, by: Duration) -> Result<()> {
-        ensure!(by.subsec_nanos() == 0, "a real clock can be set by whole seconds only");
+        ensure!(by.subsec_nanos() == 0, "a clock jump must be a whole number of seconds");
         self.offset += by;
-        for &place in &self.offset_addresses {
+        for &address in &self.offset_addresses {
             self.memory
-                .write_all_at(&self.offset.as_secs().to_le_bytes(), place)
-                .context("the process whose clock was to be set is gone")?;
+                .write_all_at(&self.offset.as_secs().to_le_bytes(), address)
+                .context("the process exited before its clock could be set")?;
         }
         Ok(())
     }
 }
 
-/// Where the vDSO of a process begins and ends.
+/// Returns the start and end addresses of a process's vDSO.
 fn vdso_range(process: Pid) -> Result<(u64, u64)> {
     let maps = fs::read_to_string(format!("/proc/{process}/maps"))?;
     let line = maps.lines().find(|line| line.ends_with("[vdso]"));
@@ -134,23 +133,23 @@ fn vdso_range(process: Pid) -> Result<(u64, u64)> {
     Ok((u64::from_str_radix(begin, 16)?, u64::from_str_radix(end, 16)?))
 }
 
-/// Writes the replacements, and returns the places of their offsets.
+/// Writes the patches, and returns the addresses of their offset slots.
 fn patch_vdso(memory: &File, begin: u64, functions: &object::File) -> Result<Vec<u64>> {
     let mut offsets = Vec::new();
     for VdsoPatch { name, code } in VDSO_PATCHES {
         let symbol = functions.dynamic_symbols().find(|symbol| symbol.name() == Ok(name));
         let symbol = symbol.with_context(|| format!("the vDSO has no {name}"))?;
-        let place = begin + symbol.address();
-        let mut whole = code.to_vec();
-        whole.resize(OFFSET_SLOT as usize + size_of::<u64>(), 0);
-        ensure!(symbol.size() >= whole.len() as u64, "{name} is too short to be replaced");
-        memory.write_all_at(&whole, place)?;
-        offsets.push(place + OFFSET_SLOT);
+        let address = begin + symbol.address();
+        let mut patch = code.to_vec();
+        patch.resize(OFFSET_SLOT as usize + size_of::<u64>(), 0);
+        ensure!(symbol.size() >= patch.len() as u64, "{name} is too short to patch");
+        memory.write_all_at(&patch, address)?;
+        offsets.push(address + OFFSET_SLOT);
     }
     Ok(offsets)
 }
 
-/// Stops a process at a moment when none of its threads is inside of these addresses.
+/// Stops a process at a point where none of its threads is executing in the address range.
 async fn pause_outside_range(process: Pid, addresses: std::ops::Range<u64>) -> Result<()> {
     for _ in 0..100 {
         kill_process(process, Signal::STOP)?;
@@ -161,22 +160,22 @@ async fn pause_outside_range(process: Pid, addresses: std::ops::Range<u64>) -> R
         kill_process(process, Signal::CONT)?;
         sleep(Duration::from_millis(1)).await;
     }
-    bail!("a process looks at its clock all the time")
+    bail!("failed to stop the process outside the vDSO")
 }
 
-/// Whether any thread of a process that is stopped is inside of these addresses.
+/// Returns whether any thread of a stopped process may be executing in the address range.
 fn is_executing_in(process: Pid, addresses: &std::ops::Range<u64>) -> Result<bool> {
     for thread in fs::read_dir(format!("/proc/{process}/task"))? {
-        // The last word is the instruction that the thread is at, unless it still runs.
+        // The last field is the thread's program counter, unless the thread is still running.
         let status = match fs::read_to_string(thread?.path().join("syscall")) {
             Ok(status) => status,
-            // The thread has ended meanwhile.
+            // The thread has exited in the meantime.
             Err(error) if error.kind() == ErrorKind::NotFound => continue,
-            Err(error) => return Err(error).context("a thread cannot be looked at"),
+            Err(error) => return Err(error).context("failed to read the thread's state"),
         };
-        let at = status.trim().rsplit(' ').next().and_then(|word| word.strip_prefix("0x"));
-        match at.and_then(|at| u64::from_str_radix(at, 16).ok()) {
-            Some(at) if !addresses.contains(&at) => {}
+        let counter = status.trim().rsplit(' ').next().and_then(|field| field.strip_prefix("0x"));
+        match counter.and_then(|counter| u64::from_str_radix(counter, 16).ok()) {
+            Some(counter) if !addresses.contains(&counter) => {}
             Some(_) | None => return Ok(true),
         }
     }

@@ -1,4 +1,4 @@
-//! A real server of Consul.
+//! A real Consul server.
 
 use std::net::SocketAddr;
 
@@ -7,7 +7,7 @@ use anyhow::Result;
 use super::{Package, ServerProcess, wait_until_listening};
 use crate::sandbox::Sandbox;
 
-/// Starts one server that keeps nothing on disk. Returns it with the address of its HTTP API.
+/// Starts an in-memory server, and returns it with the address of its HTTP API.
 pub async fn start(sandbox: &Sandbox) -> Result<(ServerProcess, SocketAddr)> {
     let (address, ip) = (sandbox.allocate_address(), sandbox.ip());
     let mut command = sandbox.command("consul");
@@ -18,11 +18,11 @@ pub async fn start(sandbox: &Sandbox) -> Result<(ServerProcess, SocketAddr)> {
         .arg(format!("-http-port={}", address.port()))
         .arg(format!("-server-port={}", sandbox.allocate_address().port()))
         .arg(format!("-serf-lan-port={}", sandbox.allocate_address().port()));
-    let mut program = ServerProcess::start(
+    let mut process = ServerProcess::start(
         command,
         Package::CondaForge("consul"),
         &sandbox.create_dir("consul")?.join("log"),
     )?;
-    wait_until_listening(&mut program, address).await?;
-    Ok((program, address))
+    wait_until_listening(&mut process, address).await?;
+    Ok((process, address))
 }

@@ -1,4 +1,4 @@
-//! A real API server of Kubernetes, without any nodes.
+//! A real Kubernetes API server, without any nodes.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -9,13 +9,14 @@ use super::etcd::Etcd;
 use super::{Package, ServerProcess, run_to_completion, wait_until_listening};
 use crate::sandbox::Sandbox;
 
-/// The API server and its etcd. They end when this is dropped.
+/// The API server and its etcd. Dropping this value kills both.
 pub struct Kubernetes {
     _api_server: ServerProcess,
     _etcd: Etcd,
 }
 
-/// Starts both. Returns them with the address of the API, which needs a few more seconds to be ready.
+/// Starts etcd and the API server, and returns them with the API's address. The API takes a few
+/// more seconds to become ready.
 pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
     let etcd = Etcd::start(sandbox, 1, false).await?;
     let (address, ip, folder) =
@@ -29,15 +30,15 @@ pub async fn start(sandbox: &Sandbox) -> Result<(Kubernetes, SocketAddr)> {
         .args(etcd.addresses().iter().map(|it| format!("--etcd-servers=http://{it}")))
         .args([format!("--bind-address={ip}"), format!("--advertise-address={ip}")])
         .arg(format!("--secure-port={}", address.port()))
-        // The reconciler refuses a loopback address.
+        // The endpoint reconciler rejects loopback addresses.
         .arg("--endpoint-reconciler-type=none")
         .args(["--cert-dir=.", "--token-auth-file=tokens", "--service-account-issuer=test"])
         .args(["--service-account-key-file=key", "--service-account-signing-key-file=key"]);
-    let mut program = ServerProcess::start(
+    let mut process = ServerProcess::start(
         command,
         Package::CondaForge("kubernetes-server"),
         &folder.join("log"),
     )?;
-    wait_until_listening(&mut program, address).await?;
-    Ok((Kubernetes { _api_server: program, _etcd: etcd }, address))
+    wait_until_listening(&mut process, address).await?;
+    Ok((Kubernetes { _api_server: process, _etcd: etcd }, address))
 }

@@ -1,4 +1,4 @@
-//! The real lock services: how each is started, asked, and made to fail.
+//! Starts the real lock services, inspects their state, and injects server faults.
 
 mod clock;
 pub mod consul;
@@ -25,51 +25,51 @@ use tokio::time::{sleep, timeout};
 use crate::sandbox::Sandbox;
 use crate::time::to_std;
 
-/// How long a server may take to answer for the first time.
+/// The time that a server has to become ready.
 pub const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 
-/// How long to wait for one answer of a server that may not be ready yet.
+/// The timeout for one readiness check.
 const ATTEMPT_TIMEOUT: Duration = Duration::from_secs(2);
 
 const BLACK_BOX_ONLY_HINT: &str =
-    "add the link to crates/conformance/clients.json, and run `cargo xtask conformance clients`";
+    "add the query to crates/conformance/clients.json and run `cargo xtask conformance clients`";
 
-/// The least jump of a clock that can be proven.
+/// The smallest clock jump that can be verified.
 const MIN_CLOCK_JUMP: Duration = Duration::from_secs(2);
 
 /// A client's place in a lock's queue, or its key on a server without a queue.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct LockEntry {
-    /// The place: the lower, the earlier. Zero where there is no queue.
+    /// The position in the queue (lowest first), or zero if there is no queue.
     pub position: u64,
-    /// The client that has it.
+    /// The client that owns the entry.
     pub client: ClientId,
 }
 
-/// The servers that a link needs.
+/// The server configuration that a query requires.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServerSpec {
     service: ServiceKind,
-    /// How many servers: those of Redlock, or enough for another to take over.
+    /// The number of servers: all of Redlock's, or enough to allow a failover.
     server_count: u8,
-    /// The length of ZooKeeper's tick.
+    /// ZooKeeper's `tickTime`.
     tick: Duration,
-    /// The longest session that it grants, if that is set.
+    /// ZooKeeper's `maxSessionTimeout`, if the query sets it.
     max_session: Option<Duration>,
-    /// How far the replica is behind. If it is not given, it hears nothing once the run begins.
+    /// The Redis replica's lag. If `None`, replication stops before the run begins.
     replication_lag: Option<Duration>,
-    /// Whether a clock is to be set.
+    /// Whether a fault makes a server's clock jump.
     adjustable_clock: bool,
-    /// Whether a fault happens to a server, so that nobody else can use it.
+    /// Whether a fault affects a server, in which case other runs cannot share the servers.
     exclusive: bool,
 }
 
 impl ServerSpec {
-    /// What this link needs.
+    /// Returns the servers that a query requires.
     pub fn of(resolved: &Resolved) -> ServerSpec {
         let setup = resolved.setup();
         let faults = setup.faults;
-        let any = |is: fn(&Fault) -> bool| faults.iter().any(is);
+        let any = |predicate: fn(&Fault) -> bool| faults.iter().any(predicate);
         let fails_over = any(|fault| fault.kind == FaultKind::Failover);
         let adjustable_clock =
             any(|fault| fault.kind == FaultKind::ClockJump && fault.target.server().is_some());
@@ -97,11 +97,11 @@ impl ServerSpec {
         } else {
             None
         };
-        // In that scenario the replica must not know of the lock, however busy the machine is.
+        // In the failover scenario, the replica must never receive the lock, however busy the
+        // machine is.
         let replication_lag =
             lag.filter(|_| resolved.params().scenario != Scenario::Failover).map(to_std);
-        // Each run has a lock with another name, so several runs can share servers to which nothing
-        // happens.
+        // Each run uses a different lock name, so runs without server faults can share servers.
         let exclusive = fails_over || adjustable_clock || restarts || has_outage;
         ServerSpec {
             service: resolved.setup().service.kind(),
@@ -114,80 +114,80 @@ impl ServerSpec {
         }
     }
 
-    /// The same without a cluster: one server, those of Redlock, or Redis with a replica that is so far
-    /// behind.
+    /// Returns the servers that a query requires, but without a cluster: a single server, Redlock's
+    /// independent servers, or Redis with a replica that lags by `replication_lag`.
     pub fn without_cluster(resolved: &Resolved, replication_lag: Option<Duration>) -> ServerSpec {
         let server_count = if replication_lag.is_some() { 2 } else { resolved.setup().servers() };
         ServerSpec { server_count, replication_lag, ..ServerSpec::of(resolved) }
     }
 
-    /// Whether servers with these needs can serve several runs at once.
+    /// Returns whether concurrent runs can share these servers.
     pub fn can_be_shared(self) -> bool {
         !self.exclusive
     }
 }
 
-/// Running servers of one service. They end when this is dropped.
-#[expect(clippy::large_enum_variant, reason = "there are only a few of them")]
+/// The running servers of one service. Dropping this value kills them.
+#[expect(clippy::large_enum_variant, reason = "only a few instances exist")]
 pub enum Servers {
-    /// One member of etcd, or three.
+    /// One or three etcd members.
     Etcd(etcd::Etcd),
-    /// One server of ZooKeeper, or three.
+    /// One or three ZooKeeper servers.
     ZooKeeper(zookeeper::ZooKeeper),
-    /// Servers of Redis that know nothing of each other, or one and its replica.
+    /// Independent Redis servers, or a primary with a replica.
     Redis(redis::Redis),
 }
 
 impl Servers {
-    /// Starts what is needed and waits until it answers.
+    /// Starts the servers, and waits until they are ready.
     ///
     /// # Errors
     ///
-    /// Names what is not installed, or does not start.
-    pub async fn start(sandbox: &Sandbox, needs: ServerSpec) -> Result<Servers> {
-        let count = usize::from(needs.server_count);
+    /// Fails if a server is not installed or does not start.
+    pub async fn start(sandbox: &Sandbox, spec: ServerSpec) -> Result<Servers> {
+        let count = usize::from(spec.server_count);
         let starting = async {
-            Ok(match needs.service {
+            Ok(match spec.service {
                 ServiceKind::Etcd => {
-                    Servers::Etcd(etcd::Etcd::start(sandbox, count, needs.adjustable_clock).await?)
+                    Servers::Etcd(etcd::Etcd::start(sandbox, count, spec.adjustable_clock).await?)
                 }
                 ServiceKind::ZooKeeper => {
-                    let tick = needs.tick;
+                    let tick = spec.tick;
                     Servers::ZooKeeper(
                         zookeeper::ZooKeeper::start(
                             sandbox,
                             count,
                             tick,
-                            needs.max_session,
-                            needs.adjustable_clock,
+                            spec.max_session,
+                            spec.adjustable_clock,
                         )
                         .await?,
                     )
                 }
                 ServiceKind::Redis if count == 2 => Servers::Redis(
-                    redis::Redis::start_with_replica(sandbox, needs.replication_lag).await?,
+                    redis::Redis::start_with_replica(sandbox, spec.replication_lag).await?,
                 ),
                 ServiceKind::Redis | ServiceKind::Redlock => Servers::Redis(
-                    redis::Redis::start(sandbox, count, needs.adjustable_clock).await?,
+                    redis::Redis::start(sandbox, count, spec.adjustable_clock).await?,
                 ),
-                ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
+                ServiceKind::Chubby => bail!("Chubby is not available outside Google"),
                 ServiceKind::Kubernetes
                 | ServiceKind::Postgres
                 | ServiceKind::ShedLock
                 | ServiceKind::Consul => bail!(BLACK_BOX_ONLY_HINT),
             })
         };
-        let word = needs.service.keyword();
-        let _turn = sandbox.lock_startup().await;
+        let name = spec.service.keyword();
+        let _guard = sandbox.lock_startup().await;
         timeout(STARTUP_TIMEOUT, starting)
             .await
             .with_context(|| {
-                format!("{word} does not answer within {} s", STARTUP_TIMEOUT.as_secs())
+                format!("{name} did not respond within {} s", STARTUP_TIMEOUT.as_secs())
             })?
-            .with_context(|| format!("{word} cannot be started"))
+            .with_context(|| format!("failed to start {name}"))
     }
 
-    /// Where a client connects to: one address for each of the servers that it is to know of.
+    /// Returns the addresses that clients connect to.
     pub fn addresses(&self) -> Vec<SocketAddr> {
         match self {
             Servers::Etcd(etcd) => etcd.addresses(),
@@ -196,7 +196,7 @@ impl Servers {
         }
     }
 
-    /// Their processes.
+    /// Returns the server processes.
     pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
         match self {
             Servers::Etcd(etcd) => etcd.processes(),
@@ -205,12 +205,12 @@ impl Servers {
         }
     }
 
-    /// The leader or the primary ends, and another server takes its place. Returns where clients
-    /// are led to from now on, if that is somewhere else.
+    /// Kills the leader or primary so that another server takes over. Returns the new address if
+    /// clients have to be redirected.
     ///
     /// # Errors
     ///
-    /// If there is no other server.
+    /// Fails if there is no other server to take over.
     pub async fn fail_over(&mut self) -> Result<Option<SocketAddr>> {
         match self {
             Servers::Etcd(etcd) => etcd.kill_leader().map(|()| None),
@@ -219,52 +219,57 @@ impl Servers {
         }
     }
 
-    /// Ends a server.
+    /// Kills a Redis server.
     ///
     /// # Errors
     ///
-    /// If there is no such server, or its service keeps its data on disk.
+    /// Fails if there is no such server, or if the service persists its data (etcd and ZooKeeper).
     pub fn stop(&mut self, server: ServerId) -> Result<()> {
         match self {
             Servers::Redis(redis) => redis.stop(server.index()),
-            Servers::Etcd(_) | Servers::ZooKeeper(_) => bail!("only Redis forgets"),
+            Servers::Etcd(_) | Servers::ZooKeeper(_) => {
+                bail!("restarts with data loss are supported only for Redis")
+            }
         }
     }
 
-    /// Restarts a server that has ended, without its memory.
+    /// Restarts a killed Redis server with no data.
     ///
     /// # Errors
     ///
-    /// If it does not start.
+    /// Fails if the server does not start.
     pub async fn restart(&mut self, server: ServerId) -> Result<()> {
         match self {
             Servers::Redis(redis) => redis.restart(server.index()).await,
-            Servers::Etcd(_) | Servers::ZooKeeper(_) => bail!("only Redis forgets"),
+            Servers::Etcd(_) | Servers::ZooKeeper(_) => {
+                bail!("restarts with data loss are supported only for Redis")
+            }
         }
     }
 
-    /// Sets a server's wall clock forward.
+    /// Moves a server's wall clock forward.
     ///
     /// # Errors
     ///
-    /// If that is not possible, or the jump would be too short to be proven.
+    /// Fails if the clock cannot be adjusted, or if the jump is too small to verify.
     pub fn jump_clock(&mut self, server: ServerId, by: Duration) -> Result<()> {
-        ensure!(by >= MIN_CLOCK_JUMP, "a jump of less than {MIN_CLOCK_JUMP:?} could not be proven");
-        self.clock(server).context("the server's clock was not prepared")?.jump(by)
+        ensure!(by >= MIN_CLOCK_JUMP, "clock jumps under {MIN_CLOCK_JUMP:?} cannot be verified");
+        self.clock(server).context("the server's clock is not adjustable")?.jump(by)
     }
 
-    /// Proves that the server's clock has jumped, by asking the server what time it is.
+    /// Verifies that a server's clock has jumped by asking the server for the time.
     ///
     /// # Errors
     ///
-    /// If it has not.
+    /// Fails if the reported time does not reflect the jump.
     pub async fn verify_clock_jump(&mut self, server: ServerId) -> Result<()> {
-        let set = self.clock(server).map(|clock| clock.offset()).unwrap_or_default().as_secs_f64();
-        let shown = self.measure_clock_offset(server).await?;
-        // etcd tells the time in whole seconds.
+        let expected =
+            self.clock(server).map(|clock| clock.offset()).unwrap_or_default().as_secs_f64();
+        let measured = self.measure_clock_offset(server).await?;
+        // etcd reports the time only in whole seconds.
         ensure!(
-            (shown - set).abs() < MIN_CLOCK_JUMP.as_secs_f64(),
-            "a server's clock was set {set} s ahead, and is {shown} s ahead"
+            (measured - expected).abs() < MIN_CLOCK_JUMP.as_secs_f64(),
+            "the server's clock should be {expected} s ahead, but is {measured} s ahead"
         );
         Ok(())
     }
@@ -277,25 +282,25 @@ impl Servers {
         }
     }
 
-    /// How many seconds a server's wall clock is ahead of the machine's, as the server tells it.
+    /// Returns how many seconds the server's reported time is ahead of the system clock.
     async fn measure_clock_offset(&mut self, server: ServerId) -> Result<f64> {
-        let shown = match self {
+        let reported = match self {
             Servers::Etcd(etcd) => etcd.wall_clock().await?,
             Servers::ZooKeeper(zookeeper) => zookeeper.wall_clock().await?,
             Servers::Redis(redis) => redis.wall_clock(server.index()).await?,
         };
-        let here = SystemTime::now();
-        Ok(match shown.duration_since(here) {
+        let now = SystemTime::now();
+        Ok(match reported.duration_since(now) {
             Ok(ahead) => ahead.as_secs_f64(),
             Err(behind) => -behind.duration().as_secs_f64(),
         })
     }
 
-    /// The witnesses that look at a lock, by asking the servers directly.
+    /// Returns probes that read the lock's state directly from the servers, bypassing the proxies.
     ///
     /// # Errors
     ///
-    /// If they do not answer.
+    /// Fails if the servers do not respond.
     pub async fn probes(&self, lock: &str) -> Result<Vec<Probe>> {
         Ok(match self {
             Servers::Etcd(etcd) => vec![Probe::Etcd(etcd.probe(lock).await?)],
@@ -307,47 +312,47 @@ impl Servers {
     }
 }
 
-/// Looks at a lock on one server, or on the service as a whole.
-#[expect(clippy::large_enum_variant, reason = "there are only a few of them")]
+/// Reads a lock's state from one server, or from a replicated service as a whole.
+#[expect(clippy::large_enum_variant, reason = "only a few instances exist")]
 pub enum Probe {
-    /// A client of etcd.
+    /// An etcd client.
     Etcd(etcd::EtcdProbe),
-    /// A session of ZooKeeper.
+    /// A ZooKeeper session.
     ZooKeeper(zookeeper::ZooKeeperProbe),
-    /// A connection to a server of Redis.
+    /// A connection to one Redis server.
     Redis(redis::RedisProbe),
 }
 
 impl Probe {
-    /// Looks at the server with this address from now on. Only a witness of Redis does that.
+    /// Points a Redis probe at another server. Has no effect on other probes.
     pub fn redirect(&mut self, address: SocketAddr) {
         match self {
-            Probe::Redis(witness) => witness.redirect(address),
+            Probe::Redis(probe) => probe.redirect(address),
             Probe::Etcd(_) | Probe::ZooKeeper(_) => {}
         }
     }
 
-    /// Who holds the lock or waits for it; nothing if the service does not answer.
+    /// Returns the lock's holder and waiters, or `None` if the service does not reply.
     pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
         match self {
-            Probe::Etcd(witness) => witness.poll().await,
-            Probe::ZooKeeper(witness) => witness.poll().await,
-            Probe::Redis(witness) => witness.poll().await,
+            Probe::Etcd(probe) => probe.poll().await,
+            Probe::ZooKeeper(probe) => probe.poll().await,
+            Probe::Redis(probe) => probe.poll().await,
         }
     }
 }
 
-/// Which release of each service this machine has.
+/// Returns the installed version of a service.
 ///
 /// # Errors
 ///
-/// Names the first that is not installed.
+/// Fails if the service is not installed or has no built-in client.
 pub async fn version(sandbox: &Sandbox, service: ServiceKind) -> Result<String> {
     match service {
         ServiceKind::Etcd => etcd::version(sandbox).await,
         ServiceKind::ZooKeeper => zookeeper::version(sandbox).await,
         ServiceKind::Redis | ServiceKind::Redlock => redis::version(sandbox).await,
-        ServiceKind::Chubby => bail!("nobody outside of Google can run Chubby"),
+        ServiceKind::Chubby => bail!("Chubby is not available outside Google"),
         ServiceKind::Kubernetes
         | ServiceKind::Postgres
         | ServiceKind::ShedLock
@@ -355,35 +360,35 @@ pub async fn version(sandbox: &Sandbox, service: ServiceKind) -> Result<String> 
     }
 }
 
-/// Tries something again and again until it works, or one of the programs that it needs has ended.
-/// The caller sets the time limit.
+/// Retries `attempt` until it succeeds or one of the processes exits. The caller must set an
+/// overall timeout.
 async fn retry_until_ready<'a, T, F: Future<Output = Result<T>>>(
-    programs: impl IntoIterator<Item = &'a mut ServerProcess>,
+    processes: impl IntoIterator<Item = &'a mut ServerProcess>,
     mut attempt: impl FnMut() -> F,
 ) -> Result<T> {
-    let mut programs: Vec<&mut ServerProcess> = programs.into_iter().collect();
+    let mut processes: Vec<&mut ServerProcess> = processes.into_iter().collect();
     loop {
-        // A server that has only just begun may take a question and never answer it.
+        // A server that is still starting may accept a request and never reply.
         if let Ok(Ok(result)) = timeout(ATTEMPT_TIMEOUT, attempt()).await {
             return Ok(result);
         }
-        for program in &mut programs {
-            program.ensure_running()?;
+        for process in &mut processes {
+            process.ensure_running()?;
         }
         sleep(Duration::from_millis(20)).await;
     }
 }
 
-/// Waits until a program accepts connections. The caller sets the time limit.
-async fn wait_until_listening(program: &mut ServerProcess, address: SocketAddr) -> Result<()> {
-    retry_until_ready([program], || async { Ok(TcpStream::connect(address).await.map(drop)?) })
+/// Waits until a server accepts connections. The caller must set a timeout.
+async fn wait_until_listening(process: &mut ServerProcess, address: SocketAddr) -> Result<()> {
+    retry_until_ready([process], || async { Ok(TcpStream::connect(address).await.map(drop)?) })
         .await
 }
 
-/// Runs a command to its end. An error has what the command said.
+/// Runs a command to completion. If it fails, the error includes its output.
 pub async fn run_to_completion(command: &mut Command) -> Result<()> {
     let name = command.as_std().get_program().display().to_string();
-    let output = command.output().await.with_context(|| format!("{name} cannot be started"))?;
+    let output = command.output().await.with_context(|| format!("failed to start {name}"))?;
     ensure!(
         output.status.success(),
         "{name}: {}",
@@ -392,7 +397,7 @@ pub async fn run_to_completion(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// The client with this number.
-fn client_by_index(number: usize) -> Option<ClientId> {
-    ClientId::first(ClientId::MAX).nth(number)
+/// Returns the client with the given index (0 for A).
+fn client_by_index(index: usize) -> Option<ClientId> {
+    ClientId::first(ClientId::MAX).nth(index)
 }

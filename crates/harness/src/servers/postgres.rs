@@ -1,4 +1,4 @@
-//! Real servers of PostgreSQL, and PgBouncer.
+//! Real PostgreSQL servers and PgBouncer.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -13,7 +13,7 @@ use crate::sandbox::Sandbox;
 
 const CREATE_TABLE_SQL: &str = "CREATE TABLE writes (client text)";
 
-/// A primary, perhaps with a standby or behind PgBouncer.
+/// A PostgreSQL primary, optionally with a standby or behind PgBouncer.
 pub struct Postgres {
     primary: Server,
     standby: Option<Server>,
@@ -71,12 +71,12 @@ impl Postgres {
         Ok(())
     }
 
-    /// Where clients connect to.
+    /// Returns the address that clients connect to.
     pub fn address(&self) -> SocketAddr {
         self.pool.as_ref().unwrap_or(&self.primary).address
     }
 
-    /// Ends a client's session, as an administrator would.
+    /// Terminates a client's session, as an administrator would.
     pub async fn terminate_session(&self, sandbox: &Sandbox, client: ClientId) -> Result<()> {
         let statement = format!(
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{client}'"
@@ -84,14 +84,14 @@ impl Postgres {
         execute(sandbox, self.primary.address, &statement).await
     }
 
-    /// Ends the primary, and promotes the standby.
+    /// Stops the primary, and promotes the standby.
     pub async fn fail_over(&mut self, sandbox: &Sandbox) -> Result<()> {
         let standby = self.standby.take().context("there is no standby")?;
         std::mem::replace(&mut self.primary, standby).stop().await?;
         execute(sandbox, self.primary.address, "SELECT pg_promote()").await
     }
 
-    /// Ends all servers. Dropping them would leave their shared memory behind.
+    /// Shuts down the primary and the standby. Just dropping them would leak their shared memory.
     pub async fn stop(self) -> Result<()> {
         for server in self.standby.into_iter().chain([self.primary]) {
             server.stop().await?;
@@ -116,7 +116,7 @@ impl Server {
         Ok(Server { address, folder, process })
     }
 
-    /// An immediate shutdown, without a checkpoint.
+    /// Performs an immediate shutdown, without a checkpoint, and removes the server's files.
     async fn stop(mut self) -> Result<()> {
         kill_process(self.process.pid(), Signal::QUIT)?;
         self.process.wait_for_exit().await?;
@@ -138,9 +138,10 @@ async fn execute(sandbox: &Sandbox, address: SocketAddr, statement: &str) -> Res
     .await
 }
 
-/// Debian keeps the programs of each release in a folder that is not on the `PATH`.
+/// Locates a PostgreSQL binary. Debian installs them in a per-version directory that is not on the
+/// `PATH`.
 fn find_binary(name: &str) -> Result<PathBuf> {
-    let releases = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
-    let found = releases.map(|it| it.path().join("bin").join(name)).filter(|it| it.exists()).max();
+    let versions = fs::read_dir("/usr/lib/postgresql").into_iter().flatten().flatten();
+    let found = versions.map(|it| it.path().join("bin").join(name)).filter(|it| it.exists()).max();
     found.context("PostgreSQL is not installed (on Debian: `apt-get install postgresql`)")
 }

@@ -1,4 +1,4 @@
-//! A process of a server.
+//! Starts, signals and restarts server processes.
 
 use std::fmt;
 use std::fs::{self, File};
@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, bail};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::{Child, Command};
 
-/// Where a program comes from. It is displayed as the way to install it.
+/// The package that provides a server binary. It is displayed as an installation command.
 #[derive(Clone, Copy)]
 pub enum Package {
     Debian(&'static str),
@@ -25,7 +25,7 @@ impl fmt::Display for Package {
     }
 }
 
-/// A running process. It ends when this is dropped.
+/// A running server process. Dropping this value kills it.
 pub struct ServerProcess {
     child: Child,
     pid: Pid,
@@ -36,22 +36,24 @@ pub struct ServerProcess {
 }
 
 impl ServerProcess {
-    /// Starts a program that is in this package. Its output goes into the file `log`.
+    /// Starts a server, and sends its output to the file `log`. `package` provides the installation
+    /// hint for errors.
     pub fn start(mut command: Command, package: Package, log: &Path) -> Result<ServerProcess> {
         let name = command.as_std().get_program().to_string_lossy().into_owned();
-        let file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
+        let file =
+            File::create(log).with_context(|| format!("failed to create {}", log.display()))?;
         let child = command
             .stdin(Stdio::null())
             .stdout(file.try_clone()?)
             .stderr(file)
             .spawn()
-            .with_context(|| format!("{name} cannot be started; install it ({package})"))?;
+            .with_context(|| format!("failed to start {name}; install it ({package})"))?;
         let pid = child.id().and_then(|id| Pid::from_raw(id as i32));
-        let pid = pid.with_context(|| format!("{name} ended at once"))?;
+        let pid = pid.with_context(|| format!("{name} exited immediately"))?;
         Ok(ServerProcess { child, pid, command, package, name, log_path: log.to_owned() })
     }
 
-    /// Starts it again after it was killed. It needs a while before it answers.
+    /// Restarts the process after it was killed, without waiting for it to become ready.
     pub async fn restart(&mut self) -> Result<()> {
         self.wait_for_exit().await?;
         let command = std::mem::replace(&mut self.command, Command::new(&self.name));
@@ -59,35 +61,39 @@ impl ServerProcess {
         Ok(())
     }
 
-    /// The process's number.
+    /// Returns the process ID.
     pub fn pid(&self) -> Pid {
         self.pid
     }
 
-    /// Makes sure that the process has not ended by itself.
+    /// Fails with the last lines of the log if the process has exited.
     pub fn ensure_running(&mut self) -> Result<()> {
         if let Some(status) = self.child.try_wait()? {
             let log = fs::read_to_string(&self.log_path).unwrap_or_default();
             let last: Vec<&str> = log.lines().rev().take(5).collect();
             let last: Vec<&str> = last.into_iter().rev().collect();
-            bail!("{} has ended by itself ({status}), saying:\n{}", self.name, last.join("\n"));
+            bail!(
+                "{} exited unexpectedly ({status}). Last output:\n{}",
+                self.name,
+                last.join("\n")
+            );
         }
         Ok(())
     }
 
-    /// Ends the process, without giving it time to do anything.
+    /// Kills the process with SIGKILL.
     pub fn kill(&mut self) -> Result<()> {
-        kill_process(self.pid, Signal::KILL).context("a server was gone already")
+        kill_process(self.pid, Signal::KILL).context("the server has already exited")
     }
 
-    /// Stops the process, or lets it go on.
-    pub fn set_paused(&self, is_frozen: bool) -> Result<()> {
-        kill_process(self.pid, if is_frozen { Signal::STOP } else { Signal::CONT })
-            .context("a server was gone already")
+    /// Pauses or resumes the process.
+    pub fn set_paused(&self, paused: bool) -> Result<()> {
+        kill_process(self.pid, if paused { Signal::STOP } else { Signal::CONT })
+            .context("the server has already exited")
     }
 
-    /// Waits until a process that was killed is gone, and its port free.
+    /// Waits until a killed process has exited and released its port.
     pub async fn wait_for_exit(&mut self) -> Result<()> {
-        self.child.wait().await.map(drop).context("a server does not end")
+        self.child.wait().await.map(drop).context("failed to wait for the server to exit")
     }
 }

@@ -1,4 +1,4 @@
-//! Real servers of Redis.
+//! Real Redis servers.
 
 use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
@@ -11,10 +11,9 @@ use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, re
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 
-/// The package of Debian that has the program.
 const PACKAGE: Package = Package::Debian("redis-server");
 
-/// Servers that know nothing of each other, or one and its replica.
+/// Independent Redis servers, or a primary with a replica.
 pub struct Redis {
     servers: Vec<Server>,
     /// The replica of the first server.
@@ -30,12 +29,12 @@ struct Server {
 
 struct Replica {
     server: Server,
-    /// The way by which it hears of what the primary does.
+    /// The proxy that carries the replication stream from the primary.
     replication: Proxy,
 }
 
 impl Server {
-    /// Starts a server that keeps nothing on disk.
+    /// Starts a server with persistence disabled.
     async fn start(sandbox: &Sandbox, clock: bool, arguments: &[String]) -> Result<Server> {
         let (address, folder) = (sandbox.allocate_address(), sandbox.create_dir("redis")?);
         let mut command = sandbox.command("redis-server");
@@ -61,7 +60,7 @@ async fn connect(address: SocketAddr) -> Result<MultiplexedConnection> {
 }
 
 impl Redis {
-    /// Starts `count` servers that know nothing of each other.
+    /// Starts `count` independent servers.
     pub async fn start(sandbox: &Sandbox, count: usize, clock: bool) -> Result<Redis> {
         let mut servers = Vec::new();
         for _ in 0..count {
@@ -70,21 +69,21 @@ impl Redis {
         Ok(Redis { servers, replica: None })
     }
 
-    /// Starts one server and a replica that is `lag` behind. Without a lag, the replica gets a copy
-    /// of the data and hears nothing after that.
+    /// Starts a primary and a replica that lags by `lag`. If `lag` is `None`, replication stops
+    /// after the initial sync.
     pub async fn start_with_replica(sandbox: &Sandbox, lag: Option<Duration>) -> Result<Redis> {
         let primary = Server::start(sandbox, false, &[]).await?;
-        let way = lag.unwrap_or_default();
-        let replication = Proxy::open(sandbox.allocate_address(), primary.address, way).await?;
-        let to = replication.address();
-        let arguments = ["--replicaof".into(), to.ip().to_string(), to.port().to_string()];
+        let latency = lag.unwrap_or_default();
+        let replication = Proxy::open(sandbox.allocate_address(), primary.address, latency).await?;
+        let source = replication.address();
+        let arguments = ["--replicaof".into(), source.ip().to_string(), source.port().to_string()];
         let mut server = Server::start(sandbox, false, &arguments).await?;
         let address = server.address;
         retry_until_ready([&mut server.process], || async {
             let mut connection = connect(address).await?;
             let info: String =
                 redis::cmd("INFO").arg("replication").query_async(&mut connection).await?;
-            ensure!(info.contains("master_link_status:up"), "the replica is not in step yet");
+            ensure!(info.contains("master_link_status:up"), "the replica is not in sync yet");
             Ok(())
         })
         .await?;
@@ -95,27 +94,27 @@ impl Redis {
         Ok(Redis { servers: vec![primary], replica })
     }
 
-    /// Where clients connect to.
+    /// Returns the addresses that clients connect to.
     pub fn addresses(&self) -> Vec<SocketAddr> {
         self.servers.iter().map(|server| server.address).collect()
     }
 
-    /// Their processes, without that of a replica.
+    /// Returns the server processes, excluding the replica's.
     pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
         self.servers.iter_mut().map(|server| &mut server.process).collect()
     }
 
-    /// The address of the replica, and its way to the primary.
+    /// Returns the replica's address and the proxy between it and the primary.
     pub fn replica(&self) -> Option<(SocketAddr, &Proxy)> {
         self.replica.as_ref().map(|it| (it.server.address, &it.replication))
     }
 
-    /// Ends the primary, and makes its replica the new one. Returns the address of that.
+    /// Kills the primary, promotes its replica, and returns the new primary's address.
     pub async fn promote_replica(&mut self) -> Result<SocketAddr> {
         let Some(Replica { server, replication }) = self.replica.take() else {
             bail!("there is no replica to take over");
         };
-        // What is on its way to the replica is lost.
+        // Replication data that is still in flight is lost.
         replication.partition();
         for primary in &mut self.servers {
             primary.process.kill()?;
@@ -128,18 +127,18 @@ impl Redis {
         Ok(address)
     }
 
-    /// Ends a server.
+    /// Kills a server.
     pub fn stop(&mut self, index: usize) -> Result<()> {
         self.servers.get_mut(index).context("there is no such server")?.process.kill()
     }
 
-    /// Restarts a server that has ended, at the same address.
+    /// Restarts a killed server at the same address.
     pub async fn restart(&mut self, index: usize) -> Result<()> {
         let server = self.servers.get_mut(index).context("there is no such server")?;
         server.process.restart().await?;
         let address = server.address;
-        let back = retry_until_ready([&mut server.process], || connect(address));
-        timeout(Duration::from_secs(5), back).await.context("Redis does not come back")??;
+        let ready = retry_until_ready([&mut server.process], || connect(address));
+        timeout(Duration::from_secs(5), ready).await.context("Redis did not restart in time")??;
         if server.clock.is_some() {
             server.clock = Some(ProcessClock::attach(server.process.pid()).await?);
         }
@@ -150,7 +149,7 @@ impl Redis {
         self.servers.get_mut(index)?.clock.as_mut()
     }
 
-    /// A server's wall clock.
+    /// Reads a server's wall clock.
     pub async fn wall_clock(&self, index: usize) -> Result<SystemTime> {
         let server = self.servers.get(index).context("there is no such server")?;
         let mut connection = connect(server.address).await?;
@@ -158,18 +157,18 @@ impl Redis {
         Ok(SystemTime::UNIX_EPOCH + Duration::from_secs(seconds) + Duration::from_micros(micros))
     }
 
-    /// The witnesses that look at the lock's key, one at each server.
+    /// Returns one probe per server for the lock's key.
     pub fn probes(&self, lock: &str) -> Vec<RedisProbe> {
-        let witness = |server: &Server| RedisProbe {
+        let probe = |server: &Server| RedisProbe {
             address: server.address,
             key: lock.to_owned(),
             connection: None,
         };
-        self.servers.iter().map(witness).collect()
+        self.servers.iter().map(probe).collect()
     }
 }
 
-/// Reads the key of a lock.
+/// Reads a lock's key from one server.
 pub struct RedisProbe {
     address: SocketAddr,
     key: String,
@@ -177,7 +176,7 @@ pub struct RedisProbe {
 }
 
 impl RedisProbe {
-    /// Looks at another server from now on.
+    /// Points the probe at another server.
     pub fn redirect(&mut self, address: SocketAddr) {
         (self.address, self.connection) = (address, None);
     }
@@ -190,18 +189,18 @@ impl RedisProbe {
         let value: Option<String> =
             redis::cmd("GET").arg(&self.key).query_async(&mut connection).await.ok()?;
         self.connection = Some(connection);
-        // A lock's value begins with the number of its client.
+        // The lock value starts with the client's index.
         let digit = value.and_then(|value| value.chars().next()?.to_digit(10));
         let client = digit.and_then(|digit| client_by_index(digit as usize));
         Some(client.map(|client| LockEntry { position: 0, client }).into_iter().collect())
     }
 }
 
-/// The installed release.
+/// Returns the installed Redis version.
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
     let output = sandbox.command("redis-server").arg("--version").output().await;
     let output = output.with_context(|| format!("Redis is not installed ({PACKAGE})"))?;
     let text = String::from_utf8_lossy(&output.stdout);
-    let version = text.split_whitespace().find_map(|word| word.strip_prefix("v="));
-    Ok(version.context("Redis does not tell its version")?.to_owned())
+    let version = text.split_whitespace().find_map(|field| field.strip_prefix("v="));
+    Ok(version.context("Redis did not report its version")?.to_owned())
 }

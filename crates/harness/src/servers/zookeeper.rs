@@ -1,4 +1,4 @@
-//! Real servers of ZooKeeper.
+//! A real ZooKeeper ensemble.
 
 use std::fs;
 use std::net::SocketAddr;
@@ -12,19 +12,19 @@ use zookeeper_client::{Acls, Client, CreateMode, Error};
 use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
 use crate::sandbox::Sandbox;
 
-/// The package of Debian that has Java, which ZooKeeper runs on.
+/// The Debian package for the Java runtime, which ZooKeeper needs.
 const PACKAGE: Package = Package::Debian("default-jre-headless");
 
-/// Where Debian's package puts the program.
+/// The path where Debian's `zookeeper` package installs the server.
 const JAR_PATH: &str = "/usr/share/java/zookeeper.jar";
 
-/// The session timeout of the witnesses. It is so long that no fault of the run ends their session.
+/// The probe's session timeout, which is long enough for its session to survive any fault.
 const PROBE_SESSION_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// Servers of an ensemble.
+/// A running ZooKeeper ensemble.
 pub struct ZooKeeper {
     servers: Vec<Server>,
-    /// The place of the leader among them.
+    /// The leader's index in `servers`.
     leader: usize,
     clock: Option<ProcessClock>,
 }
@@ -35,7 +35,7 @@ struct Server {
 }
 
 impl ZooKeeper {
-    /// Starts `count` servers, and waits until they have a leader.
+    /// Starts `count` servers, and waits until they have elected a leader.
     pub async fn start(
         sandbox: &Sandbox,
         count: usize,
@@ -55,7 +55,7 @@ impl ZooKeeper {
                 ensemble += &format!("server.{number}={peer}:{election}\n");
             }
         }
-        let (mut addresses, mut programs) = (Vec::new(), Vec::new());
+        let (mut addresses, mut processes) = (Vec::new(), Vec::new());
         for number in 1..=count {
             let (address, folder) = (sandbox.allocate_address(), sandbox.create_dir("zookeeper")?);
             let settings = format!(
@@ -77,37 +77,41 @@ impl ZooKeeper {
                 .args(["-Dzookeeper.jmx.log4j.disable=true", "-Dzookeeper.forceSync=no"])
                 .args(["-cp", JAR_PATH, "org.apache.zookeeper.server.quorum.QuorumPeerMain"])
                 .arg(&file);
-            programs.push(ServerProcess::start(command, PACKAGE, &folder.join("log"))?);
+            processes.push(ServerProcess::start(command, PACKAGE, &folder.join("log"))?);
             addresses.push(address);
         }
-        let leader = retry_until_ready(&mut programs, || find_leader(&addresses)).await?;
-        // The first session takes longer, since Java loads what it uses.
+        let leader = retry_until_ready(&mut processes, || find_leader(&addresses)).await?;
+        // Warm up the servers: the first session is slow because the JVM has to load classes.
         let all: Vec<String> = addresses.iter().map(ToString::to_string).collect();
         let all = all.join(",");
-        retry_until_ready(&mut programs, || async { Ok(Client::connect(&all).await?) }).await?;
+        retry_until_ready(&mut processes, || async { Ok(Client::connect(&all).await?) }).await?;
         let clock = match clock {
-            true => Some(ProcessClock::attach(programs[leader].pid()).await?),
+            true => Some(ProcessClock::attach(processes[leader].pid()).await?),
             false => None,
         };
         let server = |(address, process)| Server { address, process };
-        let servers = addresses.into_iter().zip(programs).map(server).collect();
+        let servers = addresses.into_iter().zip(processes).map(server).collect();
         Ok(ZooKeeper { servers, leader, clock })
     }
 
-    /// Where clients connect to: all servers, except for the leader of several, as with etcd.
+    /// Returns the addresses that clients connect to: the followers, or the only server. The leader
+    /// is excluded so that killing it does not test the library's server selection.
     pub fn addresses(&self) -> Vec<SocketAddr> {
-        let alone = self.servers.len() == 1;
-        let followers =
-            self.servers.iter().enumerate().filter(|&(place, _)| alone || place != self.leader);
+        let is_standalone = self.servers.len() == 1;
+        let followers = self
+            .servers
+            .iter()
+            .enumerate()
+            .filter(|&(index, _)| is_standalone || index != self.leader);
         followers.map(|(_, server)| server.address).collect()
     }
 
-    /// Their processes.
+    /// Returns the server processes.
     pub fn processes(&mut self) -> Vec<&mut ServerProcess> {
         self.servers.iter_mut().map(|server| &mut server.process).collect()
     }
 
-    /// Ends the leader.
+    /// Kills the leader.
     pub fn kill_leader(&mut self) -> Result<()> {
         if self.servers.len() == 1 {
             bail!("there is no other server to take over");
@@ -119,7 +123,7 @@ impl ZooKeeper {
         self.clock.as_mut()
     }
 
-    /// The leader's wall clock, which it writes into every znode that is made.
+    /// Reads the leader's wall clock from the creation time of a new znode.
     pub async fn wall_clock(&self) -> Result<SystemTime> {
         let address = self.servers[self.leader].address.to_string();
         let client = Client::connect(&address).await?;
@@ -129,7 +133,7 @@ impl ZooKeeper {
         Ok(SystemTime::UNIX_EPOCH + Duration::from_millis(stat.ctime.max(0) as u64))
     }
 
-    /// A witness that looks at a lock. Also makes the folder for the lock's znodes.
+    /// Creates the lock's parent znode, and returns a probe for the lock.
     pub async fn probe(&self, lock: &str) -> Result<ZooKeeperProbe> {
         let addresses: Vec<String> = self.addresses().iter().map(ToString::to_string).collect();
         let connector = Client::connector().with_session_timeout(PROBE_SESSION_TIMEOUT);
@@ -138,34 +142,35 @@ impl ZooKeeper {
         match client.mkdir(&lock_path, &CreateMode::Persistent.with_acls(Acls::anyone_all())).await
         {
             Ok(()) | Err(Error::NodeExists) => Ok(ZooKeeperProbe { client, lock_path }),
-            Err(error) => Err(error).context("ZooKeeper takes no folder"),
+            Err(error) => Err(error).context("failed to create the lock's parent znode"),
         }
     }
 }
 
-/// The place of the leader, or of the only server, once all of them serve.
+/// Returns the index of the leader or standalone server. Fails until all servers are serving
+/// requests.
 async fn find_leader(servers: &[SocketAddr]) -> Result<usize> {
     let mut leader = None;
-    for (place, &server) in servers.iter().enumerate() {
+    for (index, &server) in servers.iter().enumerate() {
         let status = status(server).await?;
-        ensure!(status.contains("Mode: "), "a server does not serve yet");
+        ensure!(status.contains("Mode: "), "a server is not serving requests yet");
         if status.contains("Mode: leader") || status.contains("Mode: standalone") {
-            leader = Some(place);
+            leader = Some(index);
         }
     }
     leader.context("there is no leader yet")
 }
 
-/// What a server says about itself.
+/// Returns a server's response to the `srvr` command.
 async fn status(address: SocketAddr) -> Result<String> {
     let mut stream = TcpStream::connect(address).await?;
     stream.write_all(b"srvr").await?;
-    let mut answer = String::new();
-    stream.read_to_string(&mut answer).await?;
-    Ok(answer)
+    let mut response = String::new();
+    stream.read_to_string(&mut response).await?;
+    Ok(response)
 }
 
-/// Reads the znodes of a lock.
+/// Reads a lock's znodes.
 pub struct ZooKeeperProbe {
     client: Client,
     lock_path: String,
@@ -174,24 +179,24 @@ pub struct ZooKeeperProbe {
 impl ZooKeeperProbe {
     pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
         let names = self.client.list_children(&self.lock_path).await.ok()?;
-        // A znode is called lock-0-0000000007: its client's number, and its place in the queue.
+        // A znode name such as lock-0-0000000007 holds the client's index and its queue position.
         let entry = |name: &String| {
-            let (client_, place) = name.strip_prefix("lock-")?.split_once('-')?;
+            let (client_index, sequence) = name.strip_prefix("lock-")?.split_once('-')?;
             Some(LockEntry {
-                position: place.parse().ok()?,
-                client: client_by_index(client_.parse().ok()?)?,
+                position: sequence.parse().ok()?,
+                client: client_by_index(client_index.parse().ok()?)?,
             })
         };
         Some(names.iter().filter_map(entry).collect())
     }
 }
 
-/// The installed release, for which a server has to be asked.
+/// Returns the installed ZooKeeper version, which requires starting a server.
 pub async fn version(sandbox: &Sandbox) -> Result<String> {
     let servers = ZooKeeper::start(sandbox, 1, Duration::from_secs(2), None, false).await?;
     let address = servers.addresses()[0];
     let status = status(address).await?;
     let version = status.lines().find_map(|line| line.strip_prefix("Zookeeper version: "));
     let version = version.and_then(|version| version.split(['-', ',']).next());
-    Ok(version.context("ZooKeeper does not tell its version")?.to_owned())
+    Ok(version.context("ZooKeeper did not report its version")?.to_owned())
 }

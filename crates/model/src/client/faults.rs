@@ -1,4 +1,4 @@
-//! What faults do to a client.
+//! The effects of faults on a client.
 
 use super::{Client, Input, Phase};
 use crate::clock::{ClientClock, Ppm};
@@ -9,31 +9,31 @@ use crate::node::Node;
 use crate::service::LeaseClock;
 use crate::time::Duration;
 
-/// What faults have left behind in a client.
+/// The fault-related state of a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct FaultState {
-    /// How many pauses it is in at the same time.
+    /// The number of overlapping pauses in effect.
     pub active_pauses: u32,
-    /// What came in while it was paused.
+    /// Inputs that arrived while the client was paused.
     pub(super) deferred: Vec<Input>,
-    /// How many hangs it is in at the same time.
+    /// The number of overlapping hangs in effect.
     pub active_hangs: u8,
-    /// Whether its releases fail.
+    /// Whether the client's releases fail.
     pub leaks_lock: bool,
-    /// Whether it was told to shut down.
+    /// Whether the client has handled a shutdown request.
     pub is_shutting_down: bool,
 }
 
 impl Client {
-    /// A fault of its process begins, with this length if it has one.
-    pub fn begin_fault(&mut self, kind: FaultKind, length: Duration, context: &mut Context) {
+    /// Begins a process fault. Only a pause uses `duration`.
+    pub fn begin_fault(&mut self, kind: FaultKind, duration: Duration, context: &mut Context) {
         match kind {
-            FaultKind::Pause => self.pause(length, context),
+            FaultKind::Pause => self.pause(duration, context),
             FaultKind::Crash => self.crash(context),
             FaultKind::Hang => self.hang(context),
             FaultKind::Shutdown => self.request_shutdown(context),
             FaultKind::ReleaseFailure => self.fault_state.leaks_lock = true,
-            // These need the network or the service, so `world/faults.rs` begins and ends them.
+            // These faults involve the network or the service, so `world/faults.rs` handles them.
             FaultKind::Delay
             | FaultKind::Partition
             | FaultKind::ClockJump
@@ -49,7 +49,7 @@ impl Client {
         }
     }
 
-    /// A fault of its process ends.
+    /// Ends a process fault.
     pub fn end_fault(&mut self, kind: FaultKind, context: &mut Context) {
         match kind {
             FaultKind::Pause => self.resume(context),
@@ -72,7 +72,7 @@ impl Client {
         }
     }
 
-    /// The client stops doing anything.
+    /// Pauses the client, which suspends its work and defers all inputs.
     fn pause(&mut self, duration: Duration, context: &mut Context) {
         if self.has_exited() {
             return;
@@ -87,7 +87,7 @@ impl Client {
         }
     }
 
-    /// A pause is over. What came in meanwhile is handled in the order in which it came.
+    /// Ends a pause. If no other pause is active, handles the deferred inputs in arrival order.
     fn resume(&mut self, context: &mut Context) {
         if self.has_exited() {
             return;
@@ -105,7 +105,7 @@ impl Client {
         }
     }
 
-    /// The client dies. What it has sent is on its way and arrives.
+    /// Crashes the client. Messages that are already in flight are still delivered.
     fn crash(&mut self, context: &mut Context) {
         if !self.has_exited() {
             context.emit(Node::Client(self.id), EventKind::Crashed);
@@ -118,9 +118,9 @@ impl Client {
         self.phase = Phase::Dead;
         self.protocol.on_process_exit(context);
         if self.protocol.is_released_on_exit() {
-            // No lease outlives the process.
-            if let Some(hold) = &mut self.held_lock {
-                hold.local_deadline = context.now;
+            // A connection-based lock does not outlive the process.
+            if let Some(lock) = &mut self.held_lock {
+                lock.local_deadline = context.now;
                 if !was_releasing {
                     self.record_local_lease_expiry(context);
                 }
@@ -128,7 +128,7 @@ impl Client {
         }
     }
 
-    /// The kernel of a dead process goes on closing its connection.
+    /// Handles an input after exit, while the kernel may still be closing the connection.
     pub(super) fn handle_after_exit(&mut self, input: Input, context: &mut Context) {
         if self.protocol.is_released_on_exit() {
             match input {
@@ -141,34 +141,34 @@ impl Client {
         }
     }
 
-    /// The clock of its machine is set. A monotonic clock changes only if that is done little by
-    /// little. Returns the clock if it has changed.
+    /// Adjusts the clock of the client's host. A monotonic clock is affected only by slewing.
+    /// Returns the client's clock if it has changed.
     pub fn set_clock(
         &mut self,
         direction: ClockDirection,
         by: Duration,
         rate: Option<Ppm>,
-        own: LeaseClock,
+        lease_clock: LeaseClock,
         context: &mut Context,
     ) -> Option<ClientClock> {
         if self.has_exited() {
             return None;
         }
-        let notices = rate.is_some() || own == LeaseClock::Wall;
+        let is_affected = rate.is_some() || lease_clock == LeaseClock::Wall;
         context.emit(Node::Client(self.id), EventKind::ClientClockChanged { direction, by, rate });
-        if notices {
+        if is_affected {
             self.clock.adjust(context.now, direction, by, rate);
             self.schedule_clock_check(context);
         }
-        notices.then_some(self.clock)
+        is_affected.then_some(self.clock)
     }
 
-    /// Whether its clock was ever set.
+    /// Returns whether the client's clock has ever been adjusted.
     pub fn was_clock_adjusted(&self) -> bool {
         self.clock.was_adjusted()
     }
 
-    /// Its work stands still from now on.
+    /// Hangs the client's work, while its lock library keeps running.
     fn hang(&mut self, context: &mut Context) {
         self.fault_state.active_hangs += 1;
         if let Phase::Working { ends_at } = self.phase {
@@ -176,7 +176,7 @@ impl Client {
         }
     }
 
-    /// A hang is over.
+    /// Ends a hang. A paused client does not continue its work until it resumes.
     fn end_hang(&mut self, context: &mut Context) {
         self.fault_state.active_hangs = self.fault_state.active_hangs.saturating_sub(1);
         self.dispatch(Input::HangEnded, context);
@@ -190,7 +190,8 @@ impl Client {
         }
     }
 
-    /// Its release has failed. The program does not notice, and the library is never told.
+    /// Simulates a failed release, which the application does not notice and the library never
+    /// sees.
     pub(super) fn leak_lock(&mut self, context: &mut Context) {
         let keeps_lock = self.protocol.keeps_lock_alive() && !self.fault_state.is_shutting_down;
         context.emit(Node::Client(self.id), EventKind::ReleaseFailed { keeps_lock });
@@ -206,7 +207,7 @@ impl Client {
         }
     }
 
-    /// It is told to shut down. A frozen client handles that when it wakes up, as with a signal.
+    /// Requests a shutdown. As with a signal, a paused client handles it when it resumes.
     fn request_shutdown(&mut self, context: &mut Context) {
         self.dispatch(Input::Shutdown, context);
     }

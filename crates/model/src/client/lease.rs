@@ -1,4 +1,4 @@
-//! What a client makes of the news about its lock.
+//! How a client reacts to lock events and lease expiry.
 
 use super::{Client, HeldLock, Phase};
 use crate::context::Context;
@@ -12,7 +12,7 @@ use crate::time::Time;
 
 impl Client {
     pub(super) fn on_lock_event(&mut self, lock_event: Option<LockEvent>, context: &mut Context) {
-        let me = Node::Client(self.id);
+        let node = Node::Client(self.id);
         match lock_event {
             None => {}
             Some(LockEvent::Acquired { token, value, until: local_deadline }) => {
@@ -28,7 +28,7 @@ impl Client {
                     lost,
                     acquired_at: context.now,
                 });
-                context.emit(me, EventKind::Acquired { token, value, until: local_deadline });
+                context.emit(node, EventKind::Acquired { token, value, until: local_deadline });
                 context.set_timer(
                     self.id,
                     local_deadline.max(context.now),
@@ -39,11 +39,11 @@ impl Client {
                 self.begin_work(context);
             }
             Some(LockEvent::Renewed { until }) => {
-                if let Some(hold) = &mut self.held_lock {
-                    hold.local_deadline = until;
-                    hold.local_lease_expired = false;
-                    hold.clock_deadline = self.clock.lease_deadline(context.now, until);
-                    context.emit(me, EventKind::Renewed { until });
+                if let Some(lock) = &mut self.held_lock {
+                    lock.local_deadline = until;
+                    lock.local_lease_expired = false;
+                    lock.clock_deadline = self.clock.lease_deadline(context.now, until);
+                    context.emit(node, EventKind::Renewed { until });
                     context.set_timer(self.id, until.max(context.now), Timer::LocalLeaseExpiry);
                     self.schedule_clock_check(context);
                 }
@@ -59,16 +59,16 @@ impl Client {
                 );
                 self.phase = Phase::Idle;
             }
-            Some(LockEvent::TryLockFailed(why)) => {
-                self.skip_period(why, context);
+            Some(LockEvent::TryLockFailed(reason)) => {
+                self.skip_period(reason, context);
                 self.release(context);
             }
             Some(LockEvent::Denied { grants, replies, retry_in }) => {
-                context.emit(me, EventKind::AcquireFailed { grants, replies, retry_in });
+                context.emit(node, EventKind::AcquireFailed { grants, replies, retry_in });
                 context.set_timer(self.id, context.now + retry_in, Timer::Acquire);
             }
             Some(LockEvent::InDoubt) => {
-                context.emit(me, EventKind::SessionSuspended);
+                context.emit(node, EventKind::SessionSuspended);
                 if self.should_suspend_leadership() {
                     self.become_standby(context);
                 } else if self.can_abort() && self.setup.abort == AbortPolicy::OnLocalExpiry {
@@ -82,10 +82,10 @@ impl Client {
                 self.become_standby(context)
             }
             Some(LockEvent::Lost { assumed }) => {
-                if let Some(hold) = self.held_lock.as_mut().filter(|hold| !hold.lost) {
-                    hold.lost = true;
+                if let Some(lock) = self.held_lock.as_mut().filter(|lock| !lock.lost) {
+                    lock.lost = true;
                     context.emit(
-                        me,
+                        node,
                         EventKind::LossDetected {
                             handled: self.setup.abort >= AbortPolicy::OnLockLost
                                 && !matches!(self.phase, Phase::Hung { .. }),
@@ -95,19 +95,19 @@ impl Client {
                 }
                 self.abort_if_lease_expired(context);
             }
-            // It has nothing at the service that it could release.
+            // The client holds nothing at the service, so there is nothing to release.
             Some(LockEvent::WaitFailed(reason @ AbortReason::AttemptsExhausted))
                 if self.task.should_requeue() =>
             {
-                context.emit(me, EventKind::Aborted { reason });
+                context.emit(node, EventKind::Aborted { reason });
                 self.task.on_failure();
                 self.on_released(context);
             }
-            Some(LockEvent::WaitFailed(why)) if self.task.should_requeue() => {
-                self.abort(why, context)
+            Some(LockEvent::WaitFailed(reason)) if self.task.should_requeue() => {
+                self.abort(reason, context)
             }
             Some(LockEvent::WaitFailed(reason)) => {
-                context.emit(me, EventKind::Aborted { reason });
+                context.emit(node, EventKind::Aborted { reason });
                 if self.protocol.options().client_rules.sessions().requeues_on_expiry {
                     self.schedule_retry(context)
                 } else {
@@ -118,36 +118,36 @@ impl Client {
         }
     }
 
-    /// Notes that the promise is over, if it is, and was not before. That is a fact about the
-    /// client and nothing it does, so it does not matter whether the client is awake.
+    /// Records that the local lease deadline has passed, and returns whether that is new. The
+    /// expiry is a fact rather than an action of the client, so it is recorded even during a pause.
     pub(super) fn record_local_lease_expiry(&mut self, context: &mut Context) -> bool {
         let releasing = matches!(self.phase, Phase::Releasing | Phase::Idle | Phase::Done);
-        let ended = |hold: &&mut HeldLock| {
-            !releasing && !hold.local_lease_expired && hold.local_deadline <= context.now
+        let has_just_expired = |lock: &&mut HeldLock| {
+            !releasing && !lock.local_lease_expired && lock.local_deadline <= context.now
         };
-        let Some(hold) = self.held_lock.as_mut().filter(ended) else {
+        let Some(lock) = self.held_lock.as_mut().filter(has_just_expired) else {
             return false;
         };
-        hold.local_lease_expired = true;
+        lock.local_lease_expired = true;
         context.emit(Node::Client(self.id), EventKind::LocalLeaseExpired);
         true
     }
 
-    /// Whether the client has heard that its lock is lost, or its own clock shows that its lease is
-    /// over.
+    /// Returns whether the client knows that the lock is lost, or its own clock shows that the
+    /// lease has expired.
     pub(super) fn considers_lease_expired(&self, now: Time) -> bool {
         self.held_lock
-            .is_some_and(|hold| hold.lost || self.clock.has_reached(hold.clock_deadline, now))
+            .is_some_and(|lock| lock.lost || self.clock.has_reached(lock.clock_deadline, now))
     }
 
-    /// Stops working if the client is to obey and knows that it may not rely on the lock.
+    /// Aborts the work if the client can no longer rely on the lock, according to its abort policy.
     pub(super) fn abort_if_lease_expired(&mut self, context: &mut Context) {
         if self.setup.abort >= AbortPolicy::OnLockLost && self.can_abort() {
-            let is_over = match self.setup.abort == AbortPolicy::OnLocalExpiry {
+            let is_expired = match self.setup.abort == AbortPolicy::OnLocalExpiry {
                 true => self.considers_lease_expired(context.now),
-                false => self.held_lock.is_some_and(|hold| hold.lost),
+                false => self.held_lock.is_some_and(|lock| lock.lost),
             };
-            if is_over {
+            if is_expired {
                 self.abort(AbortReason::LockLost, context);
             } else {
                 self.schedule_clock_check(context);
@@ -155,28 +155,30 @@ impl Client {
         }
     }
 
-    /// Plans when a client that obeys looks at its clock, if that was set. Otherwise the timer for
-    /// the end of the promise is enough.
+    /// Schedules a lease check for a client that aborts on local expiry and whose clock has been
+    /// adjusted. With an unadjusted clock, the `LocalLeaseExpiry` timer is sufficient.
     pub(super) fn schedule_clock_check(&mut self, context: &mut Context) {
         let (clock, now) = (self.clock, context.now);
-        if let Some(hold) = self
+        if let Some(lock) = self
             .held_lock
             .as_mut()
             .filter(|_| self.setup.abort == AbortPolicy::OnLocalExpiry && clock.was_adjusted())
         {
-            let at = clock.time_of_deadline(hold.clock_deadline, now);
-            hold.clock_check_at = Some(at);
+            let at = clock.time_of_deadline(lock.clock_deadline, now);
+            lock.clock_check_at = Some(at);
             context.set_timer(self.id, at, Timer::AdjustedLeaseExpiry);
         }
     }
 
-    /// Whether a doubt makes it stop leading, and wait in its place.
+    /// Returns whether a session in doubt makes the leader step down but keep its place in the
+    /// queue.
     fn should_suspend_leadership(&self) -> bool {
         let LockOptions { client_rules, holds_until_canceled, .. } = *self.protocol.options();
         self.can_abort() && client_rules.sessions().suspends_leadership && holds_until_canceled
     }
 
-    /// Whether bad news can still stop it. A leader has more to write after a write.
+    /// Returns whether the client can still abort. A leader can do so even during a write, because
+    /// more writes follow.
     fn can_abort(&self) -> bool {
         matches!(self.phase, Phase::Reading | Phase::Working { .. })
             || self.workload.kind().is_leader() && self.phase == Phase::Writing

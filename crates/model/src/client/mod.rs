@@ -1,4 +1,4 @@
-//! A client. Its protocol holds the lock, and its workload says what to do with it.
+//! A simulated client. Its protocol manages the lock, and its workload decides how to use it.
 
 mod faults;
 mod lease;
@@ -17,7 +17,7 @@ use super::setup::{ClientSetup, RenewalPolicy, Setup};
 use super::time::{Duration, Time};
 use super::workload::{ClientStatus, TaskState, Workload};
 
-/// Something that a client has to react to.
+/// An input that a client must handle.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Input {
     Message { from: Node, message: Message },
@@ -28,33 +28,33 @@ enum Input {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Phase {
-    /// Waits for the next period of its scheduled job.
+    /// Waiting for the next period of a scheduled job.
     Idle,
-    /// Has not got the lock yet.
+    /// Waiting to acquire the lock.
     Waiting,
     Reading,
     Working {
         ends_at: Time,
     },
-    /// Was stopped during its work, of which this much is left.
+    /// Paused during work, with `remaining` work left.
     Suspended {
         remaining: Duration,
     },
-    /// Has decided to write; a fault may still come between the decision and the write.
+    /// Committed to writing. A fault can still strike before the write is sent.
     AboutToWrite,
     Writing,
-    /// Has stopped, and waits for the answer to its last write before it releases.
+    /// Stopping, and waiting for the reply to the last write before releasing the lock.
     Draining,
-    /// Hangs in its work, of which this much is left.
+    /// Hung during work, with `remaining` work left.
     Hung {
         remaining: Duration,
     },
-    /// Keeps the lock until its minimum hold is over.
+    /// Holding the lock until the minimum hold has elapsed.
     AwaitingMinHold,
     Releasing,
-    /// Has failed to release the lock, and its library keeps that alive.
+    /// The release failed, and the library is keeping the lock alive.
     Leaking,
-    /// Begins again when its time has come.
+    /// Waiting until `at` to retry.
     AwaitingRetry {
         at: Time,
     },
@@ -62,28 +62,28 @@ enum Phase {
     Dead,
 }
 
-/// What a client knows of the lock it got.
+/// A client's local view of the lock that it acquired.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct HeldLock {
-    /// When the client heard that it has the lock.
+    /// When the client received the grant.
     acquired_at: Time,
     token: Option<Token>,
     value: Option<LockValue>,
-    /// Until when the client may rely on the lock: the promise of the service.
+    /// The time until which the client may rely on the lock, in simulation time.
     local_deadline: Time,
     local_lease_expired: bool,
-    /// The same by the client's own clock.
+    /// The local lease deadline as measured by the client's own clock.
     clock_deadline: LeaseDeadline,
-    /// When it looks at its clock next, if that was set.
+    /// When the client next checks its clock, if the clock has been adjusted.
     clock_check_at: Option<Time>,
     lost: bool,
 }
 
-/// A client and all that it knows.
+/// The complete state of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
     id: ClientId,
-    /// Its own copy, so that a fault can change how it behaves from then on.
+    /// A private copy of the client's setup, so that a fault can change its behavior mid-run.
     setup: ClientSetup,
     workload: Workload,
     task: TaskState,
@@ -91,16 +91,16 @@ pub struct Client {
     phase: Phase,
     held_lock: Option<HeldLock>,
     clock: ClientClock,
-    /// The version of the value that it read.
+    /// The version of the value that the client last read.
     read_version: Version,
     fault_state: FaultState,
 
-    /// How often it has decided to write.
+    /// How many times the client has decided to write.
     write_count: u32,
 }
 
 impl Client {
-    /// A client that is about to ask for the lock when its time has come.
+    /// Creates a client. A blocking client requests the lock at its start time.
     pub fn new(id: ClientId, setup: &Setup, protocol: LockClient, context: &mut Context) -> Client {
         let options = *protocol.options();
         if options.is_blocking {
@@ -121,17 +121,17 @@ impl Client {
         }
     }
 
-    /// Whether the client is done or dead.
+    /// Returns whether the client has finished or died.
     pub fn has_exited(&self) -> bool {
         matches!(self.phase, Phase::Done | Phase::Dead)
     }
 
-    /// If the client has decided to write and has not done so: which write that is, from 1.
+    /// Returns the 1-based number of the write that the client is about to send, if any.
     pub fn pending_write(&self) -> Option<u32> {
         (self.phase == Phase::AboutToWrite).then_some(self.write_count)
     }
 
-    /// What it is doing, as far as the end of the run depends on it.
+    /// Returns the client's status, which is used to decide when the run ends.
     pub fn status(&self) -> ClientStatus {
         match self.phase {
             Phase::Idle => ClientStatus::Idle,
@@ -149,51 +149,51 @@ impl Client {
         }
     }
 
-    /// Whether its library still has a valid lease, and renews it.
+    /// Returns whether the client's library still has a valid lease and is renewing it.
     pub fn keeps_renewing(&self, now: Time) -> bool {
         self.phase == Phase::Leaking
             || self.setup.renewal != RenewalPolicy::Never
-                && self.held_lock.is_some_and(|hold| !hold.lost && hold.local_deadline > now)
+                && self.held_lock.is_some_and(|lock| !lock.lost && lock.local_deadline > now)
     }
 
-    /// Whether it waits for a lock without a queue, and so asks again and again.
+    /// Returns whether the client is polling for the lock with no limit on attempts.
     pub fn is_polling(&self) -> bool {
         self.phase == Phase::Waiting
             && self.fault_state.active_pauses == 0
             && self.protocol.polls_forever()
     }
 
-    /// Whether a request for a key is neither answered nor given up, or a connection is still open.
+    /// Returns whether a key request is still outstanding, or a connection is still open.
     pub fn awaits_reply(&self) -> bool {
         self.protocol.awaits_reply()
     }
 
-    /// The last period for which it asked for the lock.
+    /// Returns the last job period for which the client requested the lock.
     pub fn period(&self) -> Option<Period> {
         self.task.period()
     }
 
-    /// A fault has begun or ended, so a leader has to show again that it is at work.
+    /// Handles the start or end of a fault, after which a leader must show progress again.
     pub fn on_fault(&mut self) {
         self.task.on_fault();
     }
 
-    /// Whether the client is awake and works.
+    /// Returns whether the client is working, and neither paused nor hung.
     pub fn is_working(&self) -> bool {
         matches!(self.phase, Phase::Working { .. })
     }
 
-    /// Whether a pause has stopped the client in its work or has made something wait.
+    /// Returns whether a pause has interrupted the client's work or deferred an input.
     pub fn is_delayed_by_pause(&self) -> bool {
         matches!(self.phase, Phase::Suspended { .. }) || !self.fault_state.deferred.is_empty()
     }
 
-    /// A message has come in.
+    /// Handles an incoming message.
     pub fn receive(&mut self, from: Node, message: Message, context: &mut Context) {
         self.dispatch(Input::Message { from, message }, context);
     }
 
-    /// A timer has fired.
+    /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) {
         if timer == Timer::LocalLeaseExpiry && !self.record_local_lease_expiry(context) {
             return;
@@ -216,7 +216,7 @@ impl Client {
             Input::HangEnded => self.recover_from_hang(context),
             Input::Shutdown => self.shut_down(context),
             Input::Timer(Timer::JobDue(period)) => self.on_job_due(period, context),
-            // Timers and answers of the last period may be left.
+            // Ignore timers and replies left over from the previous period.
             Input::Timer(_) | Input::Message { .. } if self.phase == Phase::Idle => {}
             Input::Timer(Timer::MinHoldElapsed) => {
                 if self.phase == Phase::AwaitingMinHold {
@@ -235,16 +235,16 @@ impl Client {
             }
             Input::Timer(Timer::LocalLeaseExpiry) => self.abort_if_lease_expired(context),
             Input::Timer(Timer::AdjustedLeaseExpiry) => {
-                let hold = self.held_lock.as_mut();
+                let lock = self.held_lock.as_mut();
                 let is_due =
-                    |hold: &&mut HeldLock| hold.clock_check_at.is_some_and(|at| at <= context.now);
-                if let Some(hold) = hold.filter(is_due) {
-                    hold.clock_check_at = None;
+                    |lock: &&mut HeldLock| lock.clock_check_at.is_some_and(|at| at <= context.now);
+                if let Some(lock) = lock.filter(is_due) {
+                    lock.clock_check_at = None;
                     self.abort_if_lease_expired(context);
                 }
             }
-            // A client can read as often as it likes. But a second write might replace what others
-            // have written since the first.
+            // A read is safe to retry, but a second write could overwrite what other clients have
+            // written since the first.
             Input::Timer(Timer::StorageTimeout) => {
                 if self.phase == Phase::Reading {
                     self.read(context);
@@ -255,7 +255,7 @@ impl Client {
             Input::Timer(Timer::Acquire) if self.phase == Phase::Waiting => {
                 self.protocol.acquire(context);
             }
-            // Other timers of this kind may be left from before.
+            // Check the time, because stale `Acquire` timers may still fire.
             Input::Timer(Timer::Acquire) if matches!(self.phase, Phase::AwaitingRetry { at } if at <= context.now) =>
             {
                 self.phase = Phase::Waiting;
@@ -269,7 +269,7 @@ impl Client {
                 let lock_event = self.protocol.on_message(server, message, &self.clock, context);
                 self.on_lock_event(lock_event, context);
             }
-            // A client that gave up meanwhile has no use for the answer, even in its next attempt.
+            // A client that has since aborted ignores the reply, even during its next attempt.
             Input::Message { message: Message::ReadReply { attempt, value, version }, .. }
                 if self.phase == Phase::Reading && attempt == context.attempts[self.id.index()] =>
             {

@@ -1,4 +1,4 @@
-//! The steps of a client under the lock: read, work, write and release.
+//! A client's critical section: read, work, write and release.
 
 use super::{Client, Phase};
 use crate::context::Context;
@@ -12,32 +12,32 @@ use crate::setup::RenewalPolicy;
 use crate::time::{Duration, Time};
 use crate::workload::{PostReleaseAction, TaskState};
 
-/// How long a client waits before it begins again.
+/// How long a client waits before it retries.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl Client {
-    /// Whether its last write is answered, and the work for the next one has not begun.
+    /// Returns whether the last write has completed and work on the next one has not started.
     pub fn is_between_updates(&self) -> bool {
         self.phase == Phase::Reading
     }
 
-    /// Whether it leads, and has written and renewed since the last fault.
+    /// Returns whether the client is a leader that has written and renewed since the last fault.
     pub fn is_stable_leader(&self, last_fault: Time) -> bool {
-        self.held_lock.is_some_and(|hold| {
-            if let Some(is_checked) = self.protocol.was_verified_since(last_fault) {
-                return self.task.is_stable_leader(is_checked, false);
+        self.held_lock.is_some_and(|lock| {
+            if let Some(is_verified) = self.protocol.was_verified_since(last_fault) {
+                return self.task.is_stable_leader(is_verified, false);
             }
             let LockOptions { lease, renewal_interval, .. } = *self.protocol.options();
-            let is_renewed = hold.local_deadline
-                >= last_fault.max(hold.acquired_at + renewal_interval / 2) + lease;
+            let is_renewed = lock.local_deadline
+                >= last_fault.max(lock.acquired_at + renewal_interval / 2) + lease;
             self.task.is_stable_leader(
                 is_renewed,
-                hold.acquired_at >= last_fault && renewal_interval <= lease / 2,
+                lock.acquired_at >= last_fault && renewal_interval <= lease / 2,
             )
         })
     }
 
-    /// Its timer for the scheduled job has fired.
+    /// Starts the scheduled job for `period`, or skips it if the client is not idle.
     pub(super) fn on_job_due(&mut self, period: Period, context: &mut Context) {
         if self.phase != Phase::Idle {
             let reason = if self.phase == Phase::Leaking {
@@ -62,7 +62,7 @@ impl Client {
         }
     }
 
-    /// An update begins with a read. A scheduled job reads nothing.
+    /// Begins the work. An update reads first, while a scheduled job does not read.
     pub(super) fn begin_work(&mut self, context: &mut Context) {
         if self.task.period().is_some() {
             self.start_full_work(context);
@@ -85,7 +85,7 @@ impl Client {
             return context.emit(Node::Client(self.id), EventKind::Hung);
         }
         let ends_at = context.now + remaining;
-        // A leader would put the end of the run off for ever.
+        // A leader works indefinitely, so extending the horizon for it would never end the run.
         if let Some(release) = self.workload.release_policy() {
             context.faults.extend_horizon(ends_at + release.min_hold);
         }
@@ -94,7 +94,7 @@ impl Client {
     }
 
     pub(super) fn read(&self, context: &mut Context) {
-        let (token, value) = self.held_lock.map_or((None, None), |hold| (hold.token, hold.value));
+        let (token, value) = self.held_lock.map_or((None, None), |lock| (lock.token, lock.value));
         let attempt = context.attempts[self.id.index()];
         context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
     }
@@ -112,7 +112,7 @@ impl Client {
         context.reach_anchor(self.id, Anchor::Write);
         self.phase = Phase::AboutToWrite;
         self.write_count += 1;
-        // Faults that begin right now come first, so a pause falls between check and write.
+        // Faults that begin at this instant run first, so a pause can fall between check and write.
         context.set_timer(self.id, context.now, Timer::SendWrite);
     }
 
@@ -124,7 +124,7 @@ impl Client {
         if self.setup.renewal == RenewalPolicy::UntilWrite {
             self.protocol.stop_renewing();
         }
-        let (token, value) = self.held_lock.map_or((None, None), |hold| (hold.token, hold.value));
+        let (token, value) = self.held_lock.map_or((None, None), |lock| (lock.token, lock.value));
         let write = Write {
             client: self.id,
             token,
@@ -144,17 +144,17 @@ impl Client {
     }
 
     pub(super) fn release(&mut self, context: &mut Context) {
-        let has_lock = self.held_lock.is_some() || self.phase == Phase::AwaitingMinHold;
+        let holds_lock = self.held_lock.is_some() || self.phase == Phase::AwaitingMinHold;
         self.phase = Phase::Releasing;
         context.emit(Node::Client(self.id), EventKind::Releasing);
-        if self.fault_state.leaks_lock && has_lock {
+        if self.fault_state.leaks_lock && holds_lock {
             self.leak_lock(context)
         } else {
             self.protocol.release(context)
         }
     }
 
-    /// The storage has answered the write. `None`: the connection broke before that.
+    /// Handles the reply to a write. `None` means that the connection broke before a reply arrived.
     pub(super) fn on_write_reply(&mut self, accepted: Option<bool>, context: &mut Context) {
         if !matches!(self.phase, Phase::Writing | Phase::Draining) {
             return;
@@ -177,15 +177,15 @@ impl Client {
     }
 
     fn release_after_min_hold(&mut self, context: &mut Context) {
-        // A service that keeps the hold itself never keeps it beyond the lease.
+        // A service that enforces the minimum hold never extends it beyond the lease.
         let LockOptions { lease, renews, .. } = *self.protocol.options();
-        let longest = if self.protocol.server_enforces_min_hold() && !renews {
+        let max_hold = if self.protocol.server_enforces_min_hold() && !renews {
             lease
         } else {
             Duration::FOREVER
         };
-        let length = self.workload.min_hold().min(longest);
-        let until = self.held_lock.map_or(context.now, |hold| hold.acquired_at + length);
+        let duration = self.workload.min_hold().min(max_hold);
+        let until = self.held_lock.map_or(context.now, |lock| lock.acquired_at + duration);
         if until <= context.now {
             return self.release(context);
         }
@@ -197,19 +197,19 @@ impl Client {
         context.set_timer(self.id, until, Timer::MinHoldElapsed);
     }
 
-    pub(super) fn abort(&mut self, why: AbortReason, context: &mut Context) {
+    pub(super) fn abort(&mut self, cause: AbortReason, context: &mut Context) {
         self.task.on_failure();
-        let resigns = self.workload.kind().is_leader() && self.held_lock.is_some();
-        let reason = if resigns { AbortReason::SteppedDown } else { why };
+        let steps_down = self.workload.kind().is_leader() && self.held_lock.is_some();
+        let reason = if steps_down { AbortReason::SteppedDown } else { cause };
         context.emit(Node::Client(self.id), EventKind::Aborted { reason });
-        if resigns && self.phase == Phase::Writing {
+        if steps_down && self.phase == Phase::Writing {
             self.phase = Phase::Draining;
         } else {
             self.release(context);
         }
     }
 
-    /// A leader stops, and waits to hear whether its place at the head of the queue is still there.
+    /// Steps down, and waits to learn whether the client is still at the head of the queue.
     pub(super) fn become_standby(&mut self, context: &mut Context) {
         context
             .emit(Node::Client(self.id), EventKind::Aborted { reason: AbortReason::SteppedDown });
@@ -221,7 +221,7 @@ impl Client {
         self.protocol.become_standby(context);
     }
 
-    /// The client has nothing left at the lock service.
+    /// Ends the attempt once the client holds nothing at the lock service.
     pub(super) fn on_released(&mut self, context: &mut Context) {
         match self.task.end_attempt(self.held_lock.is_some()) {
             PostReleaseAction::AwaitPeriod if !self.fault_state.is_shutting_down => {
@@ -239,7 +239,7 @@ impl Client {
         }
     }
 
-    /// Begins again after a while.
+    /// Schedules a new attempt after [`RETRY_DELAY`].
     pub(super) fn schedule_retry(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::Retrying);
         self.begin_attempt(context);
@@ -248,7 +248,7 @@ impl Client {
         self.phase = Phase::AwaitingRetry { at };
     }
 
-    /// Each attempt has a session or a lock value of its own.
+    /// Begins a new attempt, with a fresh session or lock value.
     fn begin_attempt(&mut self, context: &mut Context) {
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
         self.protocol.begin_attempt();

@@ -1,134 +1,135 @@
-//! What events carry: writes, topics and reasons.
+//! Event payloads: writes, message topics and reasons.
 
 use serde::Serialize;
 
 use crate::node::{ClientId, LockValue, Period, Token, Version};
 use crate::time::Time;
 
-/// A write as it arrives at the storage.
+/// A write as received by storage.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 pub struct Write {
-    /// The client that sent it.
+    /// The client that sent the write.
     pub client: ClientId,
-    /// The token that came with it.
+    /// The fencing token attached to the write.
     pub token: Option<Token>,
-    /// The random value under which the client holds the lock.
+    /// The random value that identifies the client as the holder.
     pub value: Option<LockValue>,
-    /// The version of the value that the client had read.
+    /// The version that the client read.
     pub base_version: Version,
-    /// When it was sent.
+    /// The time at which the write was sent.
     pub sent_at: Time,
-    /// The period, if this is the e-mail of a scheduled job. An e-mail replaces nothing.
+    /// The period, if the write is a scheduled job's email. An email does not overwrite anything.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub period: Option<Period>,
 }
 
-/// Why a client does not hold the lock any more.
+/// The reason that a client no longer holds the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum LockEndReason {
-    /// It gave the lock back.
+    /// The client released the lock.
     Released,
-    /// Its lease ran out.
+    /// The lease expired.
     Expired,
-    /// The service has forgotten it.
+    /// The service lost its record of the lock.
     StateLost,
-    /// Somebody has killed its session, or forced the unlock.
+    /// The session was revoked, or the lock was forcibly released.
     Revoked,
-    /// Its connection was closed, or has timed out.
+    /// The connection was closed or timed out.
     Disconnected,
-    /// A pool has lent the connection that has the lock to the next client that asked for it.
+    /// A pool handed the connection that holds the lock to the next client.
     ConnectionReused,
-    /// Another client has deleted it along with its own.
+    /// Another client deleted the key while releasing its own lock.
     Deleted {
-        /// The client that deleted it.
+        /// The client that deleted the key.
         by: ClientId,
     },
 }
 
-/// Why the storage does not take a write.
+/// The reason that storage rejects a write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum RejectReason {
-    /// Its token is lower than the highest that the storage has seen, or there is none.
+    /// The token is missing, or lower than the highest one that storage has seen.
     StaleToken {
-        /// The highest.
+        /// The highest token seen.
         highest: Token,
     },
-    /// Chubby says that its sequencer is not valid any more.
+    /// Chubby reports that the sequencer is no longer valid.
     InvalidSequencer,
-    /// Its sender has lost the lock, so its transaction cannot commit.
+    /// The sender has lost the lock, so its transaction cannot commit.
     TransactionAborted,
-    /// The e-mail of its period has arrived before.
+    /// An email for the same period has already arrived.
     Duplicate,
-    /// It is based on another version than the one that is stored.
+    /// The write is based on a version other than the stored one.
     VersionMismatch {
-        /// The stored one.
+        /// The stored version.
         stored: Version,
     },
-    /// Somebody has left another lock value at the storage.
+    /// Another client has since stored a different lock value.
     LockValueMismatch {
-        /// That value.
+        /// The stored lock value.
         stored: Option<LockValue>,
     },
 }
 
-/// What a message is about. An answer is about the same as the question.
+/// The topic of a message. A reply generally has the same topic as its request.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum MessageTopic {
     /// A client's request for the lock.
     Request,
-    /// The news that it has the lock, or a server's key.
+    /// A grant of the lock, or of one server's key.
     Grant,
-    /// More time for its lease.
+    /// A lease renewal.
     Renewal,
-    /// That it gives the lock back.
+    /// A release of the lock.
     Release,
-    /// Something that a lock server says without having been asked, or that a lease is over.
+    /// An unsolicited message from a lock server, or a reply that reports an expired lease or an
+    /// error.
     Notification,
-    /// The stored value.
+    /// A read of the stored value.
     Read,
-    /// The client's write.
+    /// A client's write.
     Write,
 }
 
-/// Why a client stops without having written, as far as it knows.
+/// The reason that a client aborts without a confirmed write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum AbortReason {
-    /// It looked at its lease before the write and found it over.
+    /// The client checked its lease before writing and found it expired.
     LeaseCheckFailed,
-    /// It noticed during its work that its lease is over, or was told.
+    /// The client noticed, or was notified, during its work that its lease had expired.
     LockLost,
-    /// It was told that it has lost touch with the service.
+    /// The client's library reported that it is disconnected from the service.
     SessionSuspended,
-    /// Its session ended while it waited for the lock.
+    /// The client's session ended while it was waiting for the lock.
     SessionEnded,
-    /// All its tries to get the lock have failed.
+    /// Every attempt to acquire the lock failed.
     AttemptsExhausted,
-    /// It was the leader, and is not sure of its lock any more.
+    /// The client was the leader and could no longer confirm that it holds the lock.
     SteppedDown,
-    /// Its write, or the answer to it, is lost: it cannot tell whether its data is saved.
+    /// The write or its reply was dropped, so the client cannot tell whether the write succeeded.
     StorageTimeout,
 }
 
-/// Why a client leaves out the job of a period.
+/// The reason that a client skips the job for a period.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SkipReason {
-    /// It asked for the lock, and did not get it.
+    /// The client's lock request was denied.
     LockDenied,
-    /// The lock service did not answer in time, or only with an error.
+    /// The lock service timed out or returned an error.
     ServiceUnavailable,
-    /// It is not done with an earlier period.
+    /// The client is still running the job of an earlier period.
     Busy,
-    /// Its library still counts the lock of an earlier period as taken.
+    /// The client's library still considers the lock from an earlier period held.
     LockLeaked,
 }
 
 impl AbortReason {
-    /// Whether the client was still waiting for the lock.
+    /// Returns whether the client was still waiting for the lock when it aborted.
     pub fn was_waiting(self) -> bool {
         matches!(self, AbortReason::SessionEnded | AbortReason::AttemptsExhausted)
     }

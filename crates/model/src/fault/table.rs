@@ -1,4 +1,4 @@
-//! The one table of faults. The search, the tests and any front end all read it.
+//! The fault table: the single source of fault rules for the search, the tests and every front end.
 
 use super::{Extent, Fault, Route, Start, Target};
 use crate::enumerable::enumerable;
@@ -7,51 +7,52 @@ use crate::service::{FailoverMode, LeaseClock, ServiceProfile};
 use crate::time::Duration;
 
 enumerable! {
-    /// What can go wrong. [`FaultKind::rules`] has a row for each.
+    /// The kind of a fault. [`FaultKind::rules`] returns the rules for each kind.
     pub enum FaultKind {
-        /// A client does nothing at all for a while: a garbage collection, a suspended machine.
+        /// A client's process is paused, for example by garbage collection or a suspended VM.
         Pause,
-        /// A client dies and does not come back.
+        /// A client crashes and does not restart.
         Crash,
-        /// The next message on a route takes longer.
+        /// The next message on a route is delayed.
         Delay,
-        /// A client and a lock server cannot talk, in either direction.
+        /// A client is partitioned from a lock server in both directions.
         Partition,
-        /// The wall clock of a client or of a lock server is set ahead.
+        /// The wall clock of a client or a lock server jumps forward.
         ClockJump,
-        /// A server that holds keys dies. If it comes back, it has lost its memory.
+        /// A server that stores keys crashes. If it restarts, its keys are gone.
         Restart,
-        /// The lock service loses its leader or its primary, and another takes its place.
+        /// The lock service loses its leader or primary, and another node takes over.
         Failover,
-        /// The next message on a route never arrives.
+        /// The next message on a route is dropped.
         MessageLoss,
-        /// The wall clock of a client is set back.
+        /// A client's wall clock is set back.
         ClockRollback,
-        /// A failover after which one client still talks to the old server. A leader without the
-        /// others can do nothing for it. A primary of Redis goes on as before.
+        /// A failover after which one client remains connected to the old server. A leader without
+        /// a quorum cannot serve that client, but an old Redis primary continues to.
         SplitBrain,
-        /// The lock service takes requests, and never answers them. A service with a leader has lost
-        /// its quorum, so no lease ends meanwhile. Keys of Redis expire as usual.
+        /// The lock service accepts requests but never replies. A leader-based service has lost its
+        /// quorum, so no lease expires during the outage. Redis keys expire as usual.
         Outage,
-        /// A client's work stands still, and its library goes on renewing. A client that is not at
-        /// work hangs as soon as it is.
+        /// A client's work hangs while its library keeps renewing. A client that is not working yet
+        /// hangs as soon as it starts.
         Hang,
-        /// A client is shut down in good order, and does not come back.
+        /// A client shuts down gracefully and does not restart.
         Shutdown,
-        /// A client's session is killed, or its key is deleted. Nobody tells it.
+        /// A client's session is revoked or its key is deleted, without notifying the client.
         Revoke,
-        /// An outage in which each request fails at once.
+        /// An outage in which every request fails immediately.
         RefusingOutage,
-        /// An outage like that, after which every server has forgotten what it had not stored.
+        /// An outage in which every request fails immediately and all servers lose their
+        /// unpersisted state.
         StateLossOutage,
-        /// A client's releases fail from now on. Its program goes on as if they had not, and so
-        /// does its library with the renewals.
+        /// All further releases by a client fail. The application continues as if they had
+        /// succeeded, and the library keeps renewing.
         ReleaseFailure,
     }
 }
 
 enumerable! {
-    /// What an outage does to requests and to locks. Each form is a [`FaultKind`].
+    /// The effect of an outage on requests and locks. Each mode corresponds to a [`FaultKind`].
     #[derive(serde::Serialize)]
     #[serde(rename_all = "snake_case")]
     pub enum OutageMode {
@@ -65,47 +66,48 @@ enumerable! {
 }
 
 impl OutageMode {
-    /// An outage of this form at the beginning of a run.
-    pub const fn to_fault(self, length: Duration) -> Fault {
+    /// Returns an outage in this mode that starts at time zero.
+    pub const fn to_fault(self, duration: Duration) -> Fault {
         let kind = match self {
             OutageMode::Hang => FaultKind::Outage,
             OutageMode::Refuse => FaultKind::RefusingOutage,
             OutageMode::LoseState => FaultKind::StateLossOutage,
         };
-        Fault::new(kind, Target::Service, Extent::For(length))
+        Fault::new(kind, Target::Service, Extent::For(duration))
     }
 
-    /// The form that a kind of fault is, if it is an outage.
+    /// Returns the mode of `kind` if it is an outage.
     pub fn from_kind(kind: FaultKind) -> Option<OutageMode> {
-        OutageMode::ALL.iter().copied().find(|form| form.to_fault(Duration::ZERO).kind == kind)
+        OutageMode::ALL.iter().copied().find(|mode| mode.to_fault(Duration::ZERO).kind == kind)
     }
 
-    /// The forms that differ for a service. One that stores its locks only refuses while it restarts.
+    /// Returns the modes that have distinct effects on a service. If the service persists its
+    /// locks, `LoseState` is equivalent to `Refuse` and is omitted.
     pub fn supported_by(profile: &ServiceProfile) -> impl Iterator<Item = OutageMode> + use<> {
-        let is_stored = profile.persists_locks();
+        let persists_locks = profile.persists_locks();
         OutageMode::ALL
             .iter()
             .copied()
-            .filter(move |form| *form != OutageMode::LoseState || !is_stored)
+            .filter(move |mode| *mode != OutageMode::LoseState || !persists_locks)
     }
 }
 
-/// A row of the table of faults.
+/// The rules for one kind of fault: a row of the fault table.
 #[derive(Clone, Copy, Debug)]
 pub struct FaultRules {
-    /// What it can hit.
+    /// The kinds of target that the fault can affect.
     pub targets: &'static [TargetKind],
-    /// The extents that it can have, the usual one first. Their numbers mean nothing here.
+    /// The allowed extents, with the default first. Their amounts are placeholders.
     pub extents: &'static [Extent],
     /// The extents that a search tries.
     pub search_extents: &'static [SearchExtent],
-    /// When a search tries it without being told to.
+    /// The searches that try the fault by default.
     pub search_tier: SearchTier,
-    /// The fault of the whole service that is a part of it, if one is.
+    /// The service-wide fault that this fault includes, if any.
     implied_kind: Option<FaultKind>,
-    /// Whether a service can have it.
+    /// Returns whether the fault can occur in a service.
     applies_to: fn(&ServiceProfile) -> bool,
-    /// Whether a search tries it on a target.
+    /// Returns whether a search tries the fault on a target.
     is_search_target: fn(&FaultEnvironment, Target) -> bool,
     pub(crate) mechanism: FaultMechanism,
 }
@@ -113,7 +115,7 @@ pub struct FaultRules {
 /// The variants of [`Target`], without their values.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TargetKind {
-    /// Any client that takes part.
+    /// Any client in the run.
     Client,
     /// Any connection to the lock service.
     Connection,
@@ -125,42 +127,43 @@ pub enum TargetKind {
     Service,
 }
 
-/// Extents that a search tries.
+/// A group of extents that a search tries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SearchExtent {
     /// The fault ends at any later step of the run.
     AnyDuration,
-    /// A server is down for a moment, or for longer than a lease.
+    /// A server is down either briefly or for longer than the lease.
     Downtimes,
-    /// A clock is set by half a lease, or by more than a lease.
+    /// A clock is adjusted by half the lease, or by more than the lease.
     ClockJumps,
-    /// Just this extent.
+    /// Exactly this extent.
     Fixed(Extent),
 }
 
-/// Which searches try a kind of fault by default.
+/// The searches that try a kind of fault by default.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum SearchTier {
-    /// All of them: the fault is a usual cause of lost data.
+    /// Every search, because the fault is a common cause of lost updates.
     Common,
-    /// Those for work that does not get done.
+    /// Only searches for liveness violations.
     Liveness,
-    /// None: the fault is rare, or there are too many ways to have it.
+    /// No search, because the fault is rare or has too many variations.
     Rare,
 }
 
-/// What a fault has to meet to have an effect. Between two such events, all starts are alike.
+/// The way a fault takes effect. All start times between two events that the fault interacts with
+/// are equivalent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum FaultMechanism {
-    /// Every start is a run of its own. This is never wrong, only slower to search.
+    /// Every start time is treated as distinct. This is always correct but slows down the search.
     Other,
-    /// It holds back what the client would do next.
+    /// The fault delays the client's next action.
     Pause,
-    /// It ends the client after the last thing that it did.
+    /// The fault stops the client after its most recent action.
     Crash,
-    /// It acts on messages.
+    /// The fault acts on messages.
     Network,
-    /// It acts when somebody looks at the clock.
+    /// The fault takes effect when the clock is read.
     Clock,
 }
 
@@ -168,7 +171,7 @@ const TIMED_EXTENT: Extent = Extent::For(Duration::ZERO);
 const CLOCK_EXTENT: Extent = Extent::By(Duration::ZERO);
 const SEARCH_FOREVER: SearchExtent = SearchExtent::Fixed(Extent::Forever);
 
-/// A fault of a client that lasts for a while.
+/// Returns the base rules for a temporary client fault.
 const fn temporary_rules() -> FaultRules {
     FaultRules {
         targets: &[TargetKind::Client],
@@ -182,7 +185,7 @@ const fn temporary_rules() -> FaultRules {
     }
 }
 
-/// A fault of a client that is never undone.
+/// Returns the base rules for a permanent client fault.
 const fn permanent_rules() -> FaultRules {
     FaultRules {
         extents: &[Extent::Forever],
@@ -191,13 +194,13 @@ const fn permanent_rules() -> FaultRules {
     }
 }
 
-/// A fault of a client that may last for a while, or for ever.
+/// Returns the base rules for a client fault that can be temporary or permanent.
 const fn temporary_or_permanent_rules() -> FaultRules {
     let search_extents = &[SearchExtent::AnyDuration, SEARCH_FOREVER];
     FaultRules { extents: &[TIMED_EXTENT, Extent::Forever], search_extents, ..temporary_rules() }
 }
 
-/// A client's clock that is set.
+/// Returns the base rules for an adjustment of a client's clock.
 const fn clock_rules() -> FaultRules {
     let search_extents = &[SearchExtent::ClockJumps];
     FaultRules {
@@ -209,7 +212,7 @@ const fn clock_rules() -> FaultRules {
 }
 
 impl FaultKind {
-    /// Its row of the table.
+    /// Returns the rules for this kind of fault.
     pub const fn rules(self) -> FaultRules {
         use SearchTier::{Common, Liveness};
         use TargetKind::{Client, Connection, Message, Server, Service};
@@ -227,7 +230,7 @@ impl FaultKind {
             FaultKind::Delay => FaultRules {
                 targets: &[Message],
                 search_tier: Common,
-                // Only the arrival of a write can be moved once it is on its way.
+                // Writes are the only messages that can be rescheduled while in flight.
                 is_search_target: |_, target| target.writer().is_some(),
                 mechanism: FaultMechanism::Network,
                 ..temporary_rules()
@@ -300,25 +303,26 @@ fn has_standby(profile: &ServiceProfile) -> bool {
     profile.failover != FailoverMode::Restart
 }
 
-/// Whether a clock that is set ahead is one by which leases end. A monotonic clock cannot jump, but
-/// it can be slewed.
+/// Returns whether advancing the target's clock can expire a lease early. A monotonic clock cannot
+/// jump, but it can be slewed.
 fn can_expire_lease_early(run: &FaultEnvironment, target: Target) -> bool {
     let profile = run.profile;
-    let is_set = run.slews_clocks || profile.lease_clock == LeaseClock::Wall;
-    is_set && target.client().is_some() == profile.uses_client_clocks()
+    let is_adjustable = run.slews_clocks || profile.lease_clock == LeaseClock::Wall;
+    is_adjustable && target.client().is_some() == profile.uses_client_clocks()
 }
 
-/// Whether a client goes by a clock that can be set back. Most clients never look at theirs.
+/// Returns whether a client relies on a clock that can be set back. Most clients never read their
+/// clock.
 fn can_mislead_client(run: &FaultEnvironment, _: Target) -> bool {
     let profile = run.profile;
-    let is_set = run.slews_clocks || profile.client_clock == LeaseClock::Wall;
+    let is_adjustable = run.slews_clocks || profile.client_clock == LeaseClock::Wall;
     profile.uses_client_clocks()
-        || is_set && (run.clients_read_clock || profile.is_timed_by_waiters())
+        || is_adjustable && (run.clients_read_clock || profile.is_timed_by_waiters())
 }
 
 impl TargetKind {
-    /// All targets of this kind among so many clients and servers. Where there is one server, it is
-    /// the service.
+    /// Returns all targets of this kind for the given number of clients and servers. With a single
+    /// server, connections and routes refer to the whole service.
     pub fn targets(self, clients: u8, servers: u8) -> Vec<Target> {
         let clients = ClientId::first(clients.into());
         let several = || ServerId::first(servers).filter(move |_| servers > 1);
@@ -352,8 +356,8 @@ impl TargetKind {
 }
 
 impl Fault {
-    /// Whether the table allows it, and a run with this service and so many clients has all that it
-    /// needs.
+    /// Returns whether the fault table allows this fault, and every node that it refers to exists
+    /// in a run with this service and number of clients.
     pub fn is_possible(&self, profile: &ServiceProfile, clients: u8) -> bool {
         let rules = self.kind.rules();
         let anchored = match self.start {
@@ -372,37 +376,38 @@ impl Fault {
             && self.target.server().is_none_or(|id| id.number() <= profile.servers)
     }
 
-    /// The part of it that is a fault of its own, such as the failover in a split.
+    /// Returns the service-wide fault that this fault includes, such as the failover in a split
+    /// brain.
     pub fn implied_fault(&self) -> Option<Fault> {
         let kind = self.kind.rules().implied_kind?;
         let extent = kind.rules().extents.first()?.with_amount(self.duration());
         Some(Fault { kind, target: Target::Service, extent, start: self.start })
     }
 
-    /// Whether it still goes on after a while, if a search has not ended it. A lost message leaves
-    /// nothing behind.
+    /// Returns whether a fault with a fixed extent is still active after `elapsed`. A message loss
+    /// never is, because it has no lasting effect.
     pub fn is_active_after(&self, elapsed: Duration) -> bool {
         match self.extent {
             Extent::Forever => !matches!(self.target, Target::Message(..)),
-            Extent::For(length) => !self.has_variable_duration() && length > elapsed,
+            Extent::For(duration) => !self.has_variable_duration() && duration > elapsed,
             Extent::Instant | Extent::By(_) => false,
         }
     }
 
-    /// Whether a search lets it end at any step, and not after a length that is set in advance.
+    /// Returns whether a search can end the fault at any step, rather than after a preset duration.
     pub fn has_variable_duration(&self) -> bool {
         self.extent.duration().is_some()
             && self.kind.rules().search_extents != [SearchExtent::Downtimes]
     }
 }
 
-/// The facts about a run that decide which faults can happen in it, and which can matter.
+/// The properties of a run that determine which faults are possible and which can have an effect.
 pub(crate) struct FaultEnvironment {
     pub profile: ServiceProfile,
     pub clients: u8,
     /// Whether clocks are slewed, which also affects monotonic ones.
     pub slews_clocks: bool,
-    /// Whether any client judges its lease by its own clock.
+    /// Whether any client times its lease with its own clock.
     pub clients_read_clock: bool,
 }
 

@@ -12,13 +12,13 @@ use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 
-/// How many seeds are tried where a waiter's slowest polling is not known.
+/// The number of seeds to try when a waiter's worst-case polling is unknown.
 const SEED_COUNT: u32 = 256;
 
 /// Returns the longest time from the holder's crash until the next client acquires the lock.
 ///
-/// The holder crashes right after it has requested a full lease, and the next client just misses the
-/// expiry. That client never gives up.
+/// The holder crashes immediately after requesting a full lease, and the next client narrowly
+/// misses the expiry. That client retries indefinitely.
 pub fn failover_time(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let (margin, profile) = (Margins::of(lock).failover, lock.profile());
@@ -30,7 +30,7 @@ pub fn failover_time(setup: &Setup) -> Limit {
     let crash = worst_crash_time(&lock);
     let run = with_crash(&lock, crash);
     if profile.is_pooled() {
-        // The pool keeps the lock. Only chance lets the next client in.
+        // The pool keeps the lock, so the next client can acquire it only by chance.
         let mut runs = (0..SEED_COUNT).map(|seed| Setup { seed, ..run });
         let witness = runs.find(|it| Outcome::of(*it).waits.is_empty()).unwrap_or(run);
         return Limit { duration: Err(NoLimit::Unbounded), witness };
@@ -45,9 +45,9 @@ pub fn failover_time(setup: &Setup) -> Limit {
         let Some(acquired) =
             first_event_time(witness, |it| matches!(it, EventKind::Acquired { .. }))
         else {
-            let is_cut_short = Outcome::of(witness).ending == RunEndReason::Truncated;
-            let why = if is_cut_short { NoLimit::Unknown } else { NoLimit::Unbounded };
-            return Limit { duration: Err(why), witness };
+            let is_truncated = Outcome::of(witness).ending == RunEndReason::Truncated;
+            let reason = if is_truncated { NoLimit::Unknown } else { NoLimit::Unbounded };
+            return Limit { duration: Err(reason), witness };
         };
         let wait = acquired.since(crash) + margin;
         if longest.duration.is_ok_and(|known| known < wait) {
@@ -57,7 +57,7 @@ pub fn failover_time(setup: &Setup) -> Limit {
     longest
 }
 
-/// Returns the first moment at which A can crash and still be granted the lock.
+/// Returns the earliest time at which client A can crash and still be granted the lock.
 fn worst_crash_time(lock: &Setup) -> Time {
     let until_request = match lock.profile().protocol {
         Protocol::Sessions(_) | Protocol::Keys(_) => Duration::ZERO,
@@ -68,7 +68,7 @@ fn worst_crash_time(lock: &Setup) -> Time {
     lock.clients[A].start + until_request + MICROSECOND
 }
 
-/// Returns the run in which A crashes at `at`, and B starts at its worst moment.
+/// Returns the run in which client A crashes at `at` and client B has its worst-case start time.
 fn with_crash(lock: &Setup, at: Time) -> Setup {
     let crash = Fault::crash(A).with_start(Start::At(at));
     let mut run = lock.with_faults([crash]);
@@ -93,7 +93,7 @@ fn with_crash(lock: &Setup, at: Time) -> Setup {
     run.with_start(B, start)
 }
 
-/// Returns the start with which a request of B arrives one microsecond before the lock is free.
+/// Returns the start time that makes B's request arrive one microsecond before the lock is free.
 fn near_miss_start(run: &Setup, crash: Time) -> Time {
     let expiry = first_event_time(*run, |kind| matches!(kind, EventKind::LockEnded { .. }))
         .unwrap_or(crash + run.profile().finite_lease());

@@ -3,10 +3,10 @@
 use crate::setup::Setup;
 use crate::time::Duration;
 
-/// A worst-case duration, and a run that shows it.
+/// A worst-case duration, with a witness run that demonstrates it.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Limit {
-    /// The duration, or why there is none.
+    /// The duration, or the reason that there is none.
     pub duration: Result<Duration, NoLimit>,
     /// A run at the limit. If there is no duration, the run shows why.
     pub witness: Setup,
@@ -25,13 +25,14 @@ impl Limit {
     }
 }
 
-/// Why a limit has no duration.
+/// The reason that a limit has no duration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NoLimit {
     /// The wait never ends, or the holder tolerates a fault of any duration.
     Unbounded,
-    /// No duration works, not even zero, for example because the work outlasts a lease that nobody renews.
+    /// No duration works, not even zero, for example because the work outlasts a lease that is
+    /// never renewed.
     Impossible,
     /// The limit was not computed, for example because a run would take too many steps.
     Unknown,
@@ -41,7 +42,7 @@ pub enum NoLimit {
 pub fn covers(tolerance: Result<Duration, NoLimit>, duration: Duration) -> bool {
     match tolerance {
         Ok(longest) => duration <= longest,
-        Err(why) => why == NoLimit::Unbounded,
+        Err(reason) => reason == NoLimit::Unbounded,
     }
 }
 

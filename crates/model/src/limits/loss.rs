@@ -1,4 +1,5 @@
-//! Whether one fault can lose data. For a scheduled job, the loss is a side effect that happens twice.
+//! Determines whether a single fault can cause a lost update or, for a scheduled job, a duplicate
+//! side effect.
 
 use super::tolerance::{Disruption, Injection};
 use super::worst_case::{
@@ -14,22 +15,22 @@ use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::workload::{ReleasePolicy, ReleaseTiming, Workload};
 
-/// Whether one fault can lose an update, or make a scheduled job run twice.
+/// Whether a single fault can cause a lost update or make a scheduled job run twice.
 #[derive(Clone, Copy, PartialEq, Debug)]
-// There is only one for each lock.
+// There is only one value per lock, so its size does not matter.
 #[expect(clippy::large_enum_variant)]
 pub enum DataLoss {
-    /// This run loses data, with one fault at most.
+    /// This run loses data with at most one fault.
     Found(Setup),
-    /// The storage's check rules a loss out.
+    /// The storage check rules out data loss.
     RuledOut,
-    /// The known ways to lose data fail here, but no check rules a loss out.
+    /// None of the known failure scenarios loses data, but no storage check rules it out.
     NotFound,
 }
 
 impl DataLoss {
-    /// Tries the known ways to lose data with the lock in `setup`, whose own faults are ignored. A
-    /// [`Search`](crate::search::Search) tries all ways, but takes seconds if the work is long.
+    /// Tries the known data loss scenarios on the lock in `setup`, whose own faults are ignored. A
+    /// [`Search`](crate::search::Search) is exhaustive, but takes seconds if the work is long.
     pub fn of(setup: &Setup) -> DataLoss {
         if setup.guarantee() == StorageGuarantee::Always {
             return DataLoss::RuledOut;
@@ -54,7 +55,7 @@ fn loses_data(run: &Setup) -> bool {
 
 fn find_witness(setup: &Setup) -> Option<Setup> {
     let (lock, profile) = (baseline(setup), setup.profile());
-    // The timers of a scheduled job are a part of its lock.
+    // For a scheduled job, the clients' start times are part of the configuration under test.
     let is_scheduled = lock.workload.kind().is_scheduled();
     let without_fault = [
         is_scheduled.then(|| setup.with_faults([])),
@@ -68,7 +69,7 @@ fn find_witness(setup: &Setup) -> Option<Setup> {
         // A timer that fires after the release finds the lock free, however long the lease is.
         return with_prompt_waiter(lock).filter(loses_data);
     }
-    // No check by the client itself can stop a write after this point.
+    // No client-side check can stop a write after this point.
     let at_write = Injection {
         run: align_to_tick(lock, profile.finite_lease() + lock.latency + MICROSECOND),
         disruption: Disruption::Pause,
@@ -101,8 +102,8 @@ fn with_prompt_waiter(run: Setup) -> Option<Setup> {
     Some(run.with_start(B, end - run.latency + MICROSECOND))
 }
 
-/// Returns the pause after which the write arrives just after the next holder's read. Then a fencing
-/// token on writes alone does not help either.
+/// Returns the pause that makes the write arrive just after the next holder's read. With that
+/// timing, fencing only writes does not prevent the lost update either.
 fn pause_until_next_read(injection: &Injection) -> Duration {
     let lock = &injection.run;
     let mut run = injection

@@ -1,15 +1,15 @@
-//! Safety margins for the timings that the limits do not run.
+//! Safety margins for the timings that the limit computations do not simulate.
 //!
-//! The limits run a lock on its slowest network and with its longest first random wait. With jitter
-//! or further random waits, some other timing can be worse. Each protocol has one function here
-//! that bounds by how much. The tests check these bounds against runs with random seeds.
+//! Limits are computed with the maximum latency and the worst-case first backoff. With jitter or
+//! further random backoffs, another timing can be worse. One function per protocol bounds the
+//! difference, and the tests check these bounds against runs with random seeds.
 
 use super::worst_case::{A, with_max_latency};
 use crate::protocol::{Protocol, SessionRules};
 use crate::setup::{RenewalPolicy, Setup};
 use crate::time::Duration;
 
-/// How much worse than the tried runs any other run can be.
+/// Upper bounds on how much worse any run can be than the simulated ones.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Margins {
     /// Added to every pause that a holder has to tolerate.
@@ -18,7 +18,8 @@ pub(super) struct Margins {
     pub outage: Duration,
     /// Added to the measured failover time.
     pub failover: Duration,
-    /// How long a partitioned leader may work after its lease has expired, whatever its settings.
+    /// How long a partitioned leader may keep working after its lease expires, regardless of its
+    /// settings.
     pub step_down: Duration,
 }
 
@@ -33,14 +34,15 @@ impl Margins {
     }
 }
 
-/// The margins of a session (etcd, ZooKeeper, Chubby, Consul), on top of those of its renewals.
+/// Returns the margins for a session lock (etcd, ZooKeeper, Chubby, Consul), which add to the
+/// renewal margins.
 ///
-/// - Outage: a client may reconnect several times, and only its first random wait is known to be the
-///   longest. A leader that steps down as soon as it is disconnected never gets that far.
-/// - Failover: a waiter that is unsure of its own session confirms it before it takes the lock, which
-///   is one more round trip.
-/// - Step-down: a library without a deadline that checks its lease only periodically notices the expiry
-///   up to one period late, and it counts the lease from a reply that was still in transit.
+/// - Outage: a client may reconnect several times, and only its first backoff is forced to the
+///   maximum. A leader that steps down as soon as it is disconnected never gets that far.
+/// - Failover: a waiter that is unsure of its own session confirms it before it takes the lock,
+///   which costs one more round trip.
+/// - Step-down: a library that has no deadline and checks its lease only periodically notices the
+///   expiry up to one period late. It also measures the lease from when the reply arrives.
 fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     let (renewal, slowest) = (renewal_margins(lock), with_max_latency(lock));
     let reconnect = match lock.client_rules.sessions().suspends_leadership
@@ -65,16 +67,17 @@ fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     }
 }
 
-/// The margins of a key with a TTL (Redis, Redlock, ShedLock), which are only those of its renewals.
-/// The failover needs none, because the waiter's slowest polling is run.
+/// Returns the margins for a key with a TTL (Redis, Redlock, ShedLock), which are just the renewal
+/// margins. Failover needs no margin, because the waiter's worst-case polling is simulated.
 fn key_margins(lock: &Setup) -> Margins {
     renewal_margins(lock)
 }
 
-/// The margins of a record that waiters time (Kubernetes), on top of those of its renewals.
+/// Returns the margins for a record whose expiry is timed by the waiters (Kubernetes), which add to
+/// the renewal margins.
 ///
-/// - Failover: with jitter, a waiter's poll can miss the expiry more narrowly than on any steady
-///   network, which costs up to one round trip.
+/// - Failover: with jitter, a waiter's poll can miss the expiry more narrowly than with any
+///   constant latency, which costs up to one round trip.
 fn record_margins(lock: &Setup) -> Margins {
     Margins {
         failover: margin_if(!lock.jitter.is_zero(), lock.max_latency() * 2),
@@ -82,13 +85,13 @@ fn record_margins(lock: &Setup) -> Margins {
     }
 }
 
-/// The margins of a lock that lives as long as its connection (PostgreSQL). It has no lease, but a
-/// leader's periodic check of its connection is timed like a renewal.
+/// Returns the margins for a connection-scoped lock (PostgreSQL). It has no lease, but a leader's
+/// periodic connection check is timed like a renewal.
 fn connection_margins(lock: &Setup) -> Margins {
     renewal_margins(lock)
 }
 
-/// The margins that jitter adds to a renewal, in every protocol. Without jitter they are zero.
+/// Returns the margins that jitter adds to a renewal in every protocol, or zero without jitter.
 ///
 /// - The round trip before the fault may have been the fastest, so the lease began sooner.
 /// - A write that stops the renewals may be sent just before the next one is due.

@@ -1,14 +1,15 @@
-//! Worst-case limits of a lock: the pause and the outage that it tolerates, its failover time, and
-//! whether one fault can lose data.
+//! Worst-case limits of a lock: its pause tolerance, outage tolerance and failover time, and
+//! whether a single fault can lose data.
 //!
-//! [`Limits::of`] computes all of these, and the functions of this module compute one each. Every
-//! answer comes with a *witness*: a [`Setup`] that shows it when it is run. A witness has the
-//! worst timing, so its start times, latency and seed can differ from yours. Its holder is client A,
-//! which may have waited in the queue behind B.
+//! [`Limits::of`] computes all of these, and the free functions in this module compute one each.
+//! Every result includes a *witness*: a [`Setup`] that demonstrates the result when run. A witness
+//! uses worst-case timing, so its start times, latency and seed can differ from yours. Its holder
+//! is client A, which may have waited in the queue behind client B.
 //!
-//! All limits assume one fault at its worst moment, and that each client acquires the lock once.
-//! They ignore the faults and the start times of the setup, and add a second client if it has only one.
-//! Client A may behave differently from the others, which are taken to behave like client B.
+//! All limits assume a single fault at the worst possible time, and that each client acquires the
+//! lock once. They ignore the setup's faults and start times, and add a second client if the setup
+//! has only one. Client A may behave differently from the other clients, which are assumed to
+//! behave like client B.
 
 mod failover;
 mod limit;
@@ -38,21 +39,22 @@ use crate::time::Duration;
 pub struct Limits {
     /// The lease that the service grants. It is [`Duration::FOREVER`] if the lock never expires.
     pub lease: Duration,
-    /// The longest process pause during which a holder always keeps the lock, in whole milliseconds.
+    /// The longest process pause during which a holder always keeps the lock, in whole
+    /// milliseconds.
     pub pause: Limit,
-    /// For each form of outage that the service can have, the longest during which a holder always
-    /// keeps the lock, in whole milliseconds.
+    /// For each outage mode that applies to the service, the longest outage during which a holder
+    /// always keeps the lock, in whole milliseconds.
     pub outages: Vec<OutageLimit>,
     /// The longest time from the holder's crash until the next client acquires the lock.
     pub failover: Limit,
-    /// Whether one fault can lose data.
+    /// Whether a single fault can lose data.
     pub loss: DataLoss,
 }
 
-/// The outage tolerance of a lock for one form of outage.
+/// The outage tolerance of a lock for one outage mode.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct OutageLimit {
-    /// What the outage does to requests and to locks.
+    /// The effect of the outage on requests and locks.
     pub mode: OutageMode,
     /// The longest such outage during which a holder always keeps the lock.
     pub limit: Limit,
@@ -80,18 +82,21 @@ impl Limits {
         }
     }
 
-    /// Returns the form of outage that the lock tolerates least, the first of equally bad ones.
+    /// Returns the outage mode with the lowest tolerance, or the first such mode in a tie.
     pub fn worst_outage(&self) -> OutageLimit {
         let limit = Limit { duration: Err(NoLimit::Unknown), ..self.pause };
         let worst = self.outages.iter().copied().min_by_key(|it| it.limit.rank());
         worst.unwrap_or(OutageLimit { mode: OutageMode::Hang, limit })
     }
 
-    /// Returns the tolerance for one form of outage. To a service that persists its locks, a restart
-    /// is an outage in which requests are refused.
-    pub fn outage(&self, form: OutageMode) -> Limit {
-        let of = |form| self.outages.iter().find(|it| it.mode == form).copied();
-        of(form).or(of(OutageMode::Refuse)).unwrap_or_else(|| self.worst_outage()).limit
+    /// Returns the tolerance for one outage mode. If the service persists its locks, a restart
+    /// counts as an outage in which requests are refused.
+    pub fn outage(&self, mode: OutageMode) -> Limit {
+        let limit_for = |mode| self.outages.iter().find(|it| it.mode == mode).copied();
+        limit_for(mode)
+            .or(limit_for(OutageMode::Refuse))
+            .unwrap_or_else(|| self.worst_outage())
+            .limit
     }
 
     /// Returns whether a holder always keeps the lock during a process pause of this duration.

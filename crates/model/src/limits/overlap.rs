@@ -13,8 +13,8 @@ use crate::world::World;
 const PARTITION: Fault =
     Fault::new(FaultKind::Partition, Target::Connection(A, None), Extent::Forever);
 
-/// Returns the longest time for which a partitioned leader keeps working after its lock is free. It is
-/// zero if the leader always steps down first.
+/// Returns the longest time for which a partitioned leader keeps working after its lock is free. It
+/// is zero if the leader always steps down first.
 pub fn leader_overlap(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let search = partition_search(lock);
@@ -41,36 +41,37 @@ pub fn steps_down_in_time(lock: &Setup) -> bool {
     })
 }
 
-/// Returns the part of the [`leader_overlap`] that no lease rules out, because the client library checks
-/// its lease only periodically.
+/// Returns the part of the [`leader_overlap`] that no lease setting can eliminate, because the
+/// client library checks its lease only periodically.
 pub fn unavoidable_overlap(lock: &Setup) -> Duration {
     Margins::of(lock).step_down
 }
 
-/// To a leader, a partition is an outage in which requests hang. But here it is worst if the library
-/// just misses the expiry.
+/// Returns the search for partition start times. To a leader, a partition looks like an outage in
+/// which requests hang, except that the worst case is when the library narrowly misses the expiry.
 fn partition_search(lock: &Setup) -> ToleranceSearch {
     ToleranceSearch::new(lock, Disruption::Outage(OutageMode::Hang))
         .with_start_delay(MICROSECOND * 2)
 }
 
-/// Returns the overlap after a partition at `at`. A leader that works for `endless` never steps down.
+/// Returns the overlap after a partition at `at`. A leader that is still working after `cutoff` is
+/// assumed never to step down.
 fn overlap_after_partition(
     world: &World,
     at: Time,
     lock: &Setup,
-    endless: Duration,
+    cutoff: Duration,
 ) -> Result<Duration, NoLimit> {
     let (mut world, mut events) = (world.clone(), Vec::<Event>::new());
     let profile = lock.profile();
     world.inject(at, PARTITION, &mut events);
     let mut freed = None;
-    while world.now() < at + endless && world.step(&mut events) {
+    while world.now() < at + cutoff && world.step(&mut events) {
         for event in events.drain(..) {
             let is_own = event.client() == Some(A);
             match event.kind {
                 EventKind::LockEnded { client: A, .. } => freed = freed.or(Some(event.at)),
-                // A waiter could poll just then.
+                // A waiter could poll at exactly this time.
                 EventKind::LocalLeaseExpired if is_own && profile.is_timed_by_waiters() => {
                     freed = freed.or(Some(event.at))
                 }

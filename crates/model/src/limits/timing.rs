@@ -1,4 +1,5 @@
-//! The limits that need no fault: of the work, of scheduler skew, and of a waiter's attempts.
+//! Fault-free limits: the maximum work duration, the scheduler skew tolerance and the acquire
+//! timeout.
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::tolerance::{Disruption, ToleranceSearch};
@@ -10,49 +11,49 @@ use crate::setup::{ClientSetup, RenewalPolicy, Setup};
 use crate::time::{Duration, Time};
 use crate::workload::Workload;
 
-/// How many seeds are tried for the random waits of a waiter.
+/// The number of seeds to try for a waiter's random backoff.
 const SEED_COUNT: u32 = 8;
 
-/// A year, for a period or a lease that must not end during a run.
+/// A duration for a period or lease that must not end during a run.
 const YEAR: Duration = Duration::from_secs(365 * 86_400);
 
-/// Returns the longest work during which a holder keeps its lock without any fault, in whole
-/// milliseconds.
+/// Returns the longest work duration for which a holder keeps its lock in the absence of faults, in
+/// whole milliseconds.
 pub fn max_work(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let idle = ToleranceSearch::new(&lock.with_work(Duration::ZERO), Disruption::Pause);
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
     }
-    // The timers of a job only add steps to long work.
+    // With long work, further job timers would only add steps.
     let workload = match lock.workload {
         Workload::Cron { release, .. } => Workload::Cron { every: YEAR, release },
         Workload::Update { .. } | Workload::Leader { .. } => lock.workload,
     };
-    let lasts = |work| {
+    let keeps_lock = |work| {
         ToleranceSearch::new(&Setup { workload, ..lock.with_work(work) }, Disruption::Pause)
             .tolerates(Duration::ZERO)
     };
-    // A holder that gets through three leases gets through any number of them.
-    let endless = lock.profile().finite_lease() * 3;
-    if lasts(endless) {
-        let witness = lock.with_work(endless.max(lock.max_work_duration()));
+    // A holder that keeps its lock for three lease periods keeps it indefinitely.
+    let cutoff = lock.profile().finite_lease() * 3;
+    if keeps_lock(cutoff) {
+        let witness = lock.with_work(cutoff.max(lock.max_work_duration()));
         return Limit { duration: Err(NoLimit::Unbounded), witness };
     }
-    let work = bisect(endless, lasts);
+    let work = bisect(cutoff, keeps_lock);
     Limit { duration: Ok(work), witness: lock.with_work(work) }
 }
 
-/// Returns the run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
-/// time, because a job is only protected by its work while that lasts.
+/// Returns a run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
+/// time, which is the worst case because longer work would keep the lock held.
 pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
     let pair = baseline(lock).with_first_clients(2).with_work(Duration::ZERO);
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
 }
 
-/// Returns whether a scheduled job runs only once per period, although the timers are `skew` apart.
+/// Returns whether a scheduled job runs only once per period when the timers are `skew` apart.
 pub fn runs_once(lock: &Setup, skew: Duration) -> bool {
-    // Later than a period, a timer would meet the lock of the next job.
+    // With a skew of a period or more, a timer would contend with the next period's job.
     let is_same_period = lock.workload.period().is_none_or(|period| skew < period);
     let outcome = Outcome::of(with_skew(lock, skew));
     outcome.duplicates + outcome.deduplicated == 0 && (has_key_per_period(lock) || is_same_period)
@@ -79,21 +80,24 @@ pub fn hold_ends_in_period(lock: &Setup) -> bool {
         || Outcome::of(with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
 }
 
-/// Returns how long a waiter with a limited number of attempts tries to acquire the lock, at the least.
+/// Returns the minimum time that a waiter with a limited number of attempts keeps trying to acquire
+/// the lock.
 pub fn acquire_timeout(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
-    let endless = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
-    let Protocol::Keys(rules) = lock.profile().protocol else { return endless };
+    let unbounded = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
+    let Protocol::Keys(rules) = lock.profile().protocol else { return unbounded };
     let busy = Setup { service: lock.service.with_lease(YEAR), ..lock.with_first_clients(2) }
         .map_clients(|_, it| ClientSetup { work: YEAR, renewal: RenewalPolicy::Never, ..it });
-    let gives_up = |kind| kind == EventKind::Aborted { reason: AbortReason::AttemptsExhausted };
+    let is_exhausted = |kind| kind == EventKind::Aborted { reason: AbortReason::AttemptsExhausted };
     let wait = |seed| {
-        Some(first_event_time(Setup { seed, ..busy }, gives_up)?.since(lock.clients[B].start))
+        Some(first_event_time(Setup { seed, ..busy }, is_exhausted)?.since(lock.clients[B].start))
     };
-    // Over many attempts, the random waits even out.
-    let seeds =
-        rules.polling.max_attempts.map_or(0, |tries| if tries > 100 { 1 } else { SEED_COUNT });
-    (0..seeds).filter_map(wait).min().map_or(endless, |timeout| Limit {
+    // Over many attempts, the random backoffs average out.
+    let seeds = rules
+        .polling
+        .max_attempts
+        .map_or(0, |attempts| if attempts > 100 { 1 } else { SEED_COUNT });
+    (0..seeds).filter_map(wait).min().map_or(unbounded, |timeout| Limit {
         duration: Ok(timeout),
         witness: lock.with_work(timeout + rules.polling.retry_delay * 4),
     })

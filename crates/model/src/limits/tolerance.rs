@@ -1,7 +1,7 @@
-//! The longest pause, and the longest outage, during which a holder always keeps the lock.
+//! The longest pause and the longest outage during which a holder always keeps the lock.
 //!
-//! A fault is worst if it begins right before the holder would have done something, so it is injected
-//! before each of the holder's steps.
+//! A fault is worst if it begins just before the holder would have acted, so it is injected before
+//! each of the holder's steps.
 
 mod monitor;
 mod runs;
@@ -19,39 +19,40 @@ use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::world::World;
 
-/// How many injection points are tried in a run. Only a holder that renews very often has more steps,
-/// and those repeat.
+/// The maximum number of injection points tried in a run. Only a holder that renews very often has
+/// more steps, and those are repetitive.
 const MAX_INJECTION_POINTS: u64 = 400;
 
 /// Returns the longest process pause during which a holder always keeps the lock, in whole
 /// milliseconds.
 ///
-/// The result depends on the duration of the work, so set that first with [`Setup::with_work`]. Work
-/// that ends before the first renewal tolerates almost the whole lease, while longer work tolerates
-/// only what is left of the lease just before a renewal.
+/// The result depends on the duration of the work, so set that first with [`Setup::with_work`].
+/// Work that ends before the first renewal tolerates almost the whole lease, while longer work
+/// tolerates only what is left of the lease just before a renewal.
 pub fn pause_tolerance(lock: &Setup) -> Limit {
     ToleranceSearch::new(lock, Disruption::Pause).limit()
 }
 
-/// Returns the longest outage of one form during which a holder always keeps the lock, in whole
+/// Returns the longest outage in `mode` during which a holder always keeps the lock, in whole
 /// milliseconds.
-pub fn outage_tolerance(setup: &Setup, form: OutageMode) -> Limit {
+pub fn outage_tolerance(setup: &Setup, mode: OutageMode) -> Limit {
     let lock = &baseline(setup);
-    if form == OutageMode::LoseState {
-        // The lock is gone when the servers stop, however soon they are back.
+    if mode == OutageMode::LoseState {
+        // The lock is lost as soon as the servers stop, however quickly they restart.
         let restart =
-            form.to_fault(Duration::from_millis(100)).with_start(Start::at_anchor(A, Anchor::Work));
+            mode.to_fault(Duration::from_millis(100)).with_start(Start::at_anchor(A, Anchor::Work));
         let witness = lock.with_faults([lock.with_restart_delay(restart)]);
         return Limit { duration: Err(NoLimit::Impossible), witness };
     }
     if waiters_delete_any_key(lock) {
         return Limit { duration: Err(NoLimit::Unknown), witness: *lock };
     }
-    ToleranceSearch::new(lock, Disruption::Outage(form)).limit()
+    ToleranceSearch::new(lock, Disruption::Outage(mode)).limit()
 }
 
-/// A waiter cleans up after an attempt without a reply. If it deletes any key, the result of an outage
-/// depends on the timing of the waiters, which the runs of a holder leave out.
+/// Returns whether a waiter's cleanup after an unanswered attempt can delete another client's key.
+/// If so, the result of an outage depends on the waiters' timing, which the holder runs do not
+/// cover.
 fn waiters_delete_any_key(lock: &Setup) -> bool {
     let profile = lock.profile();
     matches!(profile.protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive)
@@ -72,7 +73,7 @@ impl Disruption {
     fn to_fault(self, duration: Duration) -> Fault {
         match self {
             Disruption::Pause => Fault::pause(A, duration),
-            Disruption::Outage(form) => form.to_fault(duration),
+            Disruption::Outage(mode) => mode.to_fault(duration),
         }
     }
 
@@ -81,19 +82,20 @@ impl Disruption {
     }
 }
 
-/// A disruption with its start and its run, but without a duration yet.
+/// A disruption with a run and a start time, but no duration yet.
 #[derive(Clone, Copy, Debug)]
 pub struct Injection {
-    /// The run without faults. Its holder is client A.
+    /// The fault-free run, whose holder is client A.
     pub run: Setup,
-    /// What happens to the holder.
+    /// The fault that the holder has to tolerate.
     pub disruption: Disruption,
-    /// When it begins.
+    /// The start of the disruption.
     pub start: Start,
 }
 
 impl Injection {
-    /// Returns the run in which the disruption lasts for `duration`. With zero, it has no fault.
+    /// Returns the run in which the disruption lasts for `duration`, or the fault-free run if that
+    /// is zero.
     pub fn to_setup(&self, duration: Duration) -> Setup {
         let fault = self.disruption.to_fault(duration).with_start(self.start);
         if duration.is_zero() { self.run } else { self.run.with_faults([fault]) }
@@ -106,20 +108,20 @@ struct WorstCase {
     injection: Injection,
 }
 
-/// A search for the moment at which a disruption is worst for the holder of a lock.
+/// A search for the start time at which a disruption is worst for the lock holder.
 #[derive(Debug)]
 pub struct ToleranceSearch {
-    /// The runs without faults into which the disruption is injected. There is at least one.
+    /// The fault-free runs into which the disruption is injected. Never empty.
     runs: Vec<Setup>,
     /// Added to every disruption; see [`Margins`].
     margin: Duration,
     disruption: Disruption,
-    /// The seed of the lock, which the runs may have replaced.
+    /// The seed of the original setup, which the runs may have replaced.
     seed: u32,
 }
 
 impl ToleranceSearch {
-    /// Prepares the search.
+    /// Prepares a search for the lock in `setup`.
     pub fn new(setup: &Setup, disruption: Disruption) -> ToleranceSearch {
         let lock = &baseline(setup);
         let margins = Margins::of(lock);
@@ -131,20 +133,21 @@ impl ToleranceSearch {
         }
     }
 
-    /// Returns the search in which all clients start `delay` later against the ticks of the service.
+    /// Returns the search with every client's start shifted by `delay` relative to the service's
+    /// ticks.
     pub(super) fn with_start_delay(mut self, delay: Duration) -> ToleranceSearch {
         self.runs.iter_mut().for_each(|run| *run = run.with_start_delay(delay));
         self
     }
 
-    /// Returns whether the holder always keeps the lock during a disruption of exactly this duration.
-    /// That is much faster than computing the [`limit`](Self::limit).
+    /// Returns whether the holder always keeps the lock during a disruption of exactly this
+    /// duration. That is much faster than computing the [`limit`](Self::limit).
     pub fn tolerates(&self, duration: Duration) -> bool {
         runs::with_shared_lock(&self.runs[0]).is_none()
             && self.visit_points(|world, at, _| self.keeps_lock(world, at, duration))
     }
 
-    /// Returns the moment at which the disruption is worst.
+    /// Returns the injection with the worst-case start time.
     pub fn worst_injection(&self) -> Injection {
         self.worst_case().injection
     }
@@ -160,10 +163,11 @@ impl ToleranceSearch {
                     .to_setup(self.saturation_duration())
             }
         };
-        // The seed of the worst case belongs in a witness only if it changes what happens.
-        let own = Setup { seed: self.seed, ..witness };
-        let is_same = own == witness || Trace::of(own).events == Trace::of(witness).events;
-        Limit { duration, witness: if is_same { own } else { witness } }
+        // Keep the worst-case seed in the witness only if it changes the events.
+        let reseeded = Setup { seed: self.seed, ..witness };
+        let is_same =
+            reseeded == witness || Trace::of(reseeded).events == Trace::of(witness).events;
+        Limit { duration, witness: if is_same { reseeded } else { witness } }
     }
 
     fn worst_case(&self) -> WorstCase {
@@ -194,8 +198,8 @@ impl ToleranceSearch {
         }
     }
 
-    /// Returns a duration so long that a holder that tolerates it tolerates any. The last minute covers
-    /// the ticks of a service.
+    /// Returns a duration long enough that a holder that tolerates it tolerates any duration. The
+    /// extra minute covers the service's ticks.
     pub(super) fn saturation_duration(&self) -> Duration {
         let (run, profile) = (&self.runs[0], self.runs[0].profile());
         let silence = match profile.protocol {
@@ -213,16 +217,16 @@ impl ToleranceSearch {
         self.runs.iter().all(|run| self.visit_points_of(run, |world, at| visit(world, at, run)))
     }
 
-    /// Visits `run` before each of the holder's steps. Returns whether all visits returned true, and
-    /// the holder kept the lock without a fault.
+    /// Visits `run` before each of the holder's steps. Returns whether all visits returned true,
+    /// and the holder kept the lock without a fault.
     fn visit_points_of(&self, run: &Setup, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
-        // In the middle of long work, each renewal is like the first ones.
+        // In the middle of long work, each renewal behaves like the first few.
         let (holder, lease) = (run.clients[A], run.granted_lease());
         let steady = holder.start + lease * u64::from(run.clients.count())
             ..holder.start + holder.work - lease;
         let mut world = World::new(runs::without_waiter(run));
         let mut monitor = LeaseMonitor::new(run, self.disruption.is_outage());
-        // The more renewals a lease has, the longer each visit takes, and the more of them are alike.
+        // With more renewals per lease, each visit takes longer and more visits are redundant.
         let lease = run.profile().finite_lease();
         let renewals = lease.as_micros() / run.nominal_interval(lease).as_micros().max(1);
         let max_visits = (MAX_INJECTION_POINTS * 100 / renewals.max(10).saturating_pow(2)).max(12);
@@ -233,7 +237,8 @@ impl ToleranceSearch {
                 && visits < max_visits
                 && (monitor.has_lock || is_pause)
                 && world.next_events_may_involve(|node| node == Node::Client(A));
-            // Also pause 1 µs earlier: a client that is still working may see the lease loss and abort.
+            // Also pause 1 µs earlier: a client that is still working may see the lease loss and
+            // abort.
             let earlier = world
                 .is_working(A)
                 .then(|| at - MICROSECOND)
@@ -242,7 +247,7 @@ impl ToleranceSearch {
                 return false;
             }
             visits += u64::from(is_point);
-            // A leader's work has no end to reach.
+            // A leader's work never ends, so stop once the visits are used up.
             if visits == max_visits && run.workload.kind().is_leader() && monitor.renewals > 1 {
                 break;
             }
@@ -260,7 +265,8 @@ impl ToleranceSearch {
         let mut world = world.clone();
         let mut monitor = LeaseMonitor::new(&self.runs[0], self.disruption.is_outage());
         world.inject(at, self.disruption.to_fault(duration), &mut monitor);
-        // The first reply after the fault can be a stale one. With the second, the holder has recovered.
+        // The first reply after the fault can be stale, so it takes two to show that the holder
+        // recovered.
         while monitor.kept_lock.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {
             if world.now() < at + duration {
                 monitor.renewals = 0;

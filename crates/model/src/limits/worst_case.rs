@@ -1,4 +1,4 @@
-//! Derives the runs in which chance works against a lock.
+//! Helpers that derive worst-case runs from a setup.
 
 use crate::event::EventKind;
 use crate::node::ClientId;
@@ -15,31 +15,34 @@ pub(super) const MICROSECOND: Duration = Duration::from_micros(1);
 pub fn has_too_many_renewals(lock: &Setup) -> bool {
     const MAX_RENEWALS: u64 = 50_000;
     let lease = lock.profile().finite_lease();
-    let is_patient = lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MAX_RENEWALS);
-    lock.has_renewals() && (lease > lock.nominal_interval(lease) * MAX_RENEWALS || is_patient)
+    let has_long_deadline =
+        lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MAX_RENEWALS);
+    lock.has_renewals()
+        && (lease > lock.nominal_interval(lease) * MAX_RENEWALS || has_long_deadline)
 }
 
-/// Returns the lock of `setup` without what happens to it: no faults, at least two clients, and default
-/// starts, so that A acquires the lock first. Every limit is computed from this.
+/// Returns `setup` reduced to its lock configuration: no faults, at least two clients, and default
+/// start times, so that client A acquires the lock first. Every limit is computed from this
+/// baseline.
 pub(super) fn baseline(setup: &Setup) -> Setup {
     let clients = Clients::new(setup.clients.count().max(2), |id| setup.clients[id]);
     Setup { clients, ..*setup }.with_faults([]).with_default_starts()
 }
 
-/// Returns the setup on a network where every message takes as long as it can.
+/// Returns the setup with every message taking the maximum latency.
 pub(super) fn with_max_latency(lock: &Setup) -> Setup {
     // Without any latency, steps coincide, and no fault could begin between them.
     Setup { latency: lock.max_latency().max(MICROSECOND), jitter: Duration::ZERO, ..*lock }
 }
 
-/// Delays all clients so that what happened after `elapsed` coincides with a tick of the service. A
-/// lease that expires just before a tick is the shortest, and one just after it the longest.
+/// Delays all clients so that the event originally at `elapsed` coincides with a service tick. A
+/// lease is shortest if it expires just before a tick, and longest if it expires just after one.
 pub(super) fn align_to_tick(run: Setup, elapsed: Duration) -> Setup {
     run.with_start_delay(elapsed.round_up(run.profile().scan_period).saturating_sub(elapsed))
 }
 
-/// Returns the run in which a pool gives B the connection that has just acquired the lock for A. The
-/// first draw of seed 0 does that.
+/// Returns the run in which the pool hands client B the connection that has just acquired the lock
+/// for client A. Seed 0 does that on its first draw.
 pub(super) fn with_shared_connection(lock: &Setup) -> Setup {
     Setup { seed: 0, ..with_max_latency(lock) }
         .with_default_starts()

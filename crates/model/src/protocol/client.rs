@@ -1,4 +1,4 @@
-//! The client's side of the protocol with the lock service, whichever it is.
+//! Client-side dispatch over the lock protocols.
 
 use super::connection::client::ConnectionLock;
 use super::keys::client::KeyLock;
@@ -13,7 +13,7 @@ use crate::message::Message;
 use crate::node::{ClientId, Period, ServerId};
 use crate::time::Time;
 
-/// The client's side of the protocol with the lock service.
+/// The client side of a lock protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LockClient {
     Sessions(SessionLock),
@@ -23,7 +23,7 @@ pub enum LockClient {
 }
 
 impl LockClient {
-    /// The protocol of a client that has not asked yet.
+    /// Creates a client that has not requested the lock yet.
     pub fn new(id: ClientId, protocol: Protocol, servers: u8, options: LockOptions) -> LockClient {
         match protocol {
             Protocol::Sessions(rules) => LockClient::Sessions(SessionLock::new(id, rules, options)),
@@ -33,7 +33,7 @@ impl LockClient {
         }
     }
 
-    /// How the program uses the lock.
+    /// Returns the options with which the application uses the lock.
     pub fn options(&self) -> &LockOptions {
         match self {
             LockClient::Sessions(lock) => &lock.options,
@@ -43,7 +43,7 @@ impl LockClient {
         }
     }
 
-    /// Begins another attempt, with a session or a lock value of its own.
+    /// Begins a new attempt, with a fresh session or lock value.
     pub fn begin_attempt(&mut self) {
         match self {
             LockClient::Sessions(lock) => {
@@ -52,24 +52,24 @@ impl LockClient {
             LockClient::Keys(lock) => {
                 *lock = KeyLock::new(lock.id, lock.rules, lock.servers, lock.options)
             }
-            // A client that tries only once has to remember what it has seen at its last try.
+            // A non-blocking client must remember the record that its previous attempt observed.
             LockClient::Record(lock) if !lock.options.is_blocking => {}
             LockClient::Record(lock) => *lock = RecordLock::new(lock.id, lock.rules, lock.options),
             LockClient::Connection(lock) => *lock = ConnectionLock::new(lock.id, lock.options),
         }
     }
 
-    /// Whether a waiter asks for ever for a key that is taken.
+    /// Returns whether a waiter polls for a held key with no limit on attempts.
     pub fn polls_forever(&self) -> bool {
         matches!(self, LockClient::Keys(lock) if lock.rules.polling.max_attempts.is_none())
     }
 
-    /// Whether the server keeps the minimum hold, so that the client can release at once.
+    /// Returns whether the server enforces the minimum hold, so the client can release immediately.
     pub fn server_enforces_min_hold(&self) -> bool {
         matches!(self, LockClient::Keys(lock) if lock.rules.enforces_min_hold)
     }
 
-    /// Whether a request for a key is neither answered nor given up, or a connection is still open.
+    /// Returns whether a key request is still outstanding, or a connection is still open.
     pub fn awaits_reply(&self) -> bool {
         match self {
             LockClient::Keys(lock) => lock.awaits_reply(),
@@ -78,8 +78,8 @@ impl LockClient {
         }
     }
 
-    /// Whether a check that began after `at` has found the lock in place. `None` if the lock has a
-    /// lease, whose end tells that.
+    /// Returns whether a check that started after `at` confirmed that the lock is held. Returns
+    /// `None` for a lease-based lock, where the lease deadline gives that information.
     pub fn was_verified_since(&self, at: Time) -> Option<bool> {
         if let LockClient::Connection(lock) = self {
             Some(lock.was_verified_since(at))
@@ -88,26 +88,26 @@ impl LockClient {
         }
     }
 
-    /// Whether the kernel ends the lock with the process, and goes on with that by itself.
+    /// Returns whether the kernel releases the lock on process exit, by closing the connection.
     pub fn is_released_on_exit(&self) -> bool {
         matches!(self, LockClient::Connection(_))
     }
 
-    /// The process has ended.
+    /// Closes the client's connection when its process exits, if the lock depends on one.
     pub fn on_process_exit(&mut self, context: &mut Context) {
         if let LockClient::Connection(lock) = self {
             lock.close(context);
         }
     }
 
-    /// Its next try is for the job of this period.
+    /// Sets the job period that the next attempt is for.
     pub fn begin_period(&mut self, period: Period) {
         if let LockClient::Keys(lock) = self {
             lock.begin_period(period);
         }
     }
 
-    /// Asks for the lock, or whether the client's turn has come.
+    /// Requests the lock, or asks whether the client has reached the head of the queue.
     pub fn acquire(&mut self, context: &mut Context) {
         match self {
             LockClient::Sessions(lock) => lock.acquire(context),
@@ -117,14 +117,14 @@ impl LockClient {
         }
     }
 
-    /// A holder becomes a waiter again, and keeps its session.
+    /// Turns a holder back into a waiter, keeping its session.
     pub fn become_standby(&mut self, context: &mut Context) {
         if let LockClient::Sessions(lock) = self {
             lock.become_standby(context);
         }
     }
 
-    /// Gives the lock back.
+    /// Releases the lock.
     pub fn release(&mut self, context: &mut Context) {
         match self {
             LockClient::Sessions(lock) => lock.release(context),
@@ -134,7 +134,7 @@ impl LockClient {
         }
     }
 
-    /// Whether the library keeps its lock alive for as long as nobody releases it.
+    /// Returns whether the library keeps the lock alive until it is released.
     pub fn keeps_lock_alive(&self) -> bool {
         match self {
             LockClient::Sessions(lock) => lock.keeps_lock_alive(),
@@ -144,15 +144,15 @@ impl LockClient {
         }
     }
 
-    /// The program has forgotten its lock. A connection goes back to a pool, which checks it now and
-    /// then. A lease has its renewals for that.
+    /// Handles a lock that the application has leaked. A connection returns to its pool, which
+    /// checks it periodically. A lease needs no such checks because it is still being renewed.
     pub fn abandon(&mut self, context: &mut Context) {
         if let LockClient::Connection(lock) = self {
             lock.start_periodic_checks(context);
         }
     }
 
-    /// Sends no more renewals.
+    /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         match self {
             LockClient::Sessions(lock) => lock.stop_renewing(),
@@ -172,7 +172,7 @@ impl LockClient {
         }
     }
 
-    /// Handles what a lock server says.
+    /// Handles a message from a lock server.
     pub fn on_message(
         &mut self,
         from: ServerId,

@@ -2,7 +2,7 @@
 
 use crate::time::Duration;
 
-/// The timing and failure handling of a client library, for the one protocol that it speaks.
+/// The timing and failure handling of a client library, specific to its protocol.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ClientRules {
     /// The client that the service's documentation describes, with exact timers.
@@ -22,7 +22,7 @@ pub struct SessionClientRules {
     pub reconnect_delay: Duration,
     /// How long before the renewal deadline the client may already stop retrying.
     pub deadline_margin: Duration,
-    /// Whether a reply is ignored once the renewal deadline has passed, as it may after a pause.
+    /// Whether a reply is ignored once the renewal deadline has passed, for example after a pause.
     pub ignores_late_replies: bool,
     /// The longest time that the first waiter takes to acquire a lock that has become free.
     pub takeover_delay: Duration,
@@ -58,7 +58,7 @@ pub struct KeyClientRules {
     pub renewal_threshold: Option<Duration>,
     /// The retry policy for a renewal that gets no reply.
     pub renewal_retry: RenewalRetry,
-    /// The longest time after a pause until the overdue renewal gets through.
+    /// The longest delay after a pause before the overdue renewal is sent.
     pub resume_delay: Duration,
     /// The largest random deviation, in either direction, from the delay between two attempts to
     /// acquire the lock. `None` adds up to a quarter of that delay.

@@ -1,4 +1,4 @@
-//! How clients and lock servers talk. A protocol knows neither the workload nor the storage.
+//! The protocols between clients and lock servers. They are independent of workload and storage.
 
 mod client;
 mod client_rules;

@@ -1,4 +1,4 @@
-//! What a program tells its lock library, and what it hears back.
+//! The interface between an application and its lock library: options and events.
 
 use super::client_rules::ClientRules;
 use crate::context::Context;
@@ -7,45 +7,46 @@ use crate::event_queue::Timer;
 use crate::node::{ClientId, LockValue, Token};
 use crate::time::{Duration, Time};
 
-/// How long a client waits for an answer that it cannot do without, before it repeats the question.
+/// The default time that a client waits for a reply before it resends the request.
 pub const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
 
-/// How a program uses its lock.
+/// The options with which an application uses its lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct LockOptions {
     /// The lease that the service grants.
     pub lease: Duration,
-    /// Whether it waits for a lock that is taken. Otherwise it tries once.
+    /// Whether the client waits for a held lock, rather than making a single attempt.
     pub is_blocking: bool,
-    /// Whether it keeps the lock until it is cancelled, and not only for one piece of work.
+    /// Whether the client holds the lock until it is canceled, rather than for one unit of work.
     pub holds_until_canceled: bool,
-    /// Whether it releases the lock when it is cancelled or shut down.
+    /// Whether the client releases the lock when it is canceled or shut down.
     pub releases_on_cancel: bool,
-    /// Whether it renews the lease while it holds the lock.
+    /// Whether the client renews the lease while it holds the lock.
     pub renews: bool,
-    /// The time between two renewals.
+    /// The time between renewals.
     pub renewal_interval: Duration,
-    /// How long it tries to renew before it gives up, if it has a deadline.
+    /// How long the client retries a renewal before it treats the lock as lost, if there is a
+    /// limit.
     pub renewal_deadline: Option<Duration>,
-    /// How long it waits for a request that hangs, if its protocol can tell that from a lost one.
+    /// The timeout of a stalled request, in protocols that can distinguish it from a lost request.
     pub request_timeout: Duration,
-    /// The longest time that a message takes without a fault.
+    /// The maximum one-way message latency in the absence of faults.
     pub max_latency: Duration,
-    /// How its library deviates from the standard client.
+    /// How the client library deviates from the standard client.
     pub client_rules: ClientRules,
 }
 
-/// How long a client waits for an answer: [`REPLY_TIMEOUT`], but longer on a slow network.
-pub fn reply_timeout(longest_trip: Duration) -> Duration {
-    timeout_covering_round_trip(REPLY_TIMEOUT, longest_trip)
+/// Returns how long a client waits for a reply: [`REPLY_TIMEOUT`], or longer on a slow network.
+pub fn reply_timeout(max_latency: Duration) -> Duration {
+    timeout_covering_round_trip(REPLY_TIMEOUT, max_latency)
 }
 
-/// A timeout that leaves room for a question and its answer.
-pub fn timeout_covering_round_trip(usual: Duration, longest_trip: Duration) -> Duration {
-    usual.max(longest_trip * 5 / 2)
+/// Extends `timeout`, if necessary, to cover a round trip with some margin.
+pub fn timeout_covering_round_trip(timeout: Duration, max_latency: Duration) -> Duration {
+    timeout.max(max_latency * 5 / 2)
 }
 
-/// What the protocol with the lock service has found out.
+/// An event that the lock protocol reports to the application.
 pub enum LockEvent {
     Acquired {
         token: Option<Token>,
@@ -60,43 +61,43 @@ pub enum LockEvent {
         replies: u8,
         retry_in: Duration,
     },
-    /// The library has lost touch with the service.
+    /// The library has lost contact with the service, so the session may have expired.
     InDoubt,
-    /// The lock that the client held is lost.
+    /// The client has lost the lock that it held.
     Lost {
         assumed: bool,
     },
-    /// The client has waited, and will not get the lock in this attempt.
+    /// The client stopped waiting, and will not acquire the lock in this attempt.
     WaitFailed(AbortReason),
-    /// The only try has failed, and may have left a session that has to be closed.
+    /// A non-blocking attempt failed, and may have left a session that must be closed.
     TryLockFailed(SkipReason),
     Released,
 }
 
-/// When a holder whose renewals get no answer gives up, if it has a deadline.
+/// The time, if any, at which a holder whose renewals keep failing treats the lock as lost.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct RenewalDeadline(Option<Time>);
 
 impl RenewalDeadline {
-    /// A renewal is sent. Its repetitions do not move the deadline.
+    /// Starts the deadline when a renewal is sent. Retries do not extend it.
     pub fn start(&mut self, client: ClientId, options: &LockOptions, context: &mut Context) {
         if let Some(deadline) = options.renewal_deadline.filter(|_| self.0.is_none()) {
             self.set(client, context.now + deadline, context);
         }
     }
 
-    /// The holder gives up at `at`, unless a renewal succeeds before.
+    /// Sets the deadline to `at`. It fires unless a renewal succeeds first.
     pub fn set(&mut self, client: ClientId, at: Time, context: &mut Context) {
         self.0 = Some(at);
         context.set_timer(client, at, Timer::RenewDeadline);
     }
 
-    /// A renewal has succeeded, or none is needed any more.
+    /// Cancels the deadline, because a renewal has succeeded or is no longer needed.
     pub fn clear(&mut self) {
         self.0 = None;
     }
 
-    /// Whether it is time to give up.
+    /// Returns whether the deadline is set and has passed.
     pub fn has_passed(self, now: Time) -> bool {
         self.0.is_some_and(|at| at <= now)
     }

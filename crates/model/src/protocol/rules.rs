@@ -1,89 +1,91 @@
-//! The four ways in which clients and lock servers talk, and the rules that a service gives each.
+//! The four lock protocols, and the rules with which a service configures each of them.
 
 use crate::enumerable::enumerable;
 use crate::time::{Duration, Time};
 
-/// How clients and servers talk.
+/// The protocol between clients and lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Protocol {
     /// Clients have sessions and wait in a queue.
     Sessions(SessionRules),
-    /// Clients store a key with a time to live, and ask again until they can.
+    /// Clients set a key with a TTL, and poll until they succeed.
     Keys(KeyRules),
-    /// Clients change a record by compare-and-set. No server ends a lease: each waiter times it.
+    /// Clients update a record by compare-and-set. Waiters time the lease; the server does not.
     Record(RecordRules),
-    /// The lock lives as long as the connection of its holder.
+    /// The lock lasts as long as its holder's connection.
     Connection(ConnectionRules),
 }
 
 /// The rules of a service that keeps a queue of sessions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SessionRules {
-    /// Sessions end together at multiples of this, a session at the first one after its time is
-    /// over. Zero if each ends on its own.
+    /// The width of an expiry bucket: a session expires at the first multiple of this duration
+    /// after its timeout. Zero if sessions expire individually.
     pub expiry_bucket: Duration,
-    /// How often the service looks for sessions that are over. Zero if it notices at once.
+    /// The interval between scans for expired sessions. Zero if expiry is detected immediately.
     pub expiry_scan_interval: Duration,
-    /// How much longer than usual a session lasts after the election of a new leader.
+    /// The extra time that every session is given after a leader election.
     pub election_extension: Duration,
-    /// Whether any message is a sign of life, or only a renewal.
+    /// Whether any message extends the session, rather than only a renewal.
     pub any_message_renews: bool,
-    /// How long a lock is held back after its holder has failed.
+    /// How long the lock cannot be acquired after its holder has failed.
     pub lock_delay: Duration,
-    /// How long a waiter sleeps each time it finds the lock held back. Zero if it is woken.
+    /// How long a waiter sleeps between attempts during the lock-delay. Zero if it is notified.
     pub lock_delay_retry_interval: Duration,
     /// How much longer than its lease the service keeps a silent session.
     pub grace_period: Duration,
-    /// Whether a holder watches its lock, and so hears at once that it has lost it.
+    /// Whether a holder watches its lock, and is therefore notified as soon as it loses it.
     pub holder_watches: bool,
-    /// Whether a client gets its token with the lock, and the lock without asking again. Otherwise
-    /// it gets its token when it joins the queue, and asks whether its turn has come.
+    /// Whether the service sends the grant to the next waiter and assigns the token at that point.
+    /// Otherwise a client receives its token when it joins the queue, and must confirm that it has
+    /// reached the head.
     pub token_comes_with_grant: bool,
-    /// Whether a client goes on watching the one before it when its own session is over.
+    /// Whether a waiter keeps watching its predecessor after its own session has expired.
     pub watch_outlives_session: bool,
-    /// Whether a waiter whose turn has come must still have its place in the queue.
+    /// Whether a waiter whose predecessor is gone verifies that its own queue entry still exists.
     pub rechecks_ownership: bool,
-    /// What happens to the connections of clients when the leader is lost.
+    /// What happens to client connections when the leader is lost.
     pub on_leader_loss: ConnectionPolicy,
-    /// When a client's library says that it has lost touch, if it ever does.
+    /// When the client library reports a disconnection, if it ever does.
     pub disconnect_timeout: Option<SilenceTimeout>,
-    /// When the client’s library assumes that the session is lost.
+    /// When the client library assumes that the session is lost.
     pub session_loss_timeout: SilenceTimeout,
-    /// For how long a holder puts up with refused requests. `None`: they count as silence.
+    /// How long a holder tolerates refused requests. `None` treats them like unanswered ones.
     pub error_retry_window: Option<Duration>,
 }
 
 impl SessionRules {
-    /// When a session ends if its client was last heard from at `now`, by the clock of the service.
+    /// Returns when a session expires if its client was last heard from at `now`, by the service's
+    /// clock.
     pub fn session_deadline(&self, now: Time, lease: Duration) -> Time {
         if self.expiry_bucket.is_zero() {
             return now + lease + self.grace_period;
         }
-        // One microsecond more makes a time on the boundary fall into the bucket after it.
+        // The extra microsecond moves a time that is exactly on a boundary into the next bucket.
         (now + lease + self.grace_period + Duration::from_micros(1)).round_up(self.expiry_bucket)
     }
 
-    /// When the service finds out that a deadline has passed.
+    /// Returns when the service detects that `deadline` has passed.
     pub fn expiry_detected_at(&self, deadline: Time) -> Time {
         deadline.round_up(self.expiry_scan_interval)
     }
 }
 
-/// What happens to the connections of clients when the leader is lost.
+/// What happens to client connections when the leader is lost.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum ConnectionPolicy {
-    /// They stay open when the leader is lost. The next leader gets the requests late.
+    /// Connections stay open, and the next leader handles the pending requests.
     KeepOpen,
-    /// Servers without a leader close them. A client whose connection is closed, or that has heard
-    /// nothing for too long, waits at random for up to this long before it connects again.
+    /// Servers without a leader close their connections. A client whose connection is closed or has
+    /// timed out reconnects after a random backoff.
     Close {
-        /// How long at the most.
+        /// The upper bound of the backoff.
         max_backoff: Duration,
     },
 }
 
 impl ConnectionPolicy {
-    /// The longest wait before a client connects again.
+    /// Returns the longest backoff before a client reconnects.
     pub fn max_reconnect_backoff(self) -> Duration {
         match self {
             ConnectionPolicy::KeepOpen => Duration::ZERO,
@@ -92,83 +94,83 @@ impl ConnectionPolicy {
     }
 }
 
-/// When a client's library draws a conclusion from silence.
+/// A client-side timeout that fires when the service stops replying.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SilenceTimeout {
-    /// Since when the silence counts.
+    /// The point from which the timeout is measured.
     pub origin: TimeoutOrigin,
-    /// How many thirds of the lease it lasts.
+    /// The duration of the timeout, in thirds of the lease.
     pub lease_thirds: u64,
-    /// How much longer.
+    /// A fixed duration that is added to the timeout.
     pub extra: Duration,
-    /// How often the library looks. Zero if it notices at once.
+    /// How often the library checks the timeout. Zero if it fires immediately.
     pub check_interval: Duration,
 }
 
-/// Since when a silence counts.
+/// The point from which a [`SilenceTimeout`] is measured.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TimeoutOrigin {
-    /// Since the last request was sent that was answered.
+    /// When the last acknowledged request was sent.
     RequestSent,
-    /// Since its answer came.
+    /// When the last reply was received.
     ReplyReceived,
 }
 
 impl SilenceTimeout {
-    /// The deadline. `sent` is when the last request that got an answer was sent, `heard` when that
-    /// answer came.
-    pub fn deadline(&self, sent: Time, heard: Time, lease: Duration) -> Time {
+    /// Returns when the timeout fires, given when the last acknowledged request was sent and when
+    /// its reply was received.
+    pub fn deadline(&self, sent_at: Time, received_at: Time, lease: Duration) -> Time {
         let since = match self.origin {
-            TimeoutOrigin::RequestSent => sent,
-            TimeoutOrigin::ReplyReceived => heard,
+            TimeoutOrigin::RequestSent => sent_at,
+            TimeoutOrigin::ReplyReceived => received_at,
         };
         (since + lease * self.lease_thirds / 3 + self.extra).round_up(self.check_interval)
     }
 }
 
-/// The rules of a service whose servers hold keys.
+/// The rules of a service that stores the lock as a key with a TTL.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct KeyRules {
-    /// What a client takes off its lease for clocks that run at different rates.
+    /// The margin that a client subtracts from its lease to allow for clock drift.
     pub drift_allowance: Duration,
-    /// How long a client waits for a server that does not answer. On a slow network it is longer.
+    /// How long a client waits for a server's reply. The timeout is extended on a slow network.
     pub request_timeout: Duration,
-    /// Whether a client that gives the lock back asks again until every server has answered.
+    /// Whether a client retries a release until every server has replied.
     pub retries_release: bool,
-    /// Whether each new holder increments a counter, for a token.
+    /// Whether each new holder increments a counter to obtain a fencing token.
     pub issues_tokens: bool,
-    /// Whose key a release deletes.
+    /// Whether a release checks that the client owns the key.
     pub release: ReleaseMode,
-    /// What a renewal does with a key that is not the client's own.
+    /// How a renewal treats a key that the client no longer owns.
     pub renew_mode: RenewMode,
-    /// How far the replica is behind, if there is one.
+    /// The replication lag, or `None` if there is no replica.
     pub replication_lag: Option<Duration>,
-    /// Whether each client computes and compares expiries by its own clock.
+    /// Whether each client computes and compares expiry times by its own clock.
     pub uses_client_clocks: bool,
-    /// Whether the server keeps a released key until the minimum hold is over. Otherwise the client
-    /// has to put off its release.
+    /// Whether the server keeps a released key until the minimum hold has elapsed. Otherwise the
+    /// client must defer its release.
     pub enforces_min_hold: bool,
-    /// Whether a client that gets no answer releases the key that it may have set.
+    /// Whether a client whose request times out releases the key that it may have set.
     pub releases_after_timeout: bool,
-    /// How a waiter asks again.
+    /// How a waiter polls for the lock.
     pub polling: PollingPolicy,
     /// Whether the lock is granted only once for each period of a job.
     pub is_once_per_period: bool,
 }
 
-/// How a client asks again for a key that is taken.
+/// The retry policy of a client that polls for a held key.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PollingPolicy {
-    /// The wait between two tries, before its random part.
+    /// The delay between attempts, before jitter.
     pub retry_delay: Duration,
-    /// After how many tries it gives up. `None`: never.
+    /// The maximum number of attempts. `None` means unlimited.
     pub max_attempts: Option<u32>,
-    /// Whether it always draws the longest wait.
+    /// Whether the client always uses the maximum jitter instead of a random one.
     pub worst_case_backoff: bool,
 }
 
 impl PollingPolicy {
-    /// A waiter that retries every 200 ms, and never gives up.
+    /// A retry every 200 ms, with unlimited attempts.
     pub const DEFAULT: PollingPolicy = PollingPolicy {
         retry_delay: Duration::from_millis(200),
         max_attempts: None,
@@ -176,57 +178,57 @@ impl PollingPolicy {
     };
 }
 
-/// The rules of a lock that is a record.
+/// The rules of a service that stores the lock as a compare-and-set record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RecordRules {
-    /// Whether a waiter draws the waits that delay its takeover most.
+    /// Whether a waiter chooses the backoffs that delay its takeover the most.
     pub worst_case_backoff: bool,
-    /// How many times as often as usual a waiter reads the record.
+    /// The factor by which a waiter polls faster than normal. It is 1 except in what-if runs.
     pub polls_per_interval: u64,
-    /// Whose name a release clears.
+    /// Whether a release checks that the record still names the client.
     pub release: ReleaseMode,
 }
 
 impl RecordRules {
-    /// How long a client with this deadline for renewals waits for a request that hangs.
+    /// Returns the timeout of a stalled request, given the client's renewal deadline.
     pub fn request_timeout(deadline: Duration) -> Duration {
         (deadline / 2).max(Duration::from_secs(1))
     }
 
-    /// How much longer than its interval a waiter may wait between two tries, at random.
+    /// Returns the maximum jitter that a waiter adds to `interval` between attempts.
     pub fn max_jitter(interval: Duration) -> Duration {
         interval * 6 / 5
     }
 }
 
-/// The rules of a lock that lives as long as a connection.
+/// The rules of a lock that lasts as long as a connection.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionRules {
-    /// How long the server keeps the connection of a host that does not answer.
+    /// How long the server keeps the connection of an unresponsive host open.
     pub keepalive: Duration,
 
-    /// Whether each statement may run on another connection of a pool.
+    /// Whether each statement may run on a different pooled connection.
     pub is_pooled: bool,
 }
 
 enumerable! {
-    /// How carefully a script changes a key that may be somebody else's by now.
+    /// Whether a release checks ownership of a lock that another client may hold by now.
     pub enum ReleaseMode {
-        /// It compares the key's value with its own first.
+        /// The release first compares the stored value with the client's own.
         Safe,
-        /// It does not look.
+        /// The release is unconditional.
         Naive,
     }
 }
 
 enumerable! {
-    /// What a renewal does with a key that is not the client's own any more.
+    /// How a renewal treats a key that the client no longer owns.
     pub enum RenewMode {
-        /// It fails.
+        /// The renewal fails.
         Safe,
-        /// It sets the key anew if that is gone, and fails if it is somebody else's.
+        /// The renewal recreates a missing key, and fails if another client owns the key.
         Naive,
-        /// It gives the key more time without looking whose it is, and fails if the key is gone.
+        /// The renewal extends the key without checking its owner, and fails if the key is missing.
         Blind,
     }
 }

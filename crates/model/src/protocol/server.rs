@@ -1,4 +1,4 @@
-//! The servers of a lock service, whichever protocol they speak.
+//! Server-side dispatch over the lock protocols.
 
 use super::connection::server::ConnectionService;
 use super::keys::server::KeyService;
@@ -14,34 +14,34 @@ use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, Node, ServerId};
 use crate::time::{Duration, Time};
 
-/// The lock service of a run: all its servers.
+/// The state of all lock servers in a run.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum LockService {
     /// A queue of sessions.
     Sessions(SessionService),
-    /// Servers that hold a key each.
+    /// Independent servers that each store one key.
     Keys(KeyService),
-    /// A record without timers.
+    /// A compare-and-set record with no server-side expiry.
     Record(RecordService),
-    /// A lock that belongs to a connection.
+    /// A lock that is tied to a connection.
     Connections(ConnectionService),
 }
 
 impl LockService {
-    /// The servers for so many clients that use the lock with these options and this minimum hold.
+    /// Creates the lock servers for `clients` clients that share `options` and `min_hold`.
     pub fn new(
         protocol: Protocol,
         servers: u8,
         clients: u8,
         options: &LockOptions,
-        hold: Duration,
+        min_hold: Duration,
     ) -> LockService {
         match protocol {
             Protocol::Sessions(rules) => {
                 LockService::Sessions(SessionService::new(rules, options.lease))
             }
             Protocol::Keys(rules) => {
-                LockService::Keys(KeyService::new(rules, servers, clients, options.lease, hold))
+                LockService::Keys(KeyService::new(rules, servers, clients, options.lease, min_hold))
             }
             Protocol::Record(rules) => LockService::Record(RecordService::new(rules)),
             Protocol::Connection(rules) => {
@@ -50,33 +50,35 @@ impl LockService {
         }
     }
 
-    /// Whether the server knows that a client waits for the lock on its connection.
+    /// Returns whether `client` is queued for a connection-based lock.
     pub fn is_queued(&self, client: ClientId) -> bool {
         matches!(self, LockService::Connections(server) if server.is_queued(client))
     }
 
-    /// Handles what a client asks of one of the servers.
+    /// Handles a client's request to one of the servers.
     pub fn handle_request(
         &mut self,
         server: ServerId,
         client: ClientId,
         request: Request,
-        asked: Time,
+        sent_at: Time,
         context: &mut Context,
     ) {
         match self {
             LockService::Sessions(sessions) => {
-                sessions.handle_request(client, request, asked, context)
+                sessions.handle_request(client, request, sent_at, context)
             }
-            LockService::Keys(keys) => keys.handle_request(server, client, request, asked, context),
-            LockService::Record(record) => record.handle_request(client, request, asked, context),
+            LockService::Keys(keys) => {
+                keys.handle_request(server, client, request, sent_at, context)
+            }
+            LockService::Record(record) => record.handle_request(client, request, sent_at, context),
             LockService::Connections(server) => {
-                server.handle_request(client, request, asked, context)
+                server.handle_request(client, request, sent_at, context)
             }
         }
     }
 
-    /// Ends a client's lease or key if it is over by the server's clock.
+    /// Removes a client's session, key or connection if it has expired by the server's clock.
     pub fn check_expiry(&mut self, server: ServerId, client: ClientId, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.check_expiry(client, context),
@@ -86,7 +88,7 @@ impl LockService {
         }
     }
 
-    /// Sets a server's clock forward. A monotonic clock notices only if that is done by slewing.
+    /// Moves a server's clock forward. A monotonic clock is affected only by slewing.
     pub fn advance_clock(
         &mut self,
         server: ServerId,
@@ -101,7 +103,7 @@ impl LockService {
         }
     }
 
-    /// The service loses its leader or its primary. Returns for how long nobody takes its place.
+    /// Fails the leader or primary. Returns the time until a replacement takes over.
     pub fn fail_over(&mut self, context: &mut Context) -> Duration {
         match self {
             LockService::Sessions(sessions) => sessions.lose_leader(context),
@@ -117,28 +119,28 @@ impl LockService {
         }
     }
 
-    /// A replica takes over, and the old primary lives on for one client. False where there is no
-    /// primary: a leader can do nothing without the others.
+    /// Promotes a replica while the old primary keeps serving `client`. Returns `false` for a
+    /// quorum-based service, whose leader cannot act without its followers.
     pub fn begin_split_brain(
         &mut self,
         client: ClientId,
-        length: Option<Duration>,
+        duration: Option<Duration>,
         context: &mut Context,
     ) -> bool {
         match self {
             LockService::Sessions(_) | LockService::Record(_) => false,
             LockService::Connections(server) => {
-                server.begin_split_brain(client, length, context);
+                server.begin_split_brain(client, duration, context);
                 true
             }
             LockService::Keys(keys) => {
-                keys.begin_split_brain(client, length, context);
+                keys.begin_split_brain(client, duration, context);
                 true
             }
         }
     }
 
-    /// Whether an old primary lives on.
+    /// Returns whether an old primary is still serving a client.
     pub fn has_split_brain(&self) -> bool {
         match self {
             LockService::Sessions(_) | LockService::Record(_) => false,
@@ -147,7 +149,7 @@ impl LockService {
         }
     }
 
-    /// The old primary that lived on for a client is gone.
+    /// Removes the old primary that was still serving `client`.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         match self {
             LockService::Sessions(_) | LockService::Record(_) => {}
@@ -156,8 +158,8 @@ impl LockService {
         }
     }
 
-    /// Another leader takes the place of the one that was lost. A replica of Redis has done so
-    /// at once.
+    /// Completes a leader election. Does nothing for a primary-replica service such as Redis, whose
+    /// replica is promoted immediately.
     pub fn complete_failover(&mut self, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.elect_leader(context),
@@ -166,20 +168,20 @@ impl LockService {
         }
     }
 
-    /// A server dies, and with it all that it knows. A service with a quorum does not notice.
+    /// Crashes a server, which loses its state. Only key-based services are affected.
     pub fn crash_server(
         &mut self,
         server: ServerId,
-        down: Option<Duration>,
+        downtime: Option<Duration>,
         context: &mut Context,
     ) {
         match self {
             LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
-            LockService::Keys(keys) => keys.crash_server(server, down, context),
+            LockService::Keys(keys) => keys.crash_server(server, downtime, context),
         }
     }
 
-    /// A server that died takes part again.
+    /// Restarts a crashed server.
     pub fn restart_server(&mut self, server: ServerId, context: &mut Context) {
         match self {
             LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => {}
@@ -187,10 +189,10 @@ impl LockService {
         }
     }
 
-    /// An outage begins. Keys expire by the wall clock all the same.
-    pub fn begin_outage(&mut self, form: OutageMode, context: &mut Context) {
-        match (self, form) {
-            (LockService::Sessions(sessions), _) => sessions.begin_outage(form, context),
+    /// Begins an outage. Keys continue to expire by the wall clock.
+    pub fn begin_outage(&mut self, mode: OutageMode, context: &mut Context) {
+        match (self, mode) {
+            (LockService::Sessions(sessions), _) => sessions.begin_outage(mode, context),
             (LockService::Keys(keys), OutageMode::LoseState) => keys.lose_all_data(context),
             (LockService::Connections(server), OutageMode::LoseState) => {
                 server.drop_all_sessions(context)
@@ -203,7 +205,7 @@ impl LockService {
         }
     }
 
-    /// The last outage ends.
+    /// Restores the service once the last active outage has ended.
     pub fn end_outage(&mut self, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.end_outage(context),
@@ -211,19 +213,19 @@ impl LockService {
         }
     }
 
-    /// A request arrives during an outage.
+    /// Handles a request that arrives during an outage.
     pub fn handle_request_during_outage(
         &self,
-        form: OutageMode,
+        mode: OutageMode,
         server: ServerId,
         client: ClientId,
         request_sent_at: Time,
         context: &mut Context,
     ) {
-        let reply = match (form, self) {
+        let reply = match (mode, self) {
             (OutageMode::Refuse | OutageMode::LoseState, _) => Reply::Unavailable,
             (OutageMode::Hang, LockService::Record(_)) => Reply::Stalled,
-            // These clients ask again after a fixed time, whether their request has arrived or not.
+            // These clients retry after a fixed timeout whether or not the request was delivered.
             (
                 OutageMode::Hang,
                 LockService::Sessions(_) | LockService::Keys(_) | LockService::Connections(_),
@@ -236,7 +238,7 @@ impl LockService {
         );
     }
 
-    /// Takes the lock, or the place in the queue, away from a client.
+    /// Revokes a client's lock or its place in the queue.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         match self {
             LockService::Sessions(sessions) => sessions.revoke(client, context),
@@ -248,7 +250,7 @@ impl LockService {
         }
     }
 
-    /// Who holds the lock.
+    /// Returns the current lock holder, according to the service.
     pub fn holder(&self) -> Option<ClientId> {
         match self {
             LockService::Sessions(sessions) => sessions.holder_id(),
@@ -258,7 +260,7 @@ impl LockService {
         }
     }
 
-    /// Whether the lock is neither held nor held back.
+    /// Returns whether the lock is neither held nor in its lock-delay.
     pub fn is_free(&self) -> bool {
         match self {
             LockService::Sessions(sessions) => sessions.is_free(),
@@ -268,7 +270,7 @@ impl LockService {
         }
     }
 
-    /// Whether a server runs.
+    /// Returns whether a server is running.
     pub fn is_up(&self, server: ServerId) -> bool {
         match self {
             LockService::Sessions(_) | LockService::Record(_) | LockService::Connections(_) => true,
@@ -276,8 +278,8 @@ impl LockService {
         }
     }
 
-    /// Whether the service says that the sender of a write still has the lock that it had then, or
-    /// `None` if nobody answers.
+    /// Returns whether the sender of `write` still holds the lock under which it sent the write, or
+    /// `None` if the service cannot reply.
     pub fn validate_write(&self, write: &Write) -> Option<bool> {
         match self {
             LockService::Sessions(sessions) => sessions.validate_token(write.client, write.token),
@@ -287,7 +289,7 @@ impl LockService {
         }
     }
 
-    /// A client's clock was set.
+    /// Records an adjustment of a client's clock.
     pub fn set_client_clock(
         &mut self,
         client: ClientId,
@@ -299,14 +301,14 @@ impl LockService {
         }
     }
 
-    /// A client's link was cut or healed.
+    /// Handles the start or end of a client's network partition.
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
         if let LockService::Connections(server) = self {
             server.on_connectivity_change(client, context);
         }
     }
 
-    /// When the connection of a holder that is cut off times out.
+    /// Returns when the connection of a partitioned holder times out.
     pub fn holder_keepalive_deadline(&self) -> Option<Time> {
         if let LockService::Connections(server) = self {
             server.holder_keepalive_deadline()

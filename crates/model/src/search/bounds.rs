@@ -70,7 +70,7 @@ impl FaultKinds {
 pub struct Bounds {
     /// The violation to look for.
     pub property: Property,
-    /// How many faults are added at most. More than [`Bounds::MAX_FAULTS`] count as that many.
+    /// The maximum number of added faults. Values above [`Bounds::MAX_FAULTS`] are clamped.
     pub max_faults: u8,
     /// The kinds of the added faults.
     pub kinds: FaultKinds,
@@ -83,7 +83,7 @@ impl Default for Bounds {
 }
 
 impl Bounds {
-    /// How many faults a search can add.
+    /// The maximum number of faults that a search can add.
     pub const MAX_FAULTS: u8 = 4;
 
     /// Returns the bounds for one fault of the [default kinds](FaultKinds::default_for).
@@ -91,7 +91,8 @@ impl Bounds {
         Bounds { property, max_faults: 1, kinds: FaultKinds::default_for(property) }
     }
 
-    /// Returns the bounds for another property. If the kinds are the default ones, they follow it.
+    /// Returns the bounds for another property. Default kinds are replaced with that property's
+    /// defaults.
     #[must_use]
     pub fn with_property(self, property: Property) -> Bounds {
         let is_default = self.kinds == FaultKinds::default_for(self.property);

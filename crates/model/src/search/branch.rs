@@ -1,4 +1,4 @@
-//! One way through the search: a running world, and the faults that were started in it.
+//! One path through the search tree: a running world and the faults injected into it.
 
 use super::bounds::Bounds;
 use super::injected::{InjectedFault, ScheduleSize};
@@ -11,26 +11,26 @@ use crate::property::Property;
 use crate::time::{Duration, Time};
 use crate::world::{ActiveNodes, InjectionEffect, InjectionPoint, World};
 
-/// The run, and its schedule so far.
+/// A run in progress, with its fault schedule so far.
 #[derive(Clone, Debug)]
 pub struct Branch {
     world: World,
     monitor: PropertyMonitor,
-    /// The number of the last write to which each client has come.
+    /// The sequence number of the last write that each client has reached.
     at_write: [Option<u32>; ClientId::MAX],
     faults: [Option<InjectedFault>; Bounds::MAX_FAULTS as usize],
-    /// The servers that are alike.
+    /// The servers that are still interchangeable.
     symmetric_servers: ServerSet,
     /// See [`SearchSpace::with_horizon`].
     horizon: Duration,
-    /// What may have happened since the place before.
+    /// The nodes that may have been active since the previous injection point.
     previously_active: ActiveNodes,
-    /// How many schedules it stands for.
+    /// The number of equivalent schedules that this branch represents.
     pub weight: u64,
 }
 
 impl Branch {
-    /// A run that begins.
+    /// Creates a branch at the start of the run.
     pub fn new(space: &SearchSpace, property: Property) -> Branch {
         Branch {
             world: World::new(*space.base()),
@@ -44,71 +44,71 @@ impl Branch {
         }
     }
 
-    /// Makes the search try each server by itself.
+    /// Makes the search try each server individually.
     #[cfg(test)]
     pub fn disable_symmetry(&mut self) {
         self.symmetric_servers = ServerSet::default();
     }
 
-    /// How many faults have begun.
+    /// Returns the number of injected faults.
     pub fn fault_count(&self) -> usize {
         self.faults.iter().flatten().count()
     }
 
-    /// Whether all of them are settled.
+    /// Returns whether the duration of every injected fault is fixed.
     pub fn all_faults_closed(&self) -> bool {
-        !self.faults.iter().flatten().any(|begun| begun.is_open)
+        !self.faults.iter().flatten().any(|injected| injected.is_open)
     }
 
-    /// Whether so many have begun, and all of them are settled: nothing is left to choose.
+    /// Returns whether exactly `faults` faults are injected and all are closed, so that no choices
+    /// remain.
     pub fn is_complete(&self, faults: usize) -> bool {
         self.fault_count() == faults && self.all_faults_closed()
     }
 
-    /// How long the faults are together. One that still goes on counts for as long as it has
-    /// lasted.
+    /// Returns the total duration of the faults. An open fault counts with its duration so far.
     pub fn duration(&self) -> Duration {
         let now = self.world.now();
         self.faults
             .iter()
             .flatten()
-            .fold(Duration::ZERO, |sum, begun| sum + begun.size(now, self.horizon))
+            .fold(Duration::ZERO, |sum, injected| sum + injected.size(now, self.horizon))
     }
 
-    /// The size of the schedule, once all its faults are settled.
+    /// Returns the size of the schedule. Meaningful only once all faults are closed.
     pub fn size(&self) -> ScheduleSize {
         ScheduleSize {
             duration: self.duration(),
-            starts: self.faults.iter().flatten().map(|begun| begun.at).collect(),
+            starts: self.faults.iter().flatten().map(|injected| injected.at).collect(),
         }
     }
 
-    /// The faults as a setup lists them.
+    /// Iterates over the injected faults in the form that a setup lists them.
     pub fn faults(&self) -> impl Iterator<Item = Fault> {
-        self.faults.iter().flatten().map(|begun| begun.fault)
+        self.faults.iter().flatten().map(|injected| injected.fault)
     }
 
-    /// What is known of the run.
+    /// Returns the verdict on the run so far.
     pub fn status(&self) -> MonitorStatus {
         self.monitor.status()
     }
 
-    /// Lets the next thing happen; false if the run is over.
+    /// Processes the next event. Returns false if the run has ended.
     pub fn step(&mut self) -> bool {
         self.world.step(&mut self.monitor)
     }
 
-    /// The verdict on the run, which is over. It stays open if the run was cut short.
+    /// Returns the verdict on the finished run, which can be undecided if the run was truncated.
     pub fn final_status(&self) -> MonitorStatus {
         self.monitor.final_status(self.world.run_end())
     }
 
-    /// Whether the run has left out steps.
+    /// Returns whether the run skipped any steps.
     pub fn has_skipped_steps(&self) -> bool {
         self.monitor.has_skipped_steps
     }
 
-    /// The place at which the run stands, if faults can begin or end there.
+    /// Returns the current injection point, if faults can begin or end here.
     pub fn injection_point(&mut self) -> Option<InjectionPoint> {
         let writer = self
             .world
@@ -121,40 +121,42 @@ impl Branch {
         self.world.next_event_time().filter(|at| *at > self.world.now()).map(InjectionPoint::Step)
     }
 
-    /// The place before the first step.
+    /// Returns the injection point before the first step.
     pub fn first_injection_point(&self) -> InjectionPoint {
         InjectionPoint::Step(self.world.next_event_time().unwrap_or_default())
     }
 
-    /// Notes what may happen between this place and the next one.
-    pub fn pass_point(&mut self, here: InjectionPoint) {
-        if let InjectionPoint::Step(_) = here {
+    /// Records which nodes may be active between `point` and the next injection point.
+    pub fn pass_point(&mut self, point: InjectionPoint) {
+        if let InjectionPoint::Step(_) = point {
             self.previously_active = self.world.active_nodes();
         }
     }
 
-    /// What comes of a fault that begins here. It cannot while one like it goes on.
-    pub fn injection_effect(&self, fault: &Fault, here: InjectionPoint) -> InjectionEffect {
-        let at = self.time_of(here);
-        let goes_on = |begun: &InjectedFault| {
-            begun.fault.has_same_kind_and_target(fault) && begun.is_active_at(at)
+    /// Returns the result of starting `fault` at `point`. A fault cannot begin while another with
+    /// the same kind and target is active.
+    pub fn injection_effect(&self, fault: &Fault, point: InjectionPoint) -> InjectionEffect {
+        let at = self.time_of(point);
+        let overlaps = |injected: &InjectedFault| {
+            injected.fault.has_same_kind_and_target(fault) && injected.is_active_at(at)
         };
-        if at > Time::ZERO + self.horizon || self.faults.iter().flatten().any(goes_on) {
+        if at > Time::ZERO + self.horizon || self.faults.iter().flatten().any(overlaps) {
             return InjectionEffect::Impossible;
         }
-        self.world.injection_effect(fault, here, self.previously_active)
+        self.world.injection_effect(fault, point, self.previously_active)
     }
 
-    fn time_of(&self, here: InjectionPoint) -> Time {
-        match here {
+    fn time_of(&self, point: InjectionPoint) -> Time {
+        match point {
             InjectionPoint::Step(at) => at,
             InjectionPoint::Write { .. } => self.world.now(),
         }
     }
 
-    /// How many servers a fault stands for. Servers are alike until something happens to a single
-    /// one of them. A fault of the first of these stands for all of them, and a fault of another
-    /// one for none. Any other fault stands for itself.
+    /// Returns the number of equivalent faults that `fault` represents. Servers are interchangeable
+    /// until a fault targets one of them individually. A fault on the first interchangeable server
+    /// represents all of them, a fault on any of the others has weight 0, and every other fault has
+    /// weight 1.
     pub fn symmetry_weight(&self, fault: &Fault) -> u64 {
         let Some(server) =
             fault.target.server().filter(|server| self.symmetric_servers.contains(*server))
@@ -168,10 +170,10 @@ impl Branch {
         }
     }
 
-    /// Lets a fault begin here.
-    pub fn begin_fault(&mut self, fault: Fault, here: InjectionPoint) {
-        let at = self.time_of(here);
-        let fault = fault.with_start(match here {
+    /// Starts `fault` at `point`.
+    pub fn begin_fault(&mut self, fault: Fault, point: InjectionPoint) {
+        let at = self.time_of(point);
+        let fault = fault.with_start(match point {
             InjectionPoint::Write { client, is_first: true } => {
                 Start::at_anchor(client, Anchor::Write)
             }
@@ -191,64 +193,64 @@ impl Branch {
         }
     }
 
-    /// Whether the fault with a number has kept anything from happening, so that it matters when it
-    /// ends.
-    pub fn has_effect(&self, number: usize) -> bool {
-        self.open_fault(number).is_some_and(|begun| self.world.is_affected_by(&begun.fault))
+    /// Returns whether the open fault at `index` has blocked anything yet, so that its end time
+    /// matters.
+    pub fn has_effect(&self, index: usize) -> bool {
+        self.open_fault(index).is_some_and(|injected| self.world.is_affected_by(&injected.fault))
     }
 
-    /// Whether the fault with a number can end at a time, before it has lasted as long as it can.
-    pub fn can_end(&self, number: usize, to: Time) -> bool {
-        self.open_fault(number).is_some_and(|begun| {
-            let length = |end: Time| begun.fault.duration().saturating_sub(end.since(to));
-            let end = self.world.fault_end_time(begun.at, &begun.fault);
-            end.is_some_and(|end| to < end && !length(end).is_zero())
+    /// Returns whether the open fault at `index` can end at `to`, before its maximum duration.
+    pub fn can_end(&self, index: usize, to: Time) -> bool {
+        self.open_fault(index).is_some_and(|injected| {
+            let duration = |end: Time| injected.fault.duration().saturating_sub(end.since(to));
+            let end = self.world.fault_end_time(injected.at, &injected.fault);
+            end.is_some_and(|end| to < end && !duration(end).is_zero())
         })
     }
 
-    /// Lets a fault end at a time.
-    pub fn end_fault(&mut self, number: usize, to: Time) {
-        if let Some(begun) = self.open_fault(number) {
-            let length = self.world.set_fault_end(begun.at, &begun.fault, to);
-            self.faults[number] = Some(InjectedFault {
-                fault: begun.fault.with_amount(length),
+    /// Ends the open fault at `index` at time `to`.
+    pub fn end_fault(&mut self, index: usize, to: Time) {
+        if let Some(injected) = self.open_fault(index) {
+            let duration = self.world.set_fault_end(injected.at, &injected.fault, to);
+            self.faults[index] = Some(InjectedFault {
+                fault: injected.fault.with_amount(duration),
                 is_open: false,
-                ..begun
+                ..injected
             });
         }
     }
 
-    /// Settles the faults that have lasted at a time for as long as they can.
+    /// Closes the faults that reach their maximum duration at `now`.
     pub fn end_faults_at_max_duration(&mut self, now: Time) {
-        for number in 0..self.faults.len() {
-            let is_over = |begun: InjectedFault| {
-                self.world.fault_end_time(begun.at, &begun.fault) == Some(now)
+        for index in 0..self.faults.len() {
+            let has_ended = |injected: InjectedFault| {
+                self.world.fault_end_time(injected.at, &injected.fault) == Some(now)
             };
-            if self.open_fault(number).is_some_and(is_over) {
-                self.end_fault(number, now);
+            if self.open_fault(index).is_some_and(has_ended) {
+                self.end_fault(index, now);
             }
         }
     }
 
-    /// Settles all faults that still go on. What has happened so far does not depend on when they
-    /// end, so they end as early as they can from now on.
+    /// Closes all open faults at the earliest possible time. The events so far do not depend on
+    /// when these faults end.
     pub fn close_open_faults(&mut self) {
         let now = self.world.now();
         while self.world.next_event_time() == Some(now) && self.step() {}
         let next = self.world.next_event_time();
-        for number in 0..self.faults.len() {
-            let Some(begun) = self.open_fault(number) else {
+        for index in 0..self.faults.len() {
+            let Some(injected) = self.open_fault(index) else {
                 continue;
             };
-            let end = self.world.fault_end_time(begun.at, &begun.fault);
+            let end = self.world.fault_end_time(injected.at, &injected.fault);
             match (next, end) {
-                (Some(next), Some(_)) if self.can_end(number, next) => self.end_fault(number, next),
-                _ => self.faults[number] = Some(InjectedFault { is_open: false, ..begun }),
+                (Some(next), Some(_)) if self.can_end(index, next) => self.end_fault(index, next),
+                _ => self.faults[index] = Some(InjectedFault { is_open: false, ..injected }),
             }
         }
     }
 
-    fn open_fault(&self, number: usize) -> Option<InjectedFault> {
-        self.faults.get(number).copied().flatten().filter(|begun| begun.is_open)
+    fn open_fault(&self, index: usize) -> Option<InjectedFault> {
+        self.faults.get(index).copied().flatten().filter(|injected| injected.is_open)
     }
 }

@@ -1,4 +1,4 @@
-//! Tries every combination of faults, the fewest first.
+//! Explores every combination of faults, in order of increasing fault count.
 
 use super::bounds::Bounds;
 use super::branch::Branch;
@@ -12,27 +12,27 @@ use crate::setup::Setup;
 use crate::time::Time;
 use crate::world::{InjectionEffect, InjectionPoint};
 
-/// A run from which others branch off.
+/// A run from which other runs branch off.
 #[derive(Debug)]
 struct StackFrame {
-    /// The run as it stands at a place, or, if there is none, between two of them.
+    /// The run, either stopped at `point` or, if that is `None`, between two injection points.
     branch: Branch,
     point: Option<InjectionPoint>,
-    /// Which of the ways to go on from here comes next: first the faults that can begin, then those
-    /// that can end, and the last is to go on without.
+    /// The next choice to explore at this point. The choices are, in order: start each candidate
+    /// fault, end each open fault, and continue unchanged.
     cursor: usize,
-    /// How many places it has passed.
+    /// The number of injection points passed so far.
     points_passed: u64,
-    /// For each fault that can begin, at how many of the last places it would have had the same
-    /// effect as at the next one.
+    /// For each candidate fault, the number of preceding points at which it would have had the same
+    /// effect as at the next point.
     deferred: Vec<u64>,
 }
 
 impl StackFrame {
-    /// Another run that goes on from the same place. It needs `waiting` only if it has fewer than
-    /// `most` faults.
-    fn fork(&self, most: usize) -> StackFrame {
-        let can_begin = self.branch.fault_count() < most;
+    /// Returns a copy that continues from the same point. `deferred` is copied only if the branch
+    /// has fewer than `max_faults` faults.
+    fn fork(&self, max_faults: usize) -> StackFrame {
+        let can_begin = self.branch.fault_count() < max_faults;
         StackFrame {
             branch: self.branch.clone(),
             point: self.point,
@@ -43,35 +43,35 @@ impl StackFrame {
     }
 }
 
-/// A search over fault schedules. [`finish`](Self::finish) runs it to its end, and
-/// [`advance`](Self::advance) runs it in slices.
+/// A search over fault schedules. [`finish`](Self::finish) runs it to completion, and
+/// [`advance`](Self::advance) runs it incrementally.
 #[derive(Debug)]
 pub struct Search {
     space: SearchSpace,
     /// The effective bounds of the space.
     bounds: Bounds,
-    /// All that can begin.
+    /// Every fault that the search can inject.
     candidates: Vec<Fault>,
-    /// How many added faults the schedules have that it tries now.
+    /// The number of added faults in the schedules currently being explored.
     level: usize,
-    /// From the run without faults to the one that is being tried.
+    /// The path from the run without added faults to the run being explored.
     stack: Vec<StackFrame>,
-    /// How many places the run without faults has.
+    /// The number of injection points in the run without added faults.
     point_count: u64,
     runs: u64,
     states: u64,
-    /// How many runs were copied.
+    /// The number of cloned runs.
     copies: u64,
     best: Option<(ScheduleSize, Setup)>,
     is_finished: bool,
-    /// How many steps it may take.
+    /// The maximum number of states to visit.
     budget: u64,
     /// Whether a schedule was left undecided.
     has_undecided: bool,
 }
 
 impl Search {
-    /// How many states a search visits at the most, unless it gets another budget.
+    /// The default limit on the number of states that a search visits.
     pub const DEFAULT_BUDGET: u64 = 100_000_000;
 
     /// Prepares a search that adds faults within `bounds` to those of `setup`.
@@ -100,8 +100,8 @@ impl Search {
         search
     }
 
-    /// Returns the search with another limit on the states that it visits. A search that reaches
-    /// the limit is incomplete.
+    /// Returns the search with a different limit on visited states. A search that reaches the limit
+    /// is incomplete.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Search {
         Search { budget, ..self }
@@ -125,23 +125,23 @@ impl Search {
         !self.is_finished
     }
 
-    /// Runs the search to its end.
+    /// Runs the search to completion.
     pub fn finish(mut self) -> SearchResult {
         while self.advance(u64::MAX / 2) {}
         self.result()
     }
 
-    /// Returns how far the search has come.
+    /// Returns the progress of the search.
     pub fn progress(&self) -> SearchProgress {
-        let part = match self.stack.first() {
-            Some(trunk) if self.level > 0 => {
-                let ways = (self.candidates.len() + 1) as f64;
-                let passed = trunk.points_passed as f64 + (trunk.cursor as f64 / ways).min(1.0);
+        let explored = match self.stack.first() {
+            Some(root) if self.level > 0 => {
+                let choices = (self.candidates.len() + 1) as f64;
+                let passed = root.points_passed as f64 + (root.cursor as f64 / choices).min(1.0);
                 (passed / self.point_count.max(1) as f64).min(1.0)
             }
             _ => 0.0,
         };
-        let fraction = if self.is_finished { 1.0 } else { part };
+        let fraction = if self.is_finished { 1.0 } else { explored };
         SearchProgress { faults: self.level as u8, fraction, runs: self.runs }
     }
 
@@ -164,28 +164,28 @@ impl Search {
         self.stack.push(StackFrame { branch, point, cursor: 0, points_passed: 0, deferred });
     }
 
-    /// Takes a step of the run that is being tried, or another way on from it.
+    /// Advances the current run by one step, or explores its next choice.
     fn explore_next(&mut self) {
         let Some(frame) = self.stack.last_mut() else {
             self.next_level();
             return;
         };
-        let Some(here) = frame.point else {
+        let Some(point) = frame.point else {
             self.step();
             return;
         };
-        let way = frame.cursor;
+        let choice = frame.cursor;
         frame.cursor += 1;
-        match (self.candidates.get(way).copied(), here) {
-            (Some(fault), _) => self.try_begin_fault(fault, here),
-            (None, InjectionPoint::Step(at)) if way - self.candidates.len() < self.level => {
-                self.try_end_fault(way - self.candidates.len(), at);
+        match (self.candidates.get(choice).copied(), point) {
+            (Some(fault), _) => self.try_begin_fault(fault, point),
+            (None, InjectionPoint::Step(at)) if choice - self.candidates.len() < self.level => {
+                self.try_end_fault(choice - self.candidates.len(), at);
             }
-            (None, _) => self.pass_point(here),
+            (None, _) => self.pass_point(point),
         }
     }
 
-    fn try_begin_fault(&mut self, fault: Fault, here: InjectionPoint) {
+    fn try_begin_fault(&mut self, fault: Fault, point: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
@@ -193,58 +193,59 @@ impl Search {
             frame.cursor = self.candidates.len();
             return;
         }
-        let way = frame.cursor - 1;
-        let alike = frame.branch.symmetry_weight(&fault);
-        match frame.branch.injection_effect(&fault, here) {
-            InjectionEffect::Distinct if alike > 0 => {
-                let as_many = 1 + std::mem::take(&mut frame.deferred[way]);
-                let mut other = frame.fork(self.level - 1);
-                other.branch.begin_fault(fault, here);
-                other.branch.weight *= as_many;
-                self.enter(other);
+        let choice = frame.cursor - 1;
+        let symmetry_weight = frame.branch.symmetry_weight(&fault);
+        match frame.branch.injection_effect(&fault, point) {
+            InjectionEffect::Distinct if symmetry_weight > 0 => {
+                let equivalent_starts = 1 + std::mem::take(&mut frame.deferred[choice]);
+                let mut child = frame.fork(self.level - 1);
+                child.branch.begin_fault(fault, point);
+                child.branch.weight *= equivalent_starts;
+                self.enter(child);
             }
-            // Another server stands for this one, and for what has waited here too.
-            InjectionEffect::Distinct => frame.deferred[way] = 0,
-            InjectionEffect::SameAsNext => frame.deferred[way] += 1,
-            InjectionEffect::SameAsPrevious => self.runs += frame.branch.weight * alike,
+            // A symmetric server represents this fault, including its deferred starts.
+            InjectionEffect::Distinct => frame.deferred[choice] = 0,
+            InjectionEffect::SameAsNext => frame.deferred[choice] += 1,
+            InjectionEffect::SameAsPrevious => self.runs += frame.branch.weight * symmetry_weight,
             InjectionEffect::Impossible => {}
         }
     }
 
-    fn try_end_fault(&mut self, number: usize, to: Time) {
+    fn try_end_fault(&mut self, index: usize, to: Time) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
-        if !frame.branch.can_end(number, to) {
+        if !frame.branch.can_end(index, to) {
             return;
         }
-        if frame.branch.has_effect(number) {
-            let mut other = frame.fork(self.level);
-            other.branch.end_fault(number, to);
-            self.enter(other);
+        if frame.branch.has_effect(index) {
+            let mut child = frame.fork(self.level);
+            child.branch.end_fault(index, to);
+            self.enter(child);
         } else {
             self.runs += frame.branch.weight;
         }
     }
 
-    /// Goes on from a place where nothing else begins or ends. Only faults that have lasted as long
-    /// as they can end here.
-    fn pass_point(&mut self, here: InjectionPoint) {
+    /// Continues past `point` without starting a fault. Only faults that have reached their maximum
+    /// duration end here.
+    fn pass_point(&mut self, point: InjectionPoint) {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
-        if let InjectionPoint::Step(at) = here {
+        if let InjectionPoint::Step(at) = point {
             frame.branch.end_faults_at_max_duration(at);
         }
         if frame.branch.fault_count() < self.level {
-            frame.branch.pass_point(here);
+            frame.branch.pass_point(point);
         }
         frame.point = None;
         frame.cursor = 0;
         frame.points_passed += 1;
     }
 
-    /// Tries a run. One that has all its faults and knows when they end goes on in one way only.
+    /// Pushes a run onto the stack unless it can be pruned. A run whose schedule is complete no
+    /// longer branches.
     fn enter(&mut self, mut frame: StackFrame) {
         self.copies += 1;
         let branch = &frame.branch;
@@ -258,13 +259,14 @@ impl Search {
         self.stack.push(frame);
     }
 
-    /// Whether its faults are longer by now than those of a run that is known to go wrong.
+    /// Returns whether the faults of `branch` already last longer than those of the best
+    /// counterexample.
     fn exceeds_best(&self, branch: &Branch) -> bool {
         self.best.as_ref().is_some_and(|(best, _)| branch.duration() > best.duration)
     }
 
     fn step(&mut self) {
-        // What goes on has become longer since it was entered.
+        // Open faults have grown longer since the frame was pushed, so check again.
         if self.stack.last().is_some_and(|frame| self.exceeds_best(&frame.branch)) {
             if let Some(frame) = self.stack.pop() {
                 self.runs += frame.branch.weight;
@@ -274,15 +276,16 @@ impl Search {
         let Some(frame) = self.stack.last_mut() else {
             return;
         };
-        let goes_on = frame.branch.step();
+        let is_running = frame.branch.step();
         self.states += 1;
         let status = match frame.branch.status() {
-            MonitorStatus::Undecided if !goes_on => frame.branch.final_status(),
+            MonitorStatus::Undecided if !is_running => frame.branch.final_status(),
             status => status,
         };
         match status {
-            MonitorStatus::Undecided if goes_on => {
-                // The run without faults stops at all its places too, to count them.
+            MonitorStatus::Undecided if is_running => {
+                // The run without added faults also stops at every injection point, in order to
+                // count them.
                 if self.level == 0 || !frame.branch.is_complete(self.level) {
                     frame.point = frame.branch.injection_point();
                 }
@@ -295,13 +298,13 @@ impl Search {
         }
     }
 
-    /// Counts a run that is decided.
+    /// Records the result of a run that has been popped from the stack.
     fn leave(&mut self, mut frame: StackFrame, status: MonitorStatus) {
         self.has_undecided |= status == MonitorStatus::Undecided
             || frame.branch.has_skipped_steps() && self.space.requested_faults() > 0;
         let missing = self.level - frame.branch.fault_count();
         if missing == 1 {
-            // The faults that waited for a later place have had no effect.
+            // Faults that were deferred to a later point turned out to have no effect.
             self.runs += frame.branch.weight * frame.deferred.iter().sum::<u64>();
         }
         if missing == 0 {
@@ -316,18 +319,18 @@ impl Search {
         }
     }
 
-    /// Takes note of a run that goes wrong.
+    /// Keeps a violating run if it is the smallest so far.
     fn record_counterexample(&mut self, branch: &Branch) {
         let size = branch.size();
         if self.best.as_ref().is_none_or(|(best, _)| size < *best) {
             let base = self.space.base();
-            // Of the faults that begin in the same microsecond, those that were added come first.
+            // Among faults that begin in the same microsecond, the added ones come first.
             let Some(faults) = FaultList::of(branch.faults().chain(base.faults.iter().copied()))
             else {
                 return;
             };
             let setup = base.with_faults(faults);
-            // A replay may leave out other steps than the search did.
+            // A replay may skip different steps than the search did, so verify it.
             if !branch.has_skipped_steps() || self.bounds.property.occurred_in(&Outcome::of(setup))
             {
                 self.best = Some((size, setup));
@@ -351,7 +354,7 @@ mod tests {
     use crate::search::FaultKinds;
     use crate::{Duration, FaultKind, Property, Redlock, Service, ServiceKind, StorageCheck};
 
-    /// How many schedules are decided if no server stands for another one.
+    /// Returns the number of schedules decided without symmetry reduction.
     fn count_without_symmetry(mut search: Search) -> u64 {
         while !search.is_finished {
             for frame in &mut search.stack {
@@ -363,10 +366,10 @@ mod tests {
     }
 
     #[test]
-    fn servers_that_are_alike_count_as_often_as_there_are_of_them() {
+    fn symmetry_reduction_preserves_schedule_count() {
         let Service::Redlock(redlock) = Service::new(ServiceKind::Redlock, Duration::from_secs(1))
         else {
-            panic!("the service is Redlock");
+            panic!("expected a Redlock service");
         };
         let three_nodes = Service::Redlock(Redlock { nodes: 3, ..redlock });
         let setup = Setup { check: StorageCheck::Conditional, ..Setup::new(three_nodes) };
@@ -377,8 +380,8 @@ mod tests {
             overwritten(&[FaultKind::Pause, FaultKind::ClockJump, FaultKind::Restart]),
             Bounds::new(Property::LateWrite),
         ] {
-            let alike = Search::new(setup, bounds).finish().runs;
-            assert_eq!(alike, count_without_symmetry(Search::new(setup, bounds)), "{bounds:?}");
+            let reduced = Search::new(setup, bounds).finish().runs;
+            assert_eq!(reduced, count_without_symmetry(Search::new(setup, bounds)), "{bounds:?}");
         }
     }
 }

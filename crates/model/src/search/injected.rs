@@ -1,27 +1,27 @@
-//! A fault that the search has started, and the order that decides which run is the smallest.
+//! Faults injected by the search, and the ordering that determines the smallest counterexample.
 
 use crate::fault::{Extent, Fault};
 use crate::time::{Duration, Time};
 
-/// A fault that has begun.
+/// A fault that the search has started.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct InjectedFault {
-    /// When it began.
+    /// The start time.
     pub at: Time,
-    /// The fault as a setup lists it. While it is open, it lasts as long as it can.
+    /// The fault in the form that a setup lists it. While open, it has its maximum duration.
     pub fault: Fault,
-    /// Whether it is still to be settled when it ends.
+    /// Whether the end time is still undecided.
     pub is_open: bool,
 }
 
 impl InjectedFault {
-    /// Whether it still goes on at a later time.
+    /// Returns whether the fault is still active at the later time `at`.
     pub fn is_active_at(&self, at: Time) -> bool {
         self.is_open || self.fault.is_active_after(at.since(self.at))
     }
 
-    /// Returns what it adds to the size of its schedule. An open fault counts for as long as it has
-    /// lasted, and a permanent one for the whole `horizon`.
+    /// Returns the fault's contribution to the schedule size. An open fault counts with its
+    /// duration so far, and a permanent one with the whole `horizon`.
     pub fn size(&self, now: Time, horizon: Duration) -> Duration {
         match self.fault.extent {
             _ if self.is_open && self.fault.target.writer().is_some() => Duration::ZERO,
@@ -33,11 +33,11 @@ impl InjectedFault {
     }
 }
 
-/// The size of a schedule. Of two equally long ones, the earlier is the smaller.
+/// The size of a schedule, ordered by total duration and then by start times.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct ScheduleSize {
-    /// The sizes of all its faults together.
+    /// The sum of the sizes of all faults.
     pub duration: Duration,
-    /// When each of them begins.
+    /// The start time of each fault.
     pub starts: Vec<Time>,
 }

@@ -1,38 +1,38 @@
-//! What a search reports.
+//! The results and progress of a search.
 
 use crate::setup::Setup;
 
 /// The result of a search, or its result so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SearchResult {
-    /// How many schedules are decided, at the least. This includes those that are known to have
-    /// the same effect as a simulated one. A run that is decided during a fault counts once, not
-    /// once for each time at which the fault could end. A run that goes on like an earlier one
-    /// counts once too, whatever faults could follow.
+    /// A lower bound on the number of decided schedules, including those known to be equivalent to
+    /// a simulated one. A run that is decided while a fault is active counts once, not once per
+    /// possible end time. A run that is equivalent to an earlier one also counts once, regardless
+    /// of the faults that could follow.
     pub runs: u64,
-    /// How many steps of runs were taken for that.
+    /// The number of simulation steps taken.
     pub states: u64,
-    /// The smallest run that violates the property: the one with the fewest added faults, then with the
-    /// shortest ones, then with the earliest ones. Only faults that end at a step of the run are
-    /// compared. So a pause that is shorter by less than the time between two steps can violate
-    /// it too. Its faults are the added ones, followed by those of the searched setup.
+    /// The smallest run that violates the property, ordered by the number of added faults, then
+    /// their total duration, then their start times. Only faults that end at a step of the run are
+    /// compared, so a slightly shorter pause that ends between two steps may also cause a
+    /// violation. The run lists the added faults first, followed by those of the original setup.
     pub counterexample: Option<Setup>,
-    /// How many faults the bounds allowed.
+    /// The maximum number of faults that the bounds allowed.
     pub requested_faults: u8,
-    /// Whether every schedule within the bounds is decided.
+    /// Whether every schedule within the bounds was decided.
     pub is_complete: bool,
 }
 
 /// Whether the property can be violated within the bounds.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SearchAnswer {
-    /// A run violates it.
+    /// At least one run violates the property.
     Yes,
-    /// No run within the bounds violates it.
+    /// No run within the bounds violates the property.
     No,
-    /// None was found, but the budget is spent, or some runs were too long to follow.
+    /// No violation was found, but the budget was exhausted or some runs were too long to decide.
     Incomplete,
-    /// The run does not violate it as it is, and none of the chosen faults could be added.
+    /// The original run has no violation, and none of the selected faults could be added.
     NothingAdded,
 }
 
@@ -49,13 +49,13 @@ impl SearchResult {
     }
 }
 
-/// How far a search has come.
+/// The progress of a search.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct SearchProgress {
-    /// How many added faults the schedules have that it tries now.
+    /// The number of added faults in the schedules currently being explored.
     pub faults: u8,
-    /// Which part of these it has tried, from 0 to 1.
+    /// The fraction of those schedules explored so far, from 0 to 1.
     pub fraction: f64,
-    /// How many schedules are decided, with those of fewer faults.
+    /// The number of decided schedules, including those with fewer faults.
     pub runs: u64,
 }

@@ -1,4 +1,4 @@
-//! Which faults a search can add to a run, and for how long.
+//! The faults that a search can add to a run, and their durations.
 
 use super::bounds::{Bounds, FaultKinds};
 use crate::fault::table::SearchExtent;
@@ -6,33 +6,33 @@ use crate::fault::{Extent, Fault, FaultList};
 use crate::setup::Setup;
 use crate::time::Duration;
 
-/// All fault schedules that a search tries: its bounds, fitted to a setup.
+/// The fault schedules that a search explores: its bounds, applied to a setup.
 ///
-/// - A fault can begin before any step of the run. Some faults of a client can also begin between its
-///   decision to write and its write.
-/// - A pause or a partition ends at any later step, after [`max_duration`](Self::max_duration) at the
-///   latest. A partition can also last until the run ends. A delayed write arrives at any later step
-///   within the same time. Other messages are not delayed, but can be lost.
-/// - A server's clock jumps forward, or a client's clock backward, by one of the
-///   [`clock_jumps`](Self::clock_jumps). A server is down for one of the
-///   [`downtimes`](Self::downtimes). A deposed primary lives on until the run ends.
-/// - Random values come from the seed of the setup, and no other seed is tried.
-/// - Two faults of one kind and with one target do not overlap.
+/// - A fault can begin before any step of the run. Some client faults can also begin between the
+///   decision to write and the write itself.
+/// - A pause or partition ends at any later step within [`max_duration`](Self::max_duration). A
+///   partition can also last until the run ends. A delayed write arrives at any later step within
+///   the same limit. Other messages are never delayed, but can be dropped.
+/// - A clock jumps by one of the [`clock_jumps`](Self::clock_jumps): forward on a server, and in
+///   either direction on a client. A server is down for one of the
+///   [`downtimes`](Self::downtimes). A deposed primary stays up until the run ends.
+/// - Random values come from the setup's seed, and no other seed is tried.
+/// - Two faults with the same kind and target never overlap.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SearchSpace {
     base: Setup,
     bounds: Bounds,
-    /// A duration that faults can reach even if the setup gives no reason for it.
+    /// A lower bound on `max_duration`, regardless of the setup.
     covered_duration: Duration,
     horizon: Duration,
 }
 
-/// Why no fault can be added to a run.
+/// The reason that no fault can be added to a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SearchObstacle {
     /// The run already has [`FaultList::MAX`] faults.
     FaultListFull,
-    /// None of the chosen kinds can happen to this service.
+    /// None of the selected fault kinds applies to this service.
     NoApplicableKind,
 }
 
@@ -48,8 +48,8 @@ impl SearchSpace {
         SearchSpace { covered_duration: duration, ..self }
     }
 
-    /// Returns the space in which no added fault begins later than `horizon` into the run, or lasts
-    /// for a longer finite time. By default there is no such limit.
+    /// Returns the space in which no added fault begins later than `horizon` or has a finite
+    /// duration longer than `horizon`. By default, there is no such limit.
     #[must_use]
     pub fn with_horizon(self, horizon: Duration) -> SearchSpace {
         SearchSpace { horizon, ..self }
@@ -60,18 +60,18 @@ impl SearchSpace {
         &self.base
     }
 
-    /// Returns the limit that [`with_horizon`](Self::with_horizon) has set, or [`Duration::FOREVER`].
+    /// Returns the limit set by [`with_horizon`](Self::with_horizon), or [`Duration::FOREVER`].
     pub fn horizon(&self) -> Duration {
         self.horizon
     }
 
-    /// Returns how many faults were requested, whether the run has room for them or not.
+    /// Returns the requested number of faults, whether or not the run has room for them.
     pub(super) fn requested_faults(&self) -> u8 {
         self.bounds.max_faults
     }
 
-    /// Returns the effective bounds: only kinds of faults that can happen and can matter, and only as
-    /// many faults as the run has room for.
+    /// Returns the effective bounds: only the fault kinds that are possible and can have an effect,
+    /// and only as many faults as the run has room for.
     pub fn bounds(&self) -> Bounds {
         Bounds {
             max_faults: self
@@ -99,52 +99,53 @@ impl SearchSpace {
         }
     }
 
-    /// Returns how long a pause, a partition or a delay lasts at most, in whole seconds: long enough
-    /// for another client to acquire the lock and to write in the meantime, twice over.
+    /// Returns the maximum duration of a pause, partition or delay, in whole seconds. It is twice
+    /// the time that another client needs to acquire the lock and write.
     ///
-    /// That is twice the sum of the lease, the work, the service's handover and a few messages. Added to
-    /// it, once, is whatever else the others may wait for: their start and the setup's own faults.
+    /// That time is the sum of the lease, the work, the service's handover delay and a few
+    /// messages. The spread of the start times and the durations of the setup's own faults are
+    /// added once, because other clients may have to wait for those too.
     pub fn max_duration(&self) -> Duration {
         let setup = &self.base;
         // The next scheduled job comes a period later, and a holder may retry for a whole deadline.
-        let patience = setup.workload.period().unwrap_or_default()
+        let extra_wait = setup.workload.period().unwrap_or_default()
             + setup.workload.min_hold()
             + setup.deadline.unwrap_or_default();
         let tenure = setup.profile().finite_lease()
-            + patience
+            + extra_wait
             + setup.max_work_duration()
             + setup.handover_delay()
             + setup.max_latency() * 5;
         let span = setup.last_start().since(setup.first_start());
-        let own = setup
+        let setup_delays = setup
             .faults
             .iter()
             .filter_map(|it| it.duration().finite())
             .fold(span, |sum, it| sum + it);
-        (tenure * 2 + own)
+        (tenure * 2 + setup_delays)
             .max(self.covered_duration)
             .round_up(Duration::from_secs(1))
             .min(self.horizon)
     }
 
-    /// Returns how far a clock jumps: by half the lease, or by a second more than the lease.
+    /// Returns the clock jump sizes to try: half the lease, and the lease plus one second.
     pub fn clock_jumps(&self) -> [Duration; 2] {
         let lease = self.base.profile().finite_lease();
         [lease / 2, lease + Duration::from_secs(1)]
     }
 
-    /// Returns how long a server is down: for 0.1 s, or for a second more than the lease. With a
-    /// [`Setup::restart_delay`], it is always down for that time.
+    /// Returns the server downtimes to try: 0.1 s, and the lease plus one second. If
+    /// [`Setup::restart_delay`] is set, it is the only downtime.
     pub fn downtimes(&self) -> Vec<Duration> {
-        let after_a_lease = self.base.profile().finite_lease() + Duration::from_secs(1);
+        let beyond_lease = self.base.profile().finite_lease() + Duration::from_secs(1);
         match self.base.restart_delay {
-            Duration::ZERO => vec![Duration::from_millis(100), after_a_lease.min(self.horizon)],
+            Duration::ZERO => vec![Duration::from_millis(100), beyond_lease.min(self.horizon)],
             delay => vec![delay],
         }
     }
 
-    /// Returns every fault that can begin, in the order in which they are tried. A fault of variable
-    /// duration has its longest one.
+    /// Returns every candidate fault in the order in which they are tried. A fault of variable
+    /// duration has its maximum duration.
     pub fn faults(&self) -> Vec<Fault> {
         let mut faults = Vec::new();
         for kind in self.bounds().kinds.iter() {
@@ -157,9 +158,9 @@ impl SearchSpace {
         faults
     }
 
-    /// Returns the extents with which a fault begins in `trial`.
-    pub fn extents(&self, trial: SearchExtent) -> Vec<Extent> {
-        match trial {
+    /// Returns the concrete extents that `group` expands to.
+    pub fn extents(&self, group: SearchExtent) -> Vec<Extent> {
+        match group {
             SearchExtent::AnyDuration => vec![Extent::For(self.max_duration())],
             SearchExtent::Downtimes => self.downtimes().into_iter().map(Extent::For).collect(),
             SearchExtent::ClockJumps => self.clock_jumps().map(Extent::By).into(),

@@ -1,15 +1,17 @@
-//! Lock servers that behave alike, so that a fault of one stands for the same fault of each.
+//! Symmetry reduction: a fault on one of several interchangeable lock servers represents the same
+//! fault on each of them.
 
 use crate::node::ServerId;
 use crate::setup::Setup;
 
-/// Some lock servers.
+/// A set of lock servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct ServerSet(u8);
 
 impl ServerSet {
-    /// The servers that behave alike, because no fault of the setup hits a single one of them. With
-    /// jitter there are none, because the messages of each take their own time.
+    /// Returns the servers that are interchangeable because no fault in `setup` targets them
+    /// individually. With jitter, the set is empty, because each server's messages have their own
+    /// latency.
     pub fn symmetric(setup: &Setup) -> ServerSet {
         let mut servers = ServerSet(0);
         if setup.jitter.is_zero() {

@@ -1,41 +1,43 @@
-//! The options and the rules of Chubby.
+//! Chubby's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
 use crate::time::Duration;
 
-/// How long a client waits in jeopardy for a new master.
+/// How long a client in jeopardy waits for a new master.
 const GRACE_PERIOD: Duration = Duration::from_secs(45);
 
 /// Chubby: a lock with a sequencer.
 ///
-/// What the model follows, by the paper (M. Burrows, "The Chubby lock service for loosely-coupled
+/// Modeled behavior, based on the paper (M. Burrows, "The Chubby lock service for loosely-coupled
 /// distributed systems", OSDI 2006):
 ///
-/// - The master gives each session a lease and does not end it before that is over, by its own
-///   clock. The client library renews it by keep-alives (section 2.8). The master chooses the
-///   length, 12 s by default. Here it chooses what the client asks for.
-/// - A lock whose holder has failed is held back for the lock-delay, of at most one minute, which
-///   the client asks for. A lock that was given back is free at once (section 2.4).
-/// - A sequencer says which lock is held and with what generation number, which rises whenever
-///   the lock goes from free to held: so it is fixed at the grant, and not while a client waits
-///   (section 2.4). A storage compares it with the latest that it has seen, or asks Chubby.
-/// - When a master is lost, no lease runs out, and nobody is answered. The next one gives every
-///   session as much time as its predecessor may have given (section 2.9).
-/// - A client that has heard of no renewal when its own, more careful lease is over is in
-///   jeopardy. Its library lets it wait for 45 s of grace before it declares the session dead
+/// - The master grants each session a lease, and does not terminate the session before that lease
+///   expires by the master's clock. The client library renews the lease with keep-alives
+///   (section 2.8). The master chooses the duration, 12 s by default. In the model, it grants what
+///   the client requests.
+/// - If a holder fails, its lock cannot be acquired during the lock-delay, which the client
+///   specifies and which is at most one minute. A released lock is free immediately (section 2.4).
+/// - A sequencer identifies the lock and its generation number, which increases whenever the lock
+///   goes from free to held. It is therefore assigned at the grant, not while the client waits
+///   (section 2.4). Storage compares it with the latest sequencer that it has seen, or validates it
+///   with Chubby.
+/// - While there is no master, no lease expires and no request is answered. The new master extends
+///   every session by as much as its predecessor may have granted (section 2.9).
+/// - A client whose own, more conservative lease expires without a confirmed renewal is in
+///   jeopardy. Its library waits for a 45 s grace period before it declares the session expired
 ///   (section 2.8).
 ///
-/// Left out: caches and their invalidation; reader locks; that the library blocks calls to Chubby
-/// while a session is in jeopardy, since writes to other storage are no such calls; and that a
-/// master may give longer leases than asked. The paper does not say who of several waiters is next:
-/// here it is the one that has waited longest. Nor does it speak of clocks that are set, only of
-/// the rates of clocks: here a jump changes nothing.
+/// Not modeled: caches and their invalidation; reader locks; the blocking of Chubby calls while a
+/// session is in jeopardy, because it does not affect writes to other storage; and leases that are
+/// longer than requested. The paper does not say which waiter acquires the lock next, so the model
+/// picks the one that has waited longest. The paper also discusses only clock rates, not clock
+/// jumps, so a jump has no effect in the model.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Chubby {
-    /// The lease that clients ask for.
+    /// The lease that clients request.
     pub lease: Duration,
-    /// How long the lock is held back after its holder has failed. `None`: not at all.
+    /// How long the lock cannot be acquired after its holder has failed. `None` means no delay.
     pub lock_delay: Option<Duration>,
 }
 

@@ -1,4 +1,4 @@
-//! The options and the rules of Consul.
+//! Consul's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
@@ -9,31 +9,33 @@ const LOCK_RETRY_INTERVAL: Duration = Duration::from_secs(5);
 const MONITOR_RETRY_WINDOW: Duration = Duration::from_secs(3);
 const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Consul: a key that a session has acquired, as the Go client and `consul lock` use it.
+/// Consul: a key acquired by a session, as used by the Go client and `consul lock`.
 ///
-/// What the model follows, by the sources of Consul:
+/// Modeled behavior, based on the Consul source code:
 ///
-/// - A session's TTL is 10 s to 24 h. Consul refuses others; here the nearest one counts.
-/// - The leader ends a session twice its TTL after the last renewal, by a monotonic timer. A new
-///   leader starts every timer again (`agent/consul/session_ttl.go`).
-/// - If a session ends while it has the key, nobody gets that for the lock-delay, 15 s by default.
-///   A release frees it at once (`state/kvs.go`, `state/delay.go`).
-/// - A waiter that meets the lock-delay sleeps for 5 s, and tries again (`api/lock.go`).
-/// - A holder renews after half the TTL (`Session.RenewPeriodic`). It learns of a loss only by
-///   watching the key (`Lock.monitorLock`). That query can block for 5 min (consul#1843). Here a
-///   holder that hears nothing gives up that long after its session can have ended.
-/// - If that query fails, `consul lock` repeats it three times, a second apart, and then gives up
-///   (`-monitor-retry`). The Go client by itself gives up at the first error.
-/// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is none: it starts again when
-///   the key is deleted.
+/// - A session's TTL is between 10 s and 24 h. Consul rejects other values; the model clamps them.
+/// - The leader invalidates a session twice its TTL after the last renewal, using a monotonic
+///   timer. A new leader restarts every timer (`agent/consul/session_ttl.go`).
+/// - If a session is invalidated while it holds the key, the key cannot be acquired during the
+///   lock-delay, 15 s by default. A release frees it immediately (`state/kvs.go`,
+///   `state/delay.go`).
+/// - A waiter that encounters the lock-delay sleeps for 5 s and retries (`api/lock.go`).
+/// - A holder renews after half the TTL (`Session.RenewPeriodic`). It detects a lost lock only by
+///   watching the key (`Lock.monitorLock`), and that query can block for 5 min (consul#1843). In
+///   the model, a holder that receives no reply treats the lock as lost 5 min after its session
+///   could have expired.
+/// - If the watch query fails, `consul lock` retries it three times, one second apart, and then
+///   treats the lock as lost (`-monitor-retry`). The plain Go client does so on the first error.
+/// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is not a valid token, because
+///   it resets when the key is deleted.
 ///
-/// Left out: health checks, which end the session of a failed node sooner, and that a waiter
-/// ends at an error. Any waiter may win: here it is the first.
+/// Not modeled: health checks, which invalidate a failed node's session sooner, and a waiter that
+/// exits on an error. In Consul, any waiter may acquire the lock next; the model picks the first.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Consul {
-    /// The lease that clients ask for.
+    /// The session TTL that clients request.
     pub lease: Duration,
-    /// How long the lock is held back after its holder has failed. `None`: 15 s.
+    /// How long the lock cannot be acquired after its holder has failed. `None` means 15 s.
     pub lock_delay: Option<Duration>,
 }
 

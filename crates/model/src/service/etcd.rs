@@ -1,4 +1,4 @@
-//! The options and the rules of etcd.
+//! etcd's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
@@ -9,42 +9,43 @@ const DEADLINE_CHECK_INTERVAL: Duration = Duration::from_secs(1);
 const ELECTION_TIMEOUT: Duration = Duration::from_millis(1_000);
 const MIN_LEASE_TTL: Duration = Duration::from_secs(2);
 
-/// etcd: a key under a lease, as its `concurrency` package makes it.
+/// etcd: a key attached to a lease, as created by the `concurrency` package.
 ///
-/// What the model follows, by the sources of etcd 3.6:
+/// Modeled behavior, based on the etcd 3.6 source code:
 ///
-/// - A lease counts whole seconds, and at least one and a half election timeouts: 2 s at the
-///   defaults (`server/etcdserver/server.go`, `minLeaseTTL`).
-/// - The leader measures it with its monotonic clock. It is over exactly when its TTL has passed
-///   (`server/lease/lessor.go`, `Lease.expired`).
-/// - The lessor looks for leases that are over every 500 ms and has them revoked then
-///   (`lessor.runLoop`), which deletes the keys attached to them.
-/// - A renewal gives the full TTL again. For a lease that is over but not yet revoked it waits
-///   for the revocation and then fails (`lessor.Renew`).
-/// - A session renews its lease from a goroutine of its own, whatever the program does
-///   (`client/v3/concurrency/session.go`, `NewSession`).
-/// - A waiter watches the key created last before its own, and looks for its own key once that is
-///   gone (`client/v3/concurrency`: `Mutex.Lock`, `waitDeletes`). That last look came in December
-///   2019, with 3.5. Without this check (`recheck=off`), a waiter that had lost its key wrongly
-///   believed that it had the lock (etcd#11456). Version 3.4 still has this bug.
-/// - The token is the revision that created the client's key. It is fixed when the client joins
-///   the queue.
-/// - A new leader gives every lease its full TTL again, and an election timeout on top of it
-///   (`lessor.Promote`): checkpoints of leases are off by default. So no lease ends during an
-///   outage in which the cluster has no leader.
-/// - A client that renews automatically treats its lease as lost one full TTL after the last
-///   answer. It checks that once a second (`client/v3/lease.go`, `deadlineLoop`). Go's `time.Now`
-///   has a monotonic reading, so a wall clock that is set changes nothing.
-/// - A leader that is cut off from its followers cannot renew leases, since it must first confirm
-///   with them that it still leads (`EtcdServer.LeaseRenew`, `ensureLeadership`; etcd#16822).
+/// - A lease TTL is a whole number of seconds, and at least 1.5 election timeouts, which gives 2 s
+///   by default (`server/etcdserver/server.go`, `minLeaseTTL`).
+/// - The leader times the lease with its monotonic clock. The lease expires exactly when its TTL
+///   has elapsed (`server/lease/lessor.go`, `Lease.expired`).
+/// - The lessor scans for expired leases every 500 ms and revokes them (`lessor.runLoop`), which
+///   deletes the attached keys.
+/// - A renewal resets the lease to its full TTL. If the lease has expired but is not yet revoked,
+///   the renewal waits for the revocation and then fails (`lessor.Renew`).
+/// - A session renews its lease from a background goroutine, regardless of what the application is
+///   doing (`client/v3/concurrency/session.go`, `NewSession`).
+/// - A waiter watches the last key created before its own. Once that key is deleted, the waiter
+///   checks that its own key still exists (`client/v3/concurrency`: `Mutex.Lock`, `waitDeletes`).
+///   The check was added in December 2019, for 3.5. Without it (`recheck=off`), a waiter that has
+///   lost its key wrongly believes that it holds the lock (etcd#11456). Version 3.4 still has this
+///   bug.
+/// - The token is the revision that created the client's key, so it is assigned when the client
+///   joins the queue.
+/// - A new leader resets every lease to its full TTL plus one election timeout (`lessor.Promote`),
+///   because lease checkpointing is off by default. As a result, no lease expires during an outage
+///   in which the cluster has no leader.
+/// - A client that renews automatically treats its lease as lost one full TTL after the last reply,
+///   and checks for that once per second (`client/v3/lease.go`, `deadlineLoop`). Go's `time.Now`
+///   includes a monotonic reading, so a wall clock jump has no effect.
+/// - A leader that is partitioned from its followers cannot renew leases, because it must first
+///   confirm its leadership with them (`EtcdServer.LeaseRenew`, `ensureLeadership`; etcd#16822).
 ///
-/// Left out: the round trips that grant the lease and confirm an uncontended lock, the time that
-/// Raft takes to commit, and other traffic, so tokens are consecutive.
+/// Not modeled: the round trips that grant the lease and confirm an uncontended lock; Raft commit
+/// latency; and other traffic, so tokens are consecutive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Etcd {
-    /// The lease that clients ask for.
+    /// The lease that clients request.
     pub lease: Duration,
-    /// Whether a waiter whose turn has come looks for its own key first.
+    /// Whether a waiter whose predecessor is gone checks that its own key still exists.
     pub recheck: bool,
 }
 
@@ -88,7 +89,7 @@ impl Etcd {
             failover: FailoverMode::Election,
             loses_locks_on_restart: false,
             max_handover_delay: EXPIRY_SCAN_INTERVAL,
-            // Scans come every 0.5 s, and clients look every 1 s, so both repeat after 1 s.
+            // The server scans every 0.5 s and clients check every 1 s, so the period is 1 s.
             scan_period: DEADLINE_CHECK_INTERVAL,
             is_random: false,
         }

@@ -1,43 +1,43 @@
-//! The options and the rules of Kubernetes.
+//! The options and rules of Kubernetes leader election.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{Protocol, RecordRules, ReleaseMode};
 use crate::time::Duration;
 
-/// Kubernetes: a Lease object, as the leader election of client-go uses it.
+/// Kubernetes: a Lease object, as used by client-go's leader election.
 ///
-/// What the model follows, by the sources of client-go (`tools/leaderelection/leaderelection.go`):
+/// Modeled behavior, based on the client-go source code (`tools/leaderelection/leaderelection.go`):
 ///
-/// - `lease`, `deadline` and `interval` are LeaseDuration, RenewDeadline and RetryPeriod. The
-///   components of Kubernetes use 15, 10 and 2 s, and the defaults here keep that ratio. The
-///   Lease counts whole seconds, rounded down (`LeaseDurationSeconds`).
-/// - The API server never ends a lease. An update needs the current `resourceVersion`.
-/// - A waiter reads the Lease after every RetryPeriod and up to 120 % more (`JitterFactor`). It
-///   takes over when it has seen no change for a lease, by its monotonic clock (`isLeaseValid`).
-/// - A holder renews one RetryPeriod after its last success. It tries until its deadline, even if
-///   it sees another holder. If it finds the Lease free, it takes it again, and no callback says
-///   so (`renew`, `tryAcquireOrRenew`). The program then still has its old token.
-/// - The deadline cancels a request that is under way. So a holder gives up if it freezes during a
-///   renewal until its deadline is over. Between two renewals, the same freeze starts no deadline.
-/// - A request that hangs times out after half the deadline (`resourcelock.NewFromKubeconfig`).
-///   A renewal then reads the Lease, so two such requests use up the deadline.
-/// - A leader that stops releases only with `ReleaseOnCancel` (`shutdown=release`), and tries
-///   once. Version 0.37 asks only its cached copy whether it is the holder, so it can clear the
-///   name of its successor (`tryRelease`; here `release=naive`).
-/// - At its deadline, such a leader first reads the Lease for that release, and only then stops
-///   (`renew`). If the read hangs, it leads for half a deadline more.
-/// - The token is `leaseTransitions`. It rises whenever the holder changes.
-/// - The Lease is stored in etcd, and survives an election there.
+/// - `lease`, `deadline` and `interval` correspond to LeaseDuration, RenewDeadline and RetryPeriod.
+///   Kubernetes components use 15, 10 and 2 s, and the model's defaults keep that ratio. The Lease
+///   stores whole seconds, rounded down (`LeaseDurationSeconds`).
+/// - The API server never expires a lease. An update requires the current `resourceVersion`.
+/// - A waiter reads the Lease every RetryPeriod plus up to 120% jitter (`JitterFactor`). It takes
+///   over once it has observed no change for a full lease, by its monotonic clock (`isLeaseValid`).
+/// - A holder renews one RetryPeriod after its last success, and retries until its deadline even if
+///   it observes another holder. If it finds the Lease free, it reacquires it without invoking any
+///   callback (`renew`, `tryAcquireOrRenew`), so the application keeps its old token.
+/// - The deadline cancels an in-flight request, so a holder steps down if it pauses during a
+///   renewal until the deadline has passed. The same pause between renewals starts no deadline.
+/// - A stalled request times out after half the deadline (`resourcelock.NewFromKubeconfig`). The
+///   renewal then reads the Lease, so two stalled requests use up the deadline.
+/// - A leader that stops releases the Lease only with `ReleaseOnCancel` (`shutdown=release`), and
+///   makes one attempt. Version 0.37 checks only its cached copy to decide whether it is the
+///   holder, so it can clear its successor's identity (`tryRelease`; `release=naive` in the model).
+/// - At its deadline, a leader with `ReleaseOnCancel` reads the Lease for the release before it
+///   stops leading (`renew`). If that read stalls, it leads for another half deadline.
+/// - The token is `leaseTransitions`, which increases whenever the holder changes.
+/// - The Lease is stored in etcd, and survives an etcd leader election.
 ///
-/// Left out: a Lease that is deleted, two processes with one identity, and the read before a
-/// release at a shutdown.
+/// Not modeled: deletion of the Lease, two processes with the same identity, and the read that
+/// precedes a release on shutdown.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Kubernetes {
-    /// The lease that clients ask for.
+    /// The lease that clients request.
     pub lease: Duration,
-    /// Whose lock a release frees.
+    /// Whether a release checks that the Lease still names the client.
     pub release: ReleaseMode,
-    /// Whether a waiter draws the waits that delay its takeover most.
+    /// Whether a waiter chooses the backoffs that delay its takeover the most.
     pub worst_case_backoff: bool,
 }
 

@@ -1,4 +1,4 @@
-//! The lock services. Each has a file with its own options, its rules, and their sources.
+//! The lock services. Each has a module with its options, its rules and the sources for them.
 
 mod chubby;
 mod consul;
@@ -27,30 +27,30 @@ use crate::protocol::{PollingPolicy, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
 enumerable! {
-    /// The lock services that can be chosen.
+    /// The supported lock services.
     pub enum ServiceKind {
-        /// A key under a lease in etcd, as its `concurrency` package makes it.
+        /// A key attached to a lease in etcd, as created by its `concurrency` package.
         Etcd,
-        /// An ephemeral sequential znode in ZooKeeper, as its lock recipe makes it.
+        /// An ephemeral sequential znode in ZooKeeper, as in its lock recipe.
         ZooKeeper,
         /// `SET key value NX PX ttl` on one Redis server.
         Redis,
-        /// The same on a majority of independent Redis servers.
+        /// A key with a TTL on a majority of independent Redis servers.
         Redlock,
         /// A lock with a sequencer in Google's Chubby.
         Chubby,
-        /// A Lease object of Kubernetes, as the leader election of client-go uses it.
+        /// A Kubernetes Lease object, as used by client-go's leader election.
         Kubernetes,
-        /// An advisory lock of PostgreSQL.
+        /// A PostgreSQL advisory lock.
         Postgres,
-        /// A row with an expiry in an SQL database, as ShedLock uses it.
+        /// A row with an expiry time in an SQL database, as used by ShedLock.
         ShedLock,
-        /// A key that a session of Consul has acquired.
+        /// A Consul key acquired by a session.
         Consul,
     }
 }
 
-/// A lock service with its own options.
+/// A lock service with its service-specific options.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Service {
     /// See [`ServiceKind::Etcd`].
@@ -117,17 +117,18 @@ impl Service {
         }
     }
 
-    /// Returns the service whose clients request `lease`. PostgreSQL has no lease, and stays as it is.
+    /// Returns this service with the requested lease set to `lease`. PostgreSQL has no lease, and
+    /// is returned unchanged.
     #[must_use]
     pub fn with_lease(mut self, lease: Duration) -> Service {
-        if let Some(own) = self.lease_mut() {
-            *own = lease;
+        if let Some(requested) = self.lease_mut() {
+            *requested = lease;
         }
         self
     }
 
-    /// Returns the lease that clients request, or `None` if the service has no leases. The service may
-    /// [grant](ServiceProfile::granted_lease) another one.
+    /// Returns the lease that clients request, or `None` if the service has no leases. The service
+    /// may [grant](ServiceProfile::granted_lease) a different one.
     pub fn requested_lease(mut self) -> Option<Duration> {
         self.lease_mut().copied()
     }
@@ -146,8 +147,8 @@ impl Service {
         }
     }
 
-    /// Returns the service whose polling waiters never give up. If `worst_case_backoff`, they always draw the
-    /// wait that delays them most.
+    /// Returns this service with no limit on polling attempts. If `worst_case_backoff` is set,
+    /// waiters always choose the backoff that delays them the most.
     pub(crate) fn with_unlimited_attempts(mut self, worst_case_backoff: bool) -> Service {
         match &mut self {
             Service::Redis(Redis { polling, .. })
@@ -165,7 +166,7 @@ impl Service {
         self
     }
 
-    /// Which service it is, without its options.
+    /// Returns the kind of service, without its options.
     pub fn kind(&self) -> ServiceKind {
         match self {
             Service::Etcd(_) => ServiceKind::Etcd,
@@ -180,7 +181,7 @@ impl Service {
         }
     }
 
-    /// Its rules with these options.
+    /// Returns the rules of this service for its current options.
     pub fn profile(&self) -> ServiceProfile {
         match self {
             Service::Etcd(service) => service.profile(),

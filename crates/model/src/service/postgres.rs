@@ -1,4 +1,4 @@
-//! The options and the rules of PostgreSQL.
+//! PostgreSQL's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionRules, Protocol};
@@ -9,37 +9,38 @@ const CHECK_DEADLINE: Duration = Duration::from_secs(10);
 
 /// PostgreSQL: an advisory lock.
 ///
-/// What the model follows, by the documentation of PostgreSQL 15 and of PgBouncer:
+/// Modeled behavior, based on the PostgreSQL 15 and PgBouncer documentation:
 ///
 /// - `pg_advisory_lock` holds the lock until it is unlocked or the session ends ("Explicit
-///   Locking"). There is no lease and no token. Waiters get it in their order (`lmgr/README`).
-///   A scheduled job uses `pg_try_advisory_lock`.
-/// - The kernel closes the connection of a process that dies, and answers for one that is frozen.
-///   Only TCP keepalive notices a host that is gone (`tcp_keepalives_idle`). Here it counts from
-///   the cut. A connection that was idle before ends sooner.
-/// - A holder learns of the end of its session at its next query. PostgreSQL has no usual library
-///   for leaders. Here a leader checks its lock every 5 s, and gives up after 10 s of silence.
-/// - Advisory locks are not in the WAL, so a promoted standby has none ("Hot Standby").
-/// - A write in the session of the lock cannot commit once the lock is gone (`storage=transaction`).
-/// - With `pool_mode = transaction`, the lock belongs to a connection of the pool. Any client on
-///   that connection gets it too, and each lock needs an unlock there. Here every second
-///   statement runs on it, at random. A lock inside a transaction (`pg_advisory_xact_lock`) keeps
-///   its connection, so `storage=transaction` is not affected.
+///   Locking"). There is no lease and no token. Waiters acquire the lock in arrival order
+///   (`lmgr/README`). A scheduled job uses `pg_try_advisory_lock`.
+/// - The kernel closes the connection of a process that dies, but keeps responding for a process
+///   that is paused. Only TCP keepalive detects an unreachable host (`tcp_keepalives_idle`). The
+///   model starts that timer when the partition begins; a connection that was already idle would
+///   time out sooner.
+/// - A holder discovers that its session has ended only on its next query. PostgreSQL has no
+///   standard leader election library. In the model, a leader checks its lock every 5 s, and steps
+///   down after 10 s without a reply.
+/// - Advisory locks are not written to the WAL, so a promoted standby has none ("Hot Standby").
+/// - A write in the lock's session cannot commit once the lock is lost (`storage=transaction`).
+/// - With `pool_mode = transaction`, the lock belongs to a pooled connection. Any client on that
+///   connection also acquires it, and each acquisition needs an unlock on the same connection. In
+///   the model, each statement runs on that connection with probability 1/2. A transaction-level
+///   lock (`pg_advisory_xact_lock`) keeps its connection, so `storage=transaction` is not affected.
 ///
-/// Left out: `idle_session_timeout`, which is off by default; that a process which dies during a
-/// query keeps the lock until the query ends; that PgBouncer closes a connection after 10 idle
-/// minutes or an hour of use; and commits that a failover loses. A cut stops only the messages
-/// about the lock.
+/// Not modeled: `idle_session_timeout`, which is off by default; a process that dies during a query
+/// keeping the lock until the query ends; PgBouncer closing a connection after 10 idle minutes or
+/// an hour of use; and commits lost in a failover. A partition blocks only lock-related messages.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Postgres {
-    /// Whether each statement may run on another connection of a pool.
+    /// Whether each statement may run on a different pooled connection.
     pub is_pooled: bool,
-    /// How long the server keeps the connection of a host that does not answer.
+    /// How long the server keeps the connection of an unresponsive host open.
     pub keepalive: Duration,
 }
 
 impl Postgres {
-    /// The default of Linux, which waits two hours and then sends nine probes (`tcp(7)`).
+    /// The Linux default: two idle hours, followed by nine probes (`tcp(7)`).
     pub const DEFAULT_KEEPALIVE: Duration = Duration::from_secs(7_200 + 9 * 75);
 
     pub(super) fn profile(&self) -> ServiceProfile {

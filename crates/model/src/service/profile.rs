@@ -1,84 +1,84 @@
-//! What differs between lock services: one [`ServiceProfile`] for each.
+//! The differences between lock services, captured in one [`ServiceProfile`] per service.
 //!
-//! There are no defaults, so a new service has to answer every question here. The compiler says
-//! which ones are open.
+//! The fields have no defaults, so the compiler requires a new service to specify every one.
 
 use crate::protocol::Protocol;
 use crate::time::Duration;
 
-/// Stands in for the lease of a lock that has none, as a measure for other lengths.
+/// The lease from which other durations are derived when the lock never expires.
 const NOMINAL_LEASE: Duration = Duration::from_secs(5);
 
-/// The rules of a lock service, for the values of one run.
+/// The rules of a lock service for one run.
 ///
-/// Each service makes one from its options. It has a file of its own, which names the sources.
+/// Each service builds its profile from its options, and cites the sources in its own module.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServiceProfile {
-    /// How clients and servers talk.
+    /// The protocol between clients and servers.
     pub protocol: Protocol,
-    /// How many servers a client talks to.
+    /// The number of servers that a client contacts.
     pub servers: u8,
-    /// The lease that the service grants, which may be longer or shorter than asked.
+    /// The lease that the service grants, which may be longer or shorter than requested.
     pub granted_lease: Duration,
-    /// Which clock ends a lease.
+    /// The kind of clock by which the service expires a lease.
     pub lease_clock: LeaseClock,
-    /// By which clock the usual client library judges whether its lease is over.
+    /// The kind of clock by which the standard client library times its local lease deadline.
     pub client_clock: LeaseClock,
-    /// Whether a new holder gets a number that is higher than those before it.
+    /// Whether each new holder receives a monotonically increasing fencing token.
     pub has_tokens: bool,
-    /// Whether a client holds the lock under a random value of its own.
+    /// Whether each client identifies its lock by a random value.
     pub has_lock_values: bool,
 
-    /// Whether the lock is in an SQL database, so that a write can commit together with it.
+    /// Whether the lock is in an SQL database, so a write can check it in the same transaction.
     pub has_transactions: bool,
-    /// How often the usual client library renews, if it does.
+    /// The renewal interval of the standard client library, when renewal is enabled.
     pub renewal_interval: RenewalInterval,
-    /// How long that library tries to renew before it gives up, if it has such a deadline.
+    /// How long the standard client library retries a renewal, if there is a limit.
     pub renewal_deadline: Option<Duration>,
-    /// Whether the usual client library renews a holder's lease by itself, from a thread of its own
-    /// that goes on while the client works.
+    /// Whether the standard client library renews a holder's lease automatically, from a background
+    /// thread that keeps running while the client works.
     pub library_renews: bool,
-    /// Whether the usual client releases its lock when it is shut down in good order.
+    /// Whether the standard client library releases its lock on a graceful shutdown.
     pub library_releases_at_shutdown: bool,
-    /// Whether a lock can be taken without any expiry.
+    /// Whether a lock can be acquired without an expiry.
     pub can_omit_expiry: bool,
     /// What the service does when it loses its leader or its primary.
     pub failover: FailoverMode,
-    /// Whether a server that restarts has forgotten the locks that it gave.
+    /// Whether a server loses the locks that it granted when it restarts.
     pub loses_locks_on_restart: bool,
-    /// How long after the end of a lease the lock may become free, and a waiter may ask for it.
-    /// [`Setup::handover_delay`](crate::Setup::handover_delay) adds the polls of a waiter that times the lease.
+    /// The longest delay from lease expiry until the lock is free and a waiter requests it.
+    /// [`Setup::handover_delay`](crate::Setup::handover_delay) adds the polling delay of a waiter
+    /// that times the lease itself.
     pub max_handover_delay: Duration,
-    /// The period after which the regular work of the service, such as scans for leases that are
-    /// over, repeats. Zero if there is no such work.
+    /// The period of the service's background tasks, such as scans for expired leases. Zero if it
+    /// has none.
     pub scan_period: Duration,
-    /// Whether chance decides about a run, even if messages take equally long.
+    /// Whether a run depends on the random seed even without network jitter.
     pub is_random: bool,
 }
 
-/// The time between two renewals.
+/// The time between renewals.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RenewalInterval {
     /// A fraction of the lease: numerator and denominator.
     Fraction(u64, u64),
-    /// A length that does not depend on a lease.
+    /// A duration that is independent of the lease.
     Fixed(Duration),
 }
 
 impl RenewalInterval {
-    /// Its length with a lease.
+    /// Returns the interval for a given lease.
     pub fn for_lease(self, lease: Duration) -> Duration {
         match self {
             RenewalInterval::Fraction(numerator, denominator) => lease * numerator / denominator,
-            RenewalInterval::Fixed(length) => length,
+            RenewalInterval::Fixed(interval) => interval,
         }
     }
 }
 
-/// Which clock a lease goes by.
+/// The kind of clock that times a lease.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum LeaseClock {
-    /// A monotonic clock. Nobody can set it, but slewing makes it run faster or slower.
+    /// A monotonic clock. It cannot be stepped, but slewing makes it run faster or slower.
     Monotonic,
     /// A wall clock, which can jump.
     Wall,
@@ -87,61 +87,62 @@ pub enum LeaseClock {
 /// What a service does when it loses its leader or its primary.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum FailoverMode {
-    /// The others elect a new leader. They know every lock.
+    /// The remaining servers elect a new leader, and no lock is lost.
     Election,
-    /// A replica takes over. It is a little behind, so it does not know the newest locks.
+    /// A replica is promoted. It lags behind the primary, so it may lack the most recent locks.
     Promotion,
     /// There is no leader to lose. One of the servers restarts instead.
     Restart,
 }
 
 impl ServiceProfile {
-    /// Whether the service has leases at all.
+    /// Returns whether the service uses leases.
     pub fn has_lease(&self) -> bool {
         !matches!(self.protocol, Protocol::Connection(_))
     }
 
-    /// Whether a lock outlives a restart of all servers. No connection does.
+    /// Returns whether a lock survives a restart of all servers. A connection-based lock never
+    /// does.
     pub fn persists_locks(&self) -> bool {
         !self.loses_locks_on_restart && self.has_lease()
     }
 
-    /// Whether the lock ends by itself if nobody renews it.
+    /// Returns whether the lock expires unless it is renewed.
     pub fn expires(&self) -> bool {
         self.granted_lease.finite().is_some()
     }
 
-    /// The granted lease as a measure for other lengths. It is 5 s for a lock without expiry.
+    /// Returns the granted lease, or 5 s if the lock never expires, as a basis for other durations.
     pub fn finite_lease(&self) -> Duration {
         self.granted_lease.finite().unwrap_or(NOMINAL_LEASE)
     }
 
-    /// How many servers a client must win to hold the lock.
+    /// Returns the number of grants that a client needs to hold the lock.
     pub fn majority(&self) -> u8 {
         self.servers / 2 + 1
     }
 
-    /// Whether only a waiter can end a lease, by taking the lock over.
+    /// Returns whether a lease ends only when a waiter takes over the lock.
     pub fn is_timed_by_waiters(&self) -> bool {
         matches!(self.protocol, Protocol::Record(_))
     }
 
-    /// Whether the lock belongs to a connection that clients share.
+    /// Returns whether the lock belongs to a pooled connection that clients share.
     pub fn is_pooled(&self) -> bool {
         matches!(self.protocol, Protocol::Connection(rules) if rules.is_pooled)
     }
 
-    /// Whether the wall clocks of the clients end a lease.
+    /// Returns whether leases expire by the clients' wall clocks.
     pub fn uses_client_clocks(&self) -> bool {
         matches!(self.protocol, Protocol::Keys(rules) if rules.uses_client_clocks)
     }
 
-    /// Whether the service keeps the minimum hold, so that a client need not wait for its end.
+    /// Returns whether the service enforces the minimum hold, so a client can release immediately.
     pub fn enforces_min_hold(&self) -> bool {
         matches!(self.protocol, Protocol::Keys(rules) if rules.enforces_min_hold)
     }
 
-    /// How long the lock is held back after its holder has failed.
+    /// Returns how long the lock cannot be acquired after its holder has failed.
     pub fn lock_delay(&self) -> Duration {
         if let Protocol::Sessions(rules) = self.protocol {
             rules.lock_delay
@@ -150,8 +151,8 @@ impl ServiceProfile {
         }
     }
 
-    /// Returns how long the server keeps the connection of a silent host, or zero if the lock does not
-    /// depend on a connection.
+    /// Returns how long the server keeps the connection of an unresponsive host open, or zero if
+    /// the lock does not depend on a connection.
     pub fn keepalive(&self) -> Duration {
         if let Protocol::Connection(rules) = self.protocol {
             rules.keepalive
@@ -160,12 +161,12 @@ impl ServiceProfile {
         }
     }
 
-    /// Returns after how many attempts a waiter gives up, or `None` if it never does.
+    /// Returns a waiter's maximum number of attempts, or `None` if they are unlimited.
     pub fn max_attempts(&self) -> Option<u32> {
         if let Protocol::Keys(rules) = self.protocol { rules.polling.max_attempts } else { None }
     }
 
-    /// What a client takes off its lease for clocks that run at different rates.
+    /// Returns the margin that a client subtracts from its lease to allow for clock drift.
     pub fn drift_allowance(&self) -> Duration {
         if let Protocol::Keys(rules) = self.protocol {
             rules.drift_allowance

@@ -1,55 +1,56 @@
-//! The options and the rules of Redis.
+//! Redis's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
-/// Redis: one server, and a key with a time to live.
+/// Redis: a key with a TTL on a single server.
 ///
-/// What the model follows, by the sources and the documentation of Redis 8:
+/// Modeled behavior, based on the Redis 8 source code and documentation:
 ///
-/// - `SET key value NX PX ttl` succeeds if there is no such key. The key's end is an absolute
-///   time in milliseconds by the server's wall clock, and the key is gone once the clock shows
-///   *more* than that, so at exactly its TTL it is still there (`db.c`, `keyIsExpired`).
-/// - A client releases with the documented script, which deletes the key only if it still holds
-///   the client's own random value; it extends it in the same way. Nothing renews a key by itself.
-/// - Replication is asynchronous: a replica is behind by `lag`. One that is promoted lacks the
-///   writes of that time: locks, renewals, releases, and steps of the counter for tokens
-///   (documentation of replication, and of `WAIT`). Here it takes over at once. Sentinel first
-///   waits 30 s by default (`down-after-milliseconds`).
-/// - A primary that was cut off from its replicas and from Sentinel goes on taking writes of the
-///   clients that still reach it, until it hears of the new one. Then it forgets them
-///   (documentation of Sentinel; `min-replicas-to-write` bounds that time).
-/// - A client takes the end of its lease from its wall clock, as node-redlock does (`Date.now`).
-/// - Without `PX`, the key never expires. That is the default of redis-py's `Lock`.
-/// - A server that restarts without having kept its keys on disk has lost them.
+/// - `SET key value NX PX ttl` succeeds if the key does not exist. The expiry is an absolute time
+///   in milliseconds on the server's wall clock. The key expires once the clock is *past* that
+///   time, so it still exists at exactly its TTL (`db.c`, `keyIsExpired`).
+/// - A client releases the lock with the documented script, which deletes the key only if it still
+///   contains the client's random value. Extending the key uses the same check. Nothing renews a
+///   key automatically.
+/// - Replication is asynchronous, and the replica is behind by `lag`. A promoted replica lacks the
+///   writes from that window: acquisitions, renewals, releases and increments of the token counter
+///   (documentation on replication and `WAIT`). The model promotes it immediately, whereas Sentinel
+///   first waits 30 s by default (`down-after-milliseconds`).
+/// - A primary that is partitioned from its replicas and from Sentinel keeps accepting writes from
+///   the clients that can still reach it. It discards those writes when it learns of the new
+///   primary (Sentinel documentation; `min-replicas-to-write` bounds that window).
+/// - A client times its lease with its wall clock, like node-redlock (`Date.now`).
+/// - Without `PX`, the key never expires. That is the default for redis-py's `Lock`.
+/// - A server without persistence loses its keys when it restarts.
 ///
-/// Four variants found in real code, some of them bugs, are options: a token from a counter,
-/// incremented by the script that sets the key, as in Redisson's `RFencedLock`; a release that
-/// deletes the key without looking whose it is (laravel/framework#26213); an extension that sets
-/// the key anew if it is gone (redlock-rb#36); and one by `PEXPIRE` alone, which gives the key more
-/// time without looking whose it is.
+/// Four variants found in real code, some of them bugs, are available as options: a token from a
+/// counter that the acquire script increments, as in Redisson's `RFencedLock`; a release that
+/// deletes the key without checking its owner (laravel/framework#26213); an extension that
+/// recreates a missing key (redlock-rb#36); and an extension by `PEXPIRE` alone, which does not
+/// check the key's owner.
 ///
-/// Laravel's `onOneServer()` is an option too (`once=on`). It sets a second key, whose name has the
-/// time at which the job is due, and never deletes it. The model takes both keys in one step,
-/// and leaves out that the second one expires after an hour.
+/// Laravel's `onOneServer()` is also an option (`once=on`). It sets a second key, whose name
+/// includes the job's due time, and never deletes it. The model sets both keys atomically, and
+/// ignores that the second key expires after an hour.
 ///
-/// Left out: servers that keep their keys on disk.
+/// Not modeled: servers that persist their keys to disk.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Redis {
-    /// The time to live of the key. With [`Duration::FOREVER`], it never expires.
+    /// The key's TTL. With [`Duration::FOREVER`], the key never expires.
     pub lease: Duration,
-    /// How a waiter asks again.
+    /// How a waiter polls for the lock.
     pub polling: PollingPolicy,
-    /// Whether each new holder increments a counter, for a fencing token.
+    /// Whether each new holder increments a counter to obtain a fencing token.
     pub issues_tokens: bool,
-    /// Whose lock a release frees.
+    /// Whether a release checks that the client owns the key.
     pub release: ReleaseMode,
-    /// What a renewal does with a key that is not the client's own.
+    /// How a renewal treats a key that the client no longer owns.
     pub renew_mode: RenewMode,
-    /// How far the replica is behind.
+    /// How far the replica lags behind the primary.
     pub replication_lag: Duration,
-    /// Whether each period of a job has a second key, which nobody releases.
+    /// Whether each job period has a second key, which is never released.
     pub is_once_per_period: bool,
 }
 

@@ -1,38 +1,37 @@
-//! The options and the rules of Redlock.
+//! Redlock's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::node::ServerId;
 use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
-/// Redlock: a majority of Redis servers that know nothing of each other.
+/// Redlock: a lock on a majority of independent Redis servers.
 ///
-/// What the model follows, by the description in the documentation of Redis:
+/// Modeled behavior, based on the description in the Redis documentation:
 ///
-/// - Each server holds a key, as a single [Redis](super::Redis) does. A client holds the lock while
-///   a majority of them store its value.
-/// - It asks all servers at once. It waits 50 ms for an answer, or 2.5 times the one-way latency if
-///   that is longer.
-/// - It may rely on the lock for the time to live, less the time that it took to get it, less an
-///   allowance for clocks that run at different rates: one percent and 2 ms, as in the
-///   implementations that the documentation lists.
-/// - It looks at its wall clock for that, as node-redlock does (`Date.now`). Others use a monotonic
-///   one, as redlock-rb does.
-/// - After a failure it unlocks all servers and tries again after a random delay.
-/// - A server that has lost its memory is to stay away until every key that it may have known is
-///   over (`restart=delayed`).
+/// - Each server stores a key, like a single [Redis](super::Redis) server. A client holds the lock
+///   while a majority of the servers store its value.
+/// - The client contacts all servers in parallel. It waits 50 ms for a reply, or 2.5 times the
+///   one-way latency if that is longer.
+/// - The lock is valid for the TTL, minus the time taken to acquire it, minus a clock drift
+///   allowance of 1% plus 2 ms, as in the implementations that the documentation lists.
+/// - The client measures that validity with its wall clock, like node-redlock (`Date.now`). Other
+///   libraries, such as redlock-rb, use a monotonic clock.
+/// - After a failed attempt, the client unlocks all servers and retries after a random delay.
+/// - A server that has lost its data should stay unavailable until every key that it may have
+///   stored has expired (`restart=delayed`).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Redlock {
-    /// The lease that clients ask for.
+    /// The lease that clients request.
     pub lease: Duration,
-    /// How many servers there are, from 1 to 7.
+    /// The number of servers, from 1 to 7.
     pub nodes: u8,
-    /// How a waiter asks again.
+    /// How a waiter polls for the lock.
     pub polling: PollingPolicy,
 }
 
 impl Redlock {
-    /// The number of servers in the examples of Redis's description of the algorithm.
+    /// The number of servers in the Redis documentation's examples of the algorithm.
     pub const DEFAULT_NODES: u8 = 5;
 
     pub(super) fn profile(&self) -> ServiceProfile {
@@ -41,7 +40,7 @@ impl Redlock {
             protocol: Protocol::Keys(KeyRules {
                 drift_allowance: granted_lease / 100 + Duration::from_millis(2),
                 request_timeout: Duration::from_millis(50),
-                // A key that is not deleted ends by itself.
+                // A key that is not deleted eventually expires.
                 retries_release: false,
                 issues_tokens: false,
                 release: ReleaseMode::Safe,

@@ -1,39 +1,42 @@
-//! The options and the rules of ShedLock.
+//! ShedLock's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{KeyRules, PollingPolicy, Protocol, ReleaseMode, RenewMode};
 use crate::time::Duration;
 
-/// ShedLock: a row with an expiry in an SQL database.
+/// ShedLock: a row with an expiry time in an SQL database.
 ///
-/// What the model follows, by the sources of ShedLock 7.9 (`SqlStatementsSource`):
+/// Modeled behavior, based on the ShedLock 7.9 source code (`SqlStatementsSource`):
 ///
-/// - A client takes the row if `lock_until` has passed, and sets it to now plus `lockAtMostFor`
-///   (`lease`). Both go by the client's wall clock, or with `usingDbTime()` by the database's.
-///   Nothing deletes the row. Here the lock counts as ended once every client would find it free.
-/// - A released row is free at once, unless `lockAtLeastFor` (`hold`) is still running. The release
-///   is tried once, and checks only `locked_by`. By default that is the host name, which does not
-///   tell processes on the same machine apart (ShedLock#317; here `release=naive`).
-/// - Nothing renews the lock, except `KeepAliveLockProvider` after half the time (`renew=on`).
-/// - ShedLock tries once and never waits. In other workloads, the program calls it in a loop.
-/// - An asynchronous replica can lack the last change of the row.
+/// - A client acquires the row if `lock_until` has passed, and sets that column to the current time
+///   plus `lockAtMostFor` (`lease`). Both steps use the client's wall clock, or the database's with
+///   `usingDbTime()`. The row is never deleted. The model considers the lock expired once every
+///   client would find it free.
+/// - A released row is free immediately, unless `lockAtLeastFor` (`hold`) has not yet elapsed. The
+///   release is attempted once, and checks only `locked_by`. That column defaults to the hostname,
+///   which does not distinguish processes on the same machine (ShedLock#317; `release=naive`).
+/// - Only `KeepAliveLockProvider` renews the lock, after half the lease (`renew=on`).
+/// - ShedLock makes one attempt and never waits. In workloads other than a scheduled job, the
+///   application calls it in a loop.
+/// - An asynchronous replica may lack the latest update to the row.
 ///
-/// `storage=transaction` is the program's own work: it locks the row `TIMED_EXTENT SHARE`, checks owner and
-/// time, and writes. It assumes a synchronous replica, since any other can lose commits too.
+/// The application itself implements `storage=transaction`: it locks the row `FOR SHARE`, checks
+/// the owner and the time, and writes. This assumes a synchronous replica, because an asynchronous
+/// one can also lose commits.
 ///
-/// Left out: the time between reading the clock and the update (ShedLock#132). A clock that is set
-/// does not move the timer of a job: `starts` does that.
+/// Not modeled: the delay between reading the clock and the update (ShedLock#132). Adjusting a
+/// clock does not shift a job's timer; use `starts` for that.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ShedLock {
-    /// The setting `lockAtMostFor`.
+    /// The `lockAtMostFor` setting.
     pub lease: Duration,
-    /// How a waiter asks again.
+    /// How a waiter polls for the lock.
     pub polling: PollingPolicy,
-    /// Whose lock a release frees.
+    /// Whether a release checks that the client owns the lock.
     pub release: ReleaseMode,
-    /// How far the replica is behind.
+    /// How far the replica lags behind the primary.
     pub replication_lag: Duration,
-    /// Whether it goes by the database's clock, and not by those of its clients.
+    /// Whether expiry uses the database's clock rather than the clients' clocks.
     pub uses_db_time: bool,
 }
 

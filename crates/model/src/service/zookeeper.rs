@@ -1,4 +1,4 @@
-//! The options and the rules of ZooKeeper.
+//! ZooKeeper's options and rules.
 
 use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
@@ -6,49 +6,48 @@ use crate::time::Duration;
 
 const MAX_RECONNECT_BACKOFF: Duration = Duration::from_secs(1);
 
-/// ZooKeeper: an ephemeral sequential znode, as its lock recipe makes it.
+/// ZooKeeper: an ephemeral sequential znode, as in the ZooKeeper lock recipe.
 ///
-/// What the model follows, by the sources of ZooKeeper 3.9:
+/// Modeled behavior, based on the ZooKeeper 3.9 source code:
 ///
-/// - A session's timeout is 2 to 20 ticks long (`ZooKeeperServer.getMinSessionTimeout` and
-///   `getMaxSessionTimeout`). `maxSessionTimeout` sets another upper limit.
-/// - The leader sorts sessions into buckets of one tick and lets a whole bucket expire at once.
-///   A session that is heard of goes to the bucket after the one in which its timeout falls
-///   (`ExpiryQueue.update`, `roundToNextInterval`), so it lives up to a tick longer than its
-///   timeout, and never shorter. Time is monotonic (`Time.currentElapsedTime`).
-/// - Everything that a client sends counts as a sign of life (`ZooKeeperServer.touch`). Its library
-///   sends pings from a thread of its own (`ClientCnxn.SendThread`).
-/// - A waiter watches the znode right before its own, and lists the children again when that is
-///   gone (the lock recipe of the documentation).
-/// - A client that has heard nothing for two thirds of its timeout is told that it is
-///   disconnected, and one that has heard nothing for four thirds treats its session as expired
-///   (`ClientCnxn`; the latter since ZOOKEEPER-4508).
-/// - A server that has lost its leader closes the connections of its clients (`QuorumPeer`,
-///   `Follower.shutdown`). A client that connects again first sleeps for up to a second
+/// - The session timeout is between 2 and 20 ticks (`ZooKeeperServer.getMinSessionTimeout` and
+///   `getMaxSessionTimeout`). `maxSessionTimeout` overrides the upper limit.
+/// - The leader groups sessions into one-tick buckets, and expires a whole bucket at a time.
+///   Activity moves a session to the bucket after the one that contains its timeout
+///   (`ExpiryQueue.update`, `roundToNextInterval`), so a session expires up to one tick late, and
+///   never early. The clock is monotonic (`Time.currentElapsedTime`).
+/// - Any message from a client counts as a heartbeat (`ZooKeeperServer.touch`). The client library
+///   sends pings from a background thread (`ClientCnxn.SendThread`).
+/// - A waiter watches the znode immediately before its own, and lists the children again when that
+///   znode is deleted (the lock recipe in the documentation).
+/// - A client reports a disconnection after receiving nothing for two thirds of its timeout, and
+///   treats its session as expired after four thirds (`ClientCnxn`; the latter since
+///   ZOOKEEPER-4508).
+/// - A server that has lost its leader closes its client connections (`QuorumPeer`,
+///   `Follower.shutdown`). A client sleeps for up to one second before it reconnects
 ///   (`ClientCnxn.SendThread.startConnect`).
-/// - A new leader gives every session its full timeout again (`SessionTrackerImpl`).
-/// - The token is the zxid that created the client's znode. It is fixed when the client joins
+/// - A new leader resets every session to its full timeout (`SessionTrackerImpl`).
+/// - The token is the zxid that created the client's znode, so it is assigned when the client joins
 ///   the queue.
 ///
-/// Left out: that a leader which has lost the others goes on answering pings until it notices, for
-/// up to `syncLimit` ticks; the first connection, the separate listing of children after an
-/// uncontended create, the time that a quorum takes to commit, and other traffic, so tokens are
-/// consecutive.
+/// Not modeled: a leader that has lost its quorum but keeps answering pings until it notices, for
+/// up to `syncLimit` ticks; the initial connection; the separate listing of children after an
+/// uncontended create; quorum commit latency; and other traffic, so tokens are consecutive.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ZooKeeper {
-    /// The lease that clients ask for.
+    /// The session timeout that clients request.
     pub lease: Duration,
     /// The server's `tickTime`.
     pub tick: Duration,
-    /// The server's `maxSessionTimeout`. `None`: 20 ticks.
+    /// The server's `maxSessionTimeout`. `None` means 20 ticks.
     pub max_session: Option<Duration>,
 }
 
 impl ZooKeeper {
-    /// The `tickTime` of ZooKeeper's sample configuration.
+    /// The `tickTime` in ZooKeeper's sample configuration.
     pub const DEFAULT_TICK: Duration = Duration::from_secs(2);
 
-    /// The longest session in ticks, unless `maxSessionTimeout` is set.
+    /// The maximum session timeout in ticks, unless `maxSessionTimeout` is set.
     pub const MAX_SESSION_TICKS: u64 = 20;
 
     pub(super) fn profile(&self) -> ServiceProfile {
@@ -60,7 +59,7 @@ impl ZooKeeper {
         };
         ServiceProfile {
             protocol: Protocol::Sessions(SessionRules {
-                // Buckets count from the beginning of the run.
+                // Buckets are aligned to the start of the run.
                 expiry_bucket: self.tick,
                 expiry_scan_interval: Duration::ZERO,
                 election_extension: Duration::ZERO,
@@ -107,21 +106,21 @@ mod tests {
     use crate::time::Time;
 
     #[test]
-    fn a_session_ends_at_the_next_boundary_even_from_a_boundary() {
+    fn session_timeout_on_bucket_boundary_expires_at_next_boundary() {
         let zookeeper = ZooKeeper {
             lease: Duration::from_secs(4),
             tick: Duration::from_secs(2),
             max_session: None,
         };
         let Protocol::Sessions(rules) = zookeeper.profile().protocol else {
-            panic!("ZooKeeper has sessions");
+            panic!("ZooKeeper should use the session protocol");
         };
         let at = |millis| Time::ZERO + Duration::from_millis(millis);
-        for (heard, ends) in [(0, 6_000), (1_999, 6_000), (2_000, 8_000)] {
+        for (last_contact, expiry) in [(0, 6_000), (1_999, 6_000), (2_000, 8_000)] {
             assert_eq!(
-                rules.session_deadline(at(heard), Duration::from_secs(4)),
-                at(ends),
-                "{heard} ms"
+                rules.session_deadline(at(last_contact), Duration::from_secs(4)),
+                at(expiry),
+                "last contact at {last_contact} ms"
             );
         }
     }

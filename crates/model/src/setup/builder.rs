@@ -1,4 +1,4 @@
-//! Creates a setup with default values, and derives one setup from another.
+//! The default setup, and methods that derive one setup from another.
 
 use super::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
 use crate::fault::FaultList;
@@ -13,19 +13,21 @@ impl ClientSetup {
     /// The default time between the first requests of two consecutive clients.
     pub const STAGGER: Duration = Duration::from_millis(250);
 
-    /// Returns the default start of a client: 0 s for A, and [`Self::STAGGER`] later for each next one.
+    /// Returns a client's default start time: 0 s for A, and [`Self::STAGGER`] later for each
+    /// subsequent client.
     pub fn default_start(id: ClientId) -> Time {
         Time::ZERO + ClientSetup::STAGGER * id.index() as u64
     }
 }
 
 impl Setup {
-    /// Returns a setup without faults in which two clients each make one update under `service`.
+    /// Creates a fault-free setup in which two clients each make one update under a lock from
+    /// `service`.
     ///
-    /// The work takes 0.5 s, a message takes 20 ms, and the storage checks nothing. Clients renew
-    /// their lease if the service's usual client library does, which is so for etcd, ZooKeeper,
-    /// Chubby, Consul and Kubernetes. Change the rest with the `with_`
-    /// methods or with struct update syntax.
+    /// The work takes 0.5 s, the latency is 20 ms, and storage accepts every write. Clients renew
+    /// their lease if the service's standard client library does, as is the case for etcd,
+    /// ZooKeeper, Chubby, Consul and Kubernetes. Use the `with_` methods or struct update syntax to
+    /// change these defaults.
     pub fn new(service: Service) -> Setup {
         let profile = service.profile();
         let renews = profile.library_renews && profile.expires();
@@ -56,45 +58,45 @@ impl Setup {
         }
     }
 
-    /// Returns the setup with `faults` in place of its own.
+    /// Returns the setup with its faults replaced by `faults`.
     #[must_use]
     pub fn with_faults(self, faults: impl Into<FaultList>) -> Setup {
         Setup { faults: faults.into(), ..self }
     }
 
-    /// Returns the setup in which every client works for `work` between its read and its write.
+    /// Returns the setup with every client's work duration set to `work`.
     #[must_use]
     pub fn with_work(self, work: Duration) -> Setup {
         self.map_clients(|_, client| ClientSetup { work, ..client })
     }
 
-    /// Returns the setup in which client `id` first requests the lock at `start`.
+    /// Returns the setup with the start time of client `id` set to `start`.
     #[must_use]
     pub fn with_start(self, id: ClientId, start: Time) -> Setup {
         self.map_clients(|own, it| if own == id { ClientSetup { start, ..it } } else { it })
     }
 
-    /// Returns the setup in which each client is replaced by the result of `change`.
+    /// Returns the setup with each client replaced by the result of `change`.
     #[must_use]
     pub fn map_clients(self, change: impl Fn(ClientId, ClientSetup) -> ClientSetup) -> Setup {
         let clients = Clients::new(self.clients.count(), |id| change(id, self.clients[id]));
         Setup { clients, ..self }
     }
 
-    /// Returns the setup with only its first `count` clients, at least one.
+    /// Returns the setup with only its first `count` clients, but at least one.
     #[must_use]
     pub(crate) fn with_first_clients(self, count: u8) -> Setup {
         let clients = Clients::new(count.min(self.clients.count()), |id| self.clients[id]);
         Setup { clients, ..self }
     }
 
-    /// Returns the setup in which every client starts at its default time.
+    /// Returns the setup with every client's start time reset to the default.
     #[must_use]
     pub(crate) fn with_default_starts(self) -> Setup {
         self.map_clients(|id, it| ClientSetup { start: ClientSetup::default_start(id), ..it })
     }
 
-    /// Returns the setup in which every client starts `delay` later.
+    /// Returns the setup with every client's start time postponed by `delay`.
     #[must_use]
     pub fn with_start_delay(self, delay: Duration) -> Setup {
         self.map_clients(|_, it| ClientSetup { start: it.start + delay, ..it })

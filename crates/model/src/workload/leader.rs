@@ -1,21 +1,23 @@
-//! A leader and its standbys. The run is over when one client leads alone, after the last fault.
+//! The leader election workload. A run ends when there is a single stable leader after the last
+//! fault.
 
 use super::run_status::ClientStatus::{Exited, Working};
 use super::run_status::RunStatus;
 use crate::outcome::RunEndReason;
 
-/// How many writes in a row show that a leader is at work.
+/// The number of consecutive writes after which a leader that has renewed counts as stable.
 const MIN_WRITES_WITH_RENEWAL: u8 = 3;
-/// After so many, a run does not wait for the first renewal of a new and long lease.
+/// The number of consecutive writes after which a run stops waiting for the first renewal of a new,
+/// long lease.
 const MIN_WRITES_WITHOUT_RENEWAL: u8 = 20;
 
-/// A client that leads, or stands by.
+/// The state of a client that is either the leader or a standby.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Candidate {
     retries: bool,
-    /// Whether it has given up its present attempt.
+    /// Whether the client has aborted its current attempt.
     pub has_failed: bool,
-    /// How many of its writes were accepted in a row since the last fault.
+    /// The number of consecutive accepted writes since the last fault.
     consecutive_writes: u8,
 }
 
@@ -29,7 +31,8 @@ impl Candidate {
             if is_accepted { self.consecutive_writes.saturating_add(1) } else { 0 };
     }
 
-    /// Returns whether it competes again. A standby always does.
+    /// Ends the current attempt, and returns whether the client campaigns again. A failed standby
+    /// always does.
     pub fn end_attempt(&mut self, has_led: bool) -> bool {
         self.consecutive_writes = 0;
         std::mem::take(&mut self.has_failed) && (self.retries || !has_led)
@@ -41,7 +44,8 @@ impl Candidate {
     }
 }
 
-/// Whether the holder of the lock leads alone, and no fault is left to change that.
+/// Returns whether the holder is the only, stable leader and no pending fault can change that. If
+/// the lock is shared, several leaders may remain.
 fn has_converged(run: &impl RunStatus) -> bool {
     run.has_stable_leader()
         && (run.count_clients(Working) == 1 || run.is_lock_shared())

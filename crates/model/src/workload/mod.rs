@@ -1,5 +1,5 @@
-//! What clients do with the lock. Each workload has a file with its state in a client, and its rule
-//! for the end of a run. A workload knows neither the protocol nor the storage's check.
+//! Workloads: what clients do with the lock. Each submodule defines one workload's state and its
+//! termination rule. Workloads are independent of the lock protocol and the storage check.
 
 mod cron;
 mod leader;
@@ -18,28 +18,31 @@ enumerable! {
     /// What clients do with the lock.
     #[derive(Default)]
     pub enum WorkloadKind {
-        /// Each waits for the lock, reads, works, writes once, and releases.
+        /// Each client waits for the lock, reads, works, writes once and releases the lock.
         #[default]
         Update,
-        /// In every period, each tries the lock once. With it, it works and sends an e-mail.
+        /// In every period, each client tries once to acquire the lock. If it succeeds, it works
+        /// and sends an email.
         Cron,
-        /// Each waits for the lock, keeps it, and does one update after another.
+        /// Each client waits for the lock, then keeps it and performs updates continuously.
         Leader,
     }
 }
 
 enumerable! {
-    /// When a client releases the lock.
+    /// The point at which a client releases the lock.
     pub enum ReleaseTiming {
-        /// When its write is confirmed.
+        /// After its write is confirmed.
         AfterWriteConfirmed,
-        /// When it has sent its write, as inside a transaction that commits later.
+        /// As soon as its write is sent, as when the lock is released inside a transaction that
+        /// commits later.
         AfterWriteSent,
     }
 }
 
 impl WorkloadKind {
-    /// Whether the work comes in periods. In each, a client tries the lock once and reads nothing.
+    /// Returns whether the work is periodic. In each period, a client makes one lock attempt and
+    /// does not read.
     pub fn is_scheduled(self) -> bool {
         match self {
             WorkloadKind::Cron => true,
@@ -47,7 +50,8 @@ impl WorkloadKind {
         }
     }
 
-    /// Whether this is leader election: a holder keeps the lock after a write, until it is stopped.
+    /// Returns whether this is leader election, in which a holder keeps the lock until it is
+    /// stopped.
     pub fn is_leader(self) -> bool {
         match self {
             WorkloadKind::Leader => true,
@@ -55,47 +59,47 @@ impl WorkloadKind {
         }
     }
 
-    /// Whether clients do their work again and again, so that a run lasts until its last fault.
+    /// Returns whether clients work repeatedly, so that a run lasts at least until its last fault.
     pub fn repeats(self) -> bool {
         self.is_scheduled() || self.is_leader()
     }
 }
 
-/// What clients do with the lock, with the options of that workload.
+/// A workload with its options.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Workload {
     /// See [`WorkloadKind::Update`].
     Update {
         /// When a client releases the lock.
         release: ReleasePolicy,
-        /// Whether a client begins again, up to twice, if it ends without a confirmed write.
+        /// Whether a client retries, up to twice, after an attempt without a confirmed write.
         retries: bool,
     },
     /// See [`WorkloadKind::Cron`].
     Cron {
-        /// The length of a period.
+        /// The duration of a period.
         every: Duration,
         /// When a client releases the lock.
         release: ReleasePolicy,
     },
     /// See [`WorkloadKind::Leader`].
     Leader {
-        /// Whether a leader that has given up competes again.
+        /// Whether a leader campaigns again after stepping down.
         retries: bool,
     },
 }
 
-/// When a client releases the lock after its work.
+/// The rules for releasing the lock after the work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ReleasePolicy {
-    /// Whether it waits for the answer to its write.
+    /// Whether the client waits for the reply to its write.
     pub timing: ReleaseTiming,
-    /// How long it keeps the lock at the least, if it gets to its write.
+    /// The minimum time that the client holds the lock, provided that it reaches its write.
     pub min_hold: Duration,
 }
 
 impl Workload {
-    /// Which workload it is, without its options.
+    /// Returns the kind of workload, without its options.
     pub fn kind(self) -> WorkloadKind {
         match self {
             Workload::Update { .. } => WorkloadKind::Update,
@@ -104,7 +108,7 @@ impl Workload {
         }
     }
 
-    /// The length of a period, if the work is scheduled.
+    /// Returns the duration of a period if the workload is scheduled.
     pub fn period(self) -> Option<Duration> {
         match self {
             Workload::Cron { every, .. } => Some(every),
@@ -112,7 +116,7 @@ impl Workload {
         }
     }
 
-    /// When a client releases the lock. `None`: it keeps it.
+    /// Returns the release policy, or `None` if clients keep the lock.
     pub fn release_policy(self) -> Option<ReleasePolicy> {
         match self {
             Workload::Update { release, .. } | Workload::Cron { release, .. } => Some(release),
@@ -120,7 +124,7 @@ impl Workload {
         }
     }
 
-    /// The minimum hold; zero if there is none.
+    /// Returns the minimum hold, or zero if there is none.
     pub fn min_hold(self) -> Duration {
         self.release_policy().map_or(Duration::ZERO, |release| release.min_hold)
     }
@@ -134,27 +138,28 @@ impl Workload {
         self
     }
 
-    /// Whether a client releases the lock before its write is confirmed.
+    /// Returns whether a client releases the lock before its write is confirmed.
     pub fn releases_early(self) -> bool {
         self.release_policy().is_some_and(|release| release.timing == ReleaseTiming::AfterWriteSent)
     }
 
-    /// Whether each client gets the lock once at the most, and has no write left when it is done.
+    /// Returns whether each client acquires the lock at most once and has no write in flight when
+    /// it finishes.
     pub(super) fn is_single_tenure(self) -> bool {
         matches!(self, Workload::Update { retries: false, .. }) && !self.releases_early()
     }
 }
 
-/// The state of the workload in one client.
+/// The workload state of one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TaskState {
     Update(update::Updater),
-    /// The period of its latest attempt.
+    /// The period of the client's latest attempt.
     Cron(Option<Period>),
     Leader(leader::Candidate),
 }
 
-/// What a client does when it has nothing left at the lock service.
+/// A client's next action once it holds nothing at the lock service.
 pub enum PostReleaseAction {
     AwaitPeriod,
     Retry,
@@ -170,7 +175,7 @@ impl TaskState {
         }
     }
 
-    /// The period of the client's latest attempt at a scheduled job.
+    /// Returns the period of the client's latest attempt at a scheduled job.
     pub fn period(self) -> Option<Period> {
         match self {
             TaskState::Cron(period) => period,
@@ -178,7 +183,7 @@ impl TaskState {
         }
     }
 
-    /// The storage has taken a write or refused it. `None`: the client cannot tell.
+    /// Records whether storage accepted a write. `None` means that the result is unknown.
     pub fn on_write_reply(&mut self, accepted: Option<bool>) {
         match self {
             TaskState::Update(updater) => updater.has_failed |= accepted != Some(true),
@@ -187,7 +192,7 @@ impl TaskState {
         }
     }
 
-    /// The client gives up its present attempt.
+    /// Marks the current attempt as failed.
     pub fn on_failure(&mut self) {
         match self {
             TaskState::Update(updater) => updater.has_failed = true,
@@ -196,14 +201,14 @@ impl TaskState {
         }
     }
 
-    /// A fault has begun or ended, so a leader has to show again that it is at work.
+    /// Handles the start or end of a fault, after which a leader must prove its stability again.
     pub fn on_fault(&mut self) {
         if let TaskState::Leader(candidate) = self {
             candidate.count_write(false);
         }
     }
 
-    /// Whether a waiter that has lost its session queues again.
+    /// Returns whether a waiter rejoins the queue after losing its session.
     pub fn should_requeue(self) -> bool {
         match self {
             TaskState::Update(updater) => updater.can_retry(),
@@ -212,24 +217,26 @@ impl TaskState {
         }
     }
 
-    /// Decides what follows an attempt, in which the client has had the lock or not.
+    /// Ends the current attempt and returns the next action. `had_lock` is whether the attempt
+    /// acquired the lock.
     pub fn end_attempt(&mut self, had_lock: bool) -> PostReleaseAction {
-        let starts_over = match self {
+        let retries = match self {
             TaskState::Update(updater) => updater.end_attempt(),
             TaskState::Cron(_) => return PostReleaseAction::AwaitPeriod,
             TaskState::Leader(candidate) => candidate.end_attempt(had_lock),
         };
-        if starts_over { PostReleaseAction::Retry } else { PostReleaseAction::Finish }
+        if retries { PostReleaseAction::Retry } else { PostReleaseAction::Finish }
     }
 
-    /// Whether it leads, and has written often enough since the last fault. Since then, its lock
-    /// has to be renewed, or to be fresh.
+    /// Returns whether the client is a leader with enough consecutive writes since the last fault.
+    /// Its lock must also have been renewed (`is_renewed`) or acquired (`is_fresh`) since that
+    /// fault.
     pub fn is_stable_leader(self, is_renewed: bool, is_fresh: bool) -> bool {
         matches!(self, TaskState::Leader(candidate) if candidate.is_stable_leader(is_renewed, is_fresh))
     }
 }
 
-/// The state of the workload in a whole run.
+/// The workload state of a whole run.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub enum WorkloadProgress {
     Update,
@@ -246,12 +253,12 @@ impl WorkloadProgress {
         }
     }
 
-    /// The periods of a scheduled job.
+    /// Returns the schedule if the workload is a scheduled job.
     pub fn schedule(&self) -> Option<&Schedule> {
         if let WorkloadProgress::Cron(schedule) = self { Some(schedule) } else { None }
     }
 
-    /// Whether the run has shown all that it can.
+    /// Returns whether the run can end, because continuing would reveal nothing new.
     pub fn is_finished(&self, run: &impl RunStatus) -> bool {
         match self {
             WorkloadProgress::Update => update::is_finished(run),
@@ -260,7 +267,7 @@ impl WorkloadProgress {
         }
     }
 
-    /// Why the run ends, if it ends now.
+    /// Returns the reason to report if the run ends now.
     pub fn ending(&self, run: &impl RunStatus) -> RunEndReason {
         match self {
             WorkloadProgress::Update => update::ending(run),

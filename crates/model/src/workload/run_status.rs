@@ -1,53 +1,55 @@
-//! What a workload may ask about a run, to decide whether that is over.
+//! The queries that a workload uses to decide whether a run has ended.
 
 use crate::node::{ClientId, Period};
 use crate::time::{Duration, Time};
 
-/// The phases of a client, as far as the end of the run depends on them.
+/// A client's phase, in only as much detail as termination requires.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClientStatus {
     Idle,
     Waiting,
     Working,
-    /// It does not get on with its work, but its library may keep the lock.
+    /// The work makes no progress, but the library may keep the lock alive.
     Hung,
     Releasing,
     Exited,
 }
 
-/// A run as it stands, whatever its lock service and its storage.
+/// The current state of a run, independent of its lock service and storage.
 pub trait RunStatus {
-    /// Whether every client has one of these occupations.
-    fn all_clients_in(&self, occupations: &[ClientStatus]) -> bool;
-    /// How many clients have this occupation.
-    fn count_clients(&self, occupation: ClientStatus) -> usize;
+    /// Returns whether every client has one of `statuses`.
+    fn all_clients_in(&self, statuses: &[ClientStatus]) -> bool;
+    /// Returns the number of clients with `status`.
+    fn count_clients(&self, status: ClientStatus) -> usize;
 
-    /// Whether no message is on its way, and no write waits.
+    /// Returns whether no message is in flight and no write is pending.
     fn is_quiescent(&self) -> bool;
-    /// When a fault last had an effect.
+    /// Returns the last time at which a fault had an effect.
     fn last_fault_time(&self) -> Option<Time>;
-    /// Whether a fault is still to begin or to end.
+    /// Returns whether a fault has yet to begin or end.
     fn has_pending_fault(&self) -> bool;
-    /// The period of the job that each client is busy with, unless it stays so for ever.
+    /// Returns the period of each client's running job, excluding jobs that can never finish.
     fn running_jobs(&self) -> [Option<Period>; ClientId::MAX];
-    /// How many timers of scheduled jobs are still to fire.
+    /// Returns the number of job timers that have not fired yet.
     fn pending_timers(&self) -> usize;
-    /// The first period whose job somebody may still do, among those that have begun.
+    /// Returns the earliest started period whose job may still complete.
     fn oldest_open_period(&self) -> Option<Period>;
 
-    /// The time since the last tick of the service, if a lease can end without a fault. Else zero.
+    /// Returns the time since the service's last expiry scan if a lease can expire without a fault,
+    /// and zero otherwise.
     fn scan_phase(&self) -> Duration;
-    /// Whether the next client that asks gets the lock.
+    /// Returns whether the next lock request would be granted.
     fn is_lock_free(&self) -> bool;
-    /// Whether the lock belongs to a connection that clients share.
+    /// Returns whether the lock belongs to a pooled connection that clients share.
     fn is_lock_pooled(&self) -> bool;
-    /// Whether several clients can have the lock for ever, without another fault.
+    /// Returns whether multiple clients can hold the lock indefinitely without another fault.
     fn is_lock_shared(&self) -> bool;
-    /// Whether the holder, and each other client at work, has written and kept its lock since the
-    /// last fault, and will go on like that.
+    /// Returns whether the holder, and every other working client, has kept its lock and written
+    /// since the last fault, and will continue to do so.
     fn has_stable_leader(&self) -> bool;
-    /// Whether only renewals for hung work and futile tries are left.
+    /// Returns whether the only remaining activity is renewals for hung work and futile lock
+    /// attempts.
     fn is_stuck(&self) -> bool;
-    /// Whether nothing that is pending lets anybody work.
+    /// Returns whether no pending event can let any client work.
     fn is_deadlocked(&self) -> bool;
 }

@@ -1,17 +1,17 @@
-//! One update for each client. The run is over when all of them are done.
+//! The update workload: each client makes one update, and the run ends when all have finished.
 
 use super::run_status::ClientStatus::{Exited, Hung, Releasing};
 use super::run_status::RunStatus;
 use crate::outcome::RunEndReason;
 
-/// How often a client begins again at the most.
+/// The maximum number of retries per client.
 const MAX_RETRIES: u8 = 2;
 
-/// A client with one update to make.
+/// The state of a client that makes one update.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Updater {
     retries_left: u8,
-    /// Whether its present attempt ends without a confirmed write.
+    /// Whether the current attempt has failed to produce a confirmed write.
     pub has_failed: bool,
 }
 
@@ -24,11 +24,11 @@ impl Updater {
         self.retries_left > 0
     }
 
-    /// Returns whether it begins again.
+    /// Ends the current attempt, and returns whether the client retries.
     pub fn end_attempt(&mut self) -> bool {
-        let restarts = std::mem::take(&mut self.has_failed) && self.can_retry();
-        self.retries_left -= u8::from(restarts);
-        restarts
+        let retries = std::mem::take(&mut self.has_failed) && self.can_retry();
+        self.retries_left -= u8::from(retries);
+        retries
     }
 }
 

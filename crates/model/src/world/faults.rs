@@ -1,4 +1,4 @@
-//! Begins and ends the faults of a run.
+//! Applies the start and end of each fault to the world.
 
 use super::{Actors, RunConfig, World};
 use crate::client::Client;
@@ -13,15 +13,15 @@ use crate::time::{Duration, Time};
 const SERVICE: Node = Node::Server(ServerId::FIRST);
 
 impl Actors<'_> {
-    /// Lets a fault begin now, and plans its end.
+    /// Starts a fault now and schedules its end.
     fn begin_fault(&mut self, fault: Fault, context: &mut Context) {
         let Fault { kind, target, extent, .. } = fault;
-        let (mut lasts, amount) = (extent.duration(), extent.amount().unwrap_or_default());
+        let (mut duration, amount) = (extent.duration(), extent.amount().unwrap_or_default());
         match (kind, target) {
             (
                 FaultKind::Pause | FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::Hang,
                 _,
-            ) if lasts == Some(Duration::ZERO) => {
+            ) if duration == Some(Duration::ZERO) => {
                 return;
             }
 
@@ -34,27 +34,33 @@ impl Actors<'_> {
             }
             (FaultKind::ClockJump, Target::Server(server)) => {
                 let slew = self.config.setup.slew;
-                let what = slew.map_or(EventKind::ServerClockJumped { by: amount }, |rate| {
+                let event = slew.map_or(EventKind::ServerClockJumped { by: amount }, |rate| {
                     EventKind::ServerClockSlewed { by: amount, rate }
                 });
-                context.emit(Node::Server(server), what);
+                context.emit(Node::Server(server), event);
                 self.service.advance_clock(server, amount, slew, context);
             }
             (FaultKind::Delay | FaultKind::MessageLoss, Target::Message(id, route)) => {
-                // The fault is over when it has met its message.
-                return context.network.delay_next(id, route, lasts, self.config.profile.servers);
+                // The fault ends when it has been applied to its message.
+                return context.network.delay_next(
+                    id,
+                    route,
+                    duration,
+                    self.config.profile.servers,
+                );
             }
             (FaultKind::Partition, Target::Connection(id, server)) => {
                 if context.network.partition(id, server) {
-                    context
-                        .emit(Node::Client(id), EventKind::Partitioned { server, duration: lasts });
+                    context.emit(Node::Client(id), EventKind::Partitioned { server, duration });
                     self.service.on_connectivity_change(id, context);
                 }
             }
             (FaultKind::Restart, Target::Server(server)) => {
-                self.service.crash_server(server, lasts, context)
+                self.service.crash_server(server, duration, context)
             }
-            (FaultKind::Failover, Target::Service) => lasts = Some(self.service.fail_over(context)),
+            (FaultKind::Failover, Target::Service) => {
+                duration = Some(self.service.fail_over(context))
+            }
             (_, Target::Service) if let Some(mode) = OutageMode::from_kind(kind) => {
                 if self.outages.begin(mode) {
                     context.emit(SERVICE, EventKind::OutageBegan { mode });
@@ -65,28 +71,28 @@ impl Actors<'_> {
                     .begin_outage(if keeps_locks { OutageMode::Refuse } else { mode }, context);
             }
             (FaultKind::SplitBrain, Target::Client(id)) => {
-                if !self.service.begin_split_brain(id, lasts, context) {
-                    // A leader that has lost the others is no help, so its client is as good as cut
-                    // off.
-                    let cut =
+                if !self.service.begin_split_brain(id, duration, context) {
+                    // A leader without a quorum cannot serve requests, so its client is effectively
+                    // partitioned.
+                    let partition =
                         Fault::new(FaultKind::Partition, Target::Connection(id, None), extent);
-                    self.begin_fault(cut, context);
+                    self.begin_fault(partition, context);
                     let failover =
                         Fault::new(FaultKind::Failover, Target::Service, Extent::Instant);
                     return self.begin_fault(failover, context);
                 }
             }
             (_, Target::Client(id)) => self.client(id).begin_fault(kind, amount, context),
-            // The table rules out other targets.
+            // The fault table rules out all other targets.
             (
                 _,
                 Target::Connection(..) | Target::Message(..) | Target::Server(_) | Target::Service,
             ) => return,
         }
-        if let Some(length) = lasts {
+        if let Some(duration) = duration {
             context
                 .event_queue
-                .schedule(context.now + length, ScheduledEvent::FaultEnds(kind, target));
+                .schedule(context.now + duration, ScheduledEvent::FaultEnds(kind, target));
         }
     }
 
@@ -108,8 +114,8 @@ impl Actors<'_> {
                 self.service.complete_failover(context);
                 self.retry_writes(context);
             }
-            (_, Target::Service) if let Some(form) = OutageMode::from_kind(kind) => {
-                self.outages.end(form);
+            (_, Target::Service) if let Some(mode) = OutageMode::from_kind(kind) => {
+                self.outages.end(mode);
                 if self.outages.mode().is_none() {
                     context.emit(SERVICE, EventKind::OutageEnded);
                     self.service.end_outage(context);
@@ -127,13 +133,13 @@ impl Actors<'_> {
     fn set_client_clock(
         &mut self,
         id: ClientId,
-        to: ClockDirection,
+        direction: ClockDirection,
         by: Duration,
         context: &mut Context,
     ) {
         let RunConfig { setup, profile, .. } = self.config;
         if let Some(clock) =
-            self.client(id).set_clock(to, by, setup.slew, profile.client_clock, context)
+            self.client(id).set_clock(direction, by, setup.slew, profile.client_clock, context)
         {
             self.service.set_client_clock(id, clock, context);
         }
@@ -145,9 +151,9 @@ impl Actors<'_> {
 }
 
 impl World {
-    pub(super) fn begin_scheduled_fault(&mut self, number: usize, observer: &mut dyn Observer) {
-        if let Some(fault) = self.faults.get(number) {
-            observer.on_fault_start(number, self.now);
+    pub(super) fn begin_scheduled_fault(&mut self, index: usize, observer: &mut dyn Observer) {
+        if let Some(fault) = self.faults.get(index) {
+            observer.on_fault_start(index, self.now);
             self.inject_now(fault, observer);
         }
     }
@@ -174,7 +180,7 @@ impl World {
         self.clients.iter_mut().for_each(Client::on_fault);
     }
 
-    /// Whether a message is a write that a fault has held up.
+    /// Returns whether `message` is a write that a fault has delayed.
     pub(super) fn is_delayed_write(&self, message: &Message, arrival: Time) -> bool {
         matches!(message, Message::Write(write) if arrival > write.sent_at + self.setup().max_latency())
     }

@@ -1,7 +1,7 @@
 //! Lets a search start and end faults in a running world.
 //!
-//! Such a fault acts like one that is listed in the setup, and comes before listed ones at the same
-//! time. So a run that the search finds can be repeated from a list of faults.
+//! An injected fault behaves like one listed in the setup, and precedes listed faults with the same
+//! start time. Any run that the search finds can therefore be replayed from a fault list.
 
 use std::hash::{Hash, Hasher};
 
@@ -14,22 +14,22 @@ use crate::message::{Envelope, Message};
 use crate::node::{ClientId, ClientSet, Node, ServerId};
 use crate::time::{Duration, Time};
 
-/// A place in a run at which faults can begin and end.
+/// A point in a run at which faults can begin and end.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum InjectionPoint {
-    /// Before the next event, which happens at this time.
+    /// Just before the next event, which occurs at this time.
     Step(Time),
-    /// Between a client's decision to write and its write. Nothing can end there.
+    /// Between a client's decision to write and the write itself. No fault can end here.
     Write {
-        /// The client that writes.
+        /// The client that is about to write.
         client: ClientId,
-        /// A link can name this place only before a client's first write. Later, only a delay can
-        /// begin here, by its time.
+        /// Whether this is the client's first write, the only one that an anchor can refer to. At
+        /// later writes, only a delay can begin, and it has an absolute start time.
         is_first: bool,
     },
 }
 
-/// Whom the events of one instant may concern.
+/// The nodes that may be involved in the events of one instant.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ActiveNodes {
     clients: ClientSet,
@@ -38,28 +38,27 @@ pub struct ActiveNodes {
 }
 
 impl ActiveNodes {
-    /// Stands for the time before the first step, when no start has been tried yet.
+    /// All nodes. Used before the first step, when no start time has been tried yet.
     pub const ALL: ActiveNodes =
         ActiveNodes { clients: ClientSet::ALL, service: true, storage: true };
 }
 
-/// What comes of a fault that begins at a place.
+/// The result of starting a fault at an injection point.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum InjectionEffect {
-    /// It makes a run of its own.
+    /// The fault produces a distinct run.
     Distinct,
-    /// It cannot begin there.
+    /// The fault cannot begin at this point.
     Impossible,
-    /// It would have the same effect if it began at the place before.
+    /// The fault has the same effect as at the previous point.
     SameAsPrevious,
-    /// It would have the same effect if it began at the next place.
+    /// The fault has the same effect as at the next point.
     SameAsNext,
 }
 
-/// Only a model checker needs this, to tell worlds apart. Two worlds are the same if they go on in
-/// the same way, however they came about. The setup is left out, because it does not change during
-/// a run. So are the limits at which the run is cut short. They make a
-/// difference only to runs that do not come to an end.
+/// Lets a model checker deduplicate states. Two worlds hash alike if they behave identically from
+/// now on, regardless of their history. The setup is excluded because it is constant during a run.
+/// The step and time limits are excluded because they affect only runs that never finish.
 impl Hash for World {
     fn hash<H: Hasher>(&self, state: &mut H) {
         let World {
@@ -84,30 +83,33 @@ impl Hash for World {
 }
 
 impl World {
-    /// When the next thing happens; never, if the run is over.
+    /// Returns the time of the next event, or `None` if the run has ended.
     pub fn next_event_time(&self) -> Option<Time> {
         let at = self.event_queue.next_time()?;
         (at <= self.horizon() && !self.is_finished()).then_some(at)
     }
 
-    /// Whether anything that happens at the next time may concern one of these nodes. A fault may
-    /// happen to anybody, and without latency one thing may lead to any other.
-    pub fn next_events_may_involve(&self, is: impl Fn(Node) -> bool) -> bool {
+    /// Returns whether any event at the next instant may involve a node that matches `predicate`.
+    /// This is conservative: a fault may affect any node, and with zero latency any event may
+    /// trigger any other.
+    pub fn next_events_may_involve(&self, predicate: impl Fn(Node) -> bool) -> bool {
         self.setup().latency.is_zero()
             || self.faults.has_unscheduled()
-            || self.event_queue.any_at_next_time(|what| match *what {
+            || self.event_queue.any_at_next_time(|event| match *event {
                 ScheduledEvent::FaultBegins(_)
                 | ScheduledEvent::FaultEnds(..)
                 | ScheduledEvent::PeriodBegins(_) => true,
-                ScheduledEvent::LockDelayCheck => is(Node::Server(ServerId::FIRST)),
-                ScheduledEvent::MessageArrives(envelope) => is(envelope.from) || is(envelope.to),
-                ScheduledEvent::LeaseCheck(server, _) => is(Node::Server(server)),
-                ScheduledEvent::ClientTimer(client, _) => is(Node::Client(client)),
+                ScheduledEvent::LockDelayCheck => predicate(Node::Server(ServerId::FIRST)),
+                ScheduledEvent::MessageArrives(envelope) => {
+                    predicate(envelope.from) || predicate(envelope.to)
+                }
+                ScheduledEvent::LeaseCheck(server, _) => predicate(Node::Server(server)),
+                ScheduledEvent::ClientTimer(client, _) => predicate(Node::Client(client)),
             })
     }
 
-    /// The clients that have decided to write and have not done so, each with the number of that
-    /// write.
+    /// Iterates over the clients that have decided to write but not sent the write yet, each with
+    /// the sequence number of that write.
     pub fn pending_writes(&self) -> impl Iterator<Item = (ClientId, u32)> {
         self.setup()
             .client_ids()
@@ -115,57 +117,60 @@ impl World {
             .filter_map(|(id, client)| Some((id, client.pending_write()?)))
     }
 
-    /// Whether a client is in the midst of its work, so that it matters when exactly it is stopped.
+    /// Returns whether `client` is in the middle of its work, where the exact start of a pause
+    /// matters.
     pub fn is_working(&self, client: ClientId) -> bool {
         self.clients.get(client.index()).is_some_and(|client| client.is_working())
     }
 
-    /// Whether a client is done or dead.
+    /// Returns whether `client` has finished or crashed.
     pub fn is_done(&self, client: ClientId) -> bool {
         self.clients.get(client.index()).is_some_and(|client| client.has_exited())
     }
 
-    /// Whom the events of the next instant may concern.
+    /// Returns the nodes that may be involved in the events of the next instant.
     pub fn active_nodes(&self) -> ActiveNodes {
-        let is_concerned =
+        let is_involved =
             |id: &ClientId| self.next_events_may_involve(|node| node == Node::Client(*id));
         ActiveNodes {
-            clients: self.setup().client_ids().filter(is_concerned).collect(),
+            clients: self.setup().client_ids().filter(is_involved).collect(),
             service: self.next_events_may_involve(is_server),
             storage: self.next_events_may_involve(|node| node == Node::Storage),
         }
     }
 
-    /// What comes of a fault that begins here. `since` is the [activity](World::active_nodes) at the
-    /// step before.
+    /// Returns the result of starting `fault` at `point`. `previous` is the value of
+    /// [`World::active_nodes`] at the previous step.
     pub fn injection_effect(
         &self,
         fault: &Fault,
-        here: InjectionPoint,
-        since: ActiveNodes,
+        point: InjectionPoint,
+        previous: ActiveNodes,
     ) -> InjectionEffect {
-        let timing = fault.kind.rules().mechanism;
-        match here {
+        let mechanism = fault.kind.rules().mechanism;
+        match point {
             InjectionPoint::Write { client, is_first } => {
-                let stops_writer = matches!(timing, FaultMechanism::Pause | FaultMechanism::Crash)
-                    && fault.target == Target::Client(client);
-                let strikes = stops_writer && is_first || fault.target.writer() == Some(client);
-                if strikes { InjectionEffect::Distinct } else { InjectionEffect::Impossible }
+                let stops_writer =
+                    matches!(mechanism, FaultMechanism::Pause | FaultMechanism::Crash)
+                        && fault.target == Target::Client(client);
+                let applies = stops_writer && is_first || fault.target.writer() == Some(client);
+                if applies { InjectionEffect::Distinct } else { InjectionEffect::Impossible }
             }
             InjectionPoint::Step(_) => {
-                match self.injection_effect_before_step(fault, timing, since) {
+                match self.injection_effect_before_step(fault, mechanism, previous) {
                     InjectionEffect::SameAsPrevious | InjectionEffect::SameAsNext
                         if self.workload_repeats() =>
                     {
                         InjectionEffect::Distinct
                     }
-                    onset => onset,
+                    effect => effect,
                 }
             }
         }
     }
 
-    /// If the workload repeats, the time of a fault also decides when the run ends.
+    /// Returns whether the workload repeats, in which case a fault's timing also determines when
+    /// the run ends.
     fn workload_repeats(&self) -> bool {
         self.setup().workload.kind().repeats()
     }
@@ -173,45 +178,46 @@ impl World {
     fn injection_effect_before_step(
         &self,
         fault: &Fault,
-        timing: FaultMechanism,
-        since: ActiveNodes,
+        mechanism: FaultMechanism,
+        previous: ActiveNodes,
     ) -> InjectionEffect {
-        let later_unless =
+        let next_unless =
             |matters| if matters { InjectionEffect::Distinct } else { InjectionEffect::SameAsNext };
-        let earlier_unless = |matters| {
+        let previous_unless = |matters| {
             if matters { InjectionEffect::Distinct } else { InjectionEffect::SameAsPrevious }
         };
-        let concerns = |one: Node| self.next_events_may_involve(|node| node == one);
-        match (timing, fault.target) {
+        let involves = |one: Node| self.next_events_may_involve(|node| node == one);
+        match (mechanism, fault.target) {
             (FaultMechanism::Other, _) => InjectionEffect::Distinct,
             (_, Target::Client(id)) if self.is_done(id) => InjectionEffect::Impossible,
-            // The server notices a crash or a cut by itself, so the exact time matters.
+            // Without a lease, the server detects a crash or partition itself, so the exact time
+            // matters.
             (FaultMechanism::Crash, _) | (_, Target::Connection(..))
                 if !self.profile().has_lease() =>
             {
                 InjectionEffect::Distinct
             }
             (FaultMechanism::Pause, Target::Client(id)) => {
-                later_unless(concerns(Node::Client(id)) || self.is_working(id))
+                next_unless(involves(Node::Client(id)) || self.is_working(id))
             }
             (FaultMechanism::Crash, Target::Client(id)) => {
-                earlier_unless(since.clients.contains(id))
+                previous_unless(previous.clients.contains(id))
             }
             (FaultMechanism::Network, Target::Connection(id, _)) => match fault.extent.duration() {
-                Some(_) => later_unless(
-                    self.next_events_may_involve(is_server) || concerns(Node::Client(id)),
+                Some(_) => next_unless(
+                    self.next_events_may_involve(is_server) || involves(Node::Client(id)),
                 ),
-                None => earlier_unless(since.service || since.clients.contains(id)),
+                None => previous_unless(previous.service || previous.clients.contains(id)),
             },
             (FaultMechanism::Network, Target::Message(id, route)) => match route {
                 Route::ToStorage => InjectionEffect::Impossible,
-                Route::FromStorage => later_unless(concerns(Node::Storage)),
-                Route::ToService(_) => later_unless(concerns(Node::Client(id))),
-                Route::FromService(_) => later_unless(self.next_events_may_involve(is_server)),
+                Route::FromStorage => next_unless(involves(Node::Storage)),
+                Route::ToService(_) => next_unless(involves(Node::Client(id))),
+                Route::FromService(_) => next_unless(self.next_events_may_involve(is_server)),
             },
-            // A write that arrives may be late because of the jump.
+            // The jump may turn an arriving write into a late one.
             (FaultMechanism::Clock, Target::Server(_)) if self.setup().slew.is_none() => {
-                earlier_unless(since.service || since.storage)
+                previous_unless(previous.service || previous.storage)
             }
             (
                 FaultMechanism::Pause
@@ -223,7 +229,7 @@ impl World {
         }
     }
 
-    /// Whether a fault that goes on has kept anything from happening, so that its end matters.
+    /// Returns whether an active fault has blocked anything yet, so that its end time matters.
     pub fn is_affected_by(&self, fault: &Fault) -> bool {
         match (fault.kind.rules().mechanism, fault.target) {
             (FaultMechanism::Pause, Target::Client(id)) => {
@@ -233,40 +239,40 @@ impl World {
         }
     }
 
-    /// Lets a fault begin at `at`, whatever its own start says. That time has to lie between now
-    /// and the next thing that happens. In its microsecond, the fault comes before everything else.
+    /// Starts `fault` at `at`, ignoring its own start. `at` must lie between now and the next
+    /// event. The fault precedes all other events in that microsecond.
     ///
-    /// The length of the fault stays open until [`World::set_fault_end`] sets it. Until then, the run goes
-    /// on as if the fault lasted for as long as its extent says.
+    /// The fault's duration remains open until [`World::set_fault_end`] fixes it. Until then, the
+    /// run proceeds as if the fault lasted for its full extent.
     pub fn inject(&mut self, at: Time, fault: Fault, observer: &mut dyn Observer) {
         self.now = at;
         self.faults.extend_horizon(at);
         self.inject_now(fault, observer);
     }
 
-    /// When a fault that was [injected](World::inject) at `begun` will end, as things stand now.
-    /// There is no such time if it does not end, nor for the delay of a write that is not on its
-    /// way, or of another message.
-    pub fn fault_end_time(&self, begun: Time, fault: &Fault) -> Option<Time> {
-        let length = fault.extent.duration()?;
+    /// Returns the current end time of a fault that was [injected](World::inject) at `started_at`.
+    /// Returns `None` if the fault has no duration, or if it targets a message other than a write
+    /// in flight.
+    pub fn fault_end_time(&self, started_at: Time, fault: &Fault) -> Option<Time> {
+        let duration = fault.extent.duration()?;
         if let Target::Message(..) = fault.target {
             let writer = fault.target.writer()?;
-            return self.event_queue.first_time_of(|what| is_write_arrival(writer, what));
+            return self.event_queue.first_time_of(|event| is_write_arrival(writer, event));
         }
-        Some(begun + length)
+        Some(started_at + duration)
     }
 
-    /// Settles that a fault which was injected at `begun` ends at `to`, no later than it would have
-    /// done otherwise, and not before the next thing happens. Returns how long it lasts.
-    pub fn set_fault_end(&mut self, begun: Time, fault: &Fault, to: Time) -> Duration {
-        let end = self.fault_end_time(begun, fault).unwrap_or(to);
-        self.event_queue.reschedule(end, to, |what| match fault.target.writer() {
-            Some(writer) => is_write_arrival(writer, what),
-            None => *what == ScheduledEvent::FaultEnds(fault.kind, fault.target),
+    /// Ends a fault that was injected at `started_at` at time `to`, and returns its resulting
+    /// duration. `to` must lie between the next event and the fault's current end time.
+    pub fn set_fault_end(&mut self, started_at: Time, fault: &Fault, to: Time) -> Duration {
+        let end = self.fault_end_time(started_at, fault).unwrap_or(to);
+        self.event_queue.reschedule(end, to, |event| match fault.target.writer() {
+            Some(writer) => is_write_arrival(writer, event),
+            None => *event == ScheduledEvent::FaultEnds(fault.kind, fault.target),
         });
-        let length = fault.duration().saturating_sub(end.since(to));
-        self.faults.extend_horizon(begun + length);
-        length
+        let duration = fault.duration().saturating_sub(end.since(to));
+        self.faults.extend_horizon(started_at + duration);
+        duration
     }
 }
 
@@ -274,9 +280,9 @@ fn is_server(node: Node) -> bool {
     matches!(node, Node::Server(_))
 }
 
-/// Whether this is the arrival of a client's write.
-fn is_write_arrival(client: ClientId, what: &ScheduledEvent) -> bool {
-    match what {
+/// Returns whether `event` is the arrival of a write from `client`.
+fn is_write_arrival(client: ClientId, event: &ScheduledEvent) -> bool {
+    match event {
         ScheduledEvent::MessageArrives(Envelope { message: Message::Write(write), .. }) => {
             write.client == client
         }

@@ -1,24 +1,25 @@
-//! The outages that the lock service is in.
+//! Tracks overlapping outages of the lock service.
 
 use crate::fault::OutageMode;
 
-/// How many outages of each form are going on.
+/// The number of active outages in each mode.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct ActiveOutages([u8; OutageMode::ALL.len()]);
 
 impl ActiveOutages {
-    /// Returns whether it is the only one of its form.
-    pub fn begin(&mut self, form: OutageMode) -> bool {
-        self.0[form as usize] += 1;
-        self.0[form as usize] == 1
+    /// Starts an outage. Returns whether it is the only active one in its mode.
+    pub fn begin(&mut self, mode: OutageMode) -> bool {
+        self.0[mode as usize] += 1;
+        self.0[mode as usize] == 1
     }
 
-    pub fn end(&mut self, form: OutageMode) {
-        self.0[form as usize] -= 1;
+    pub fn end(&mut self, mode: OutageMode) {
+        self.0[mode as usize] -= 1;
     }
 
-    /// The form that a request meets. One that is refused cannot hang.
+    /// Returns the mode that applies to requests. Refusal takes precedence, because a refused
+    /// request cannot hang.
     pub fn mode(self) -> Option<OutageMode> {
-        OutageMode::ALL.iter().copied().rfind(|form| self.0[*form as usize] > 0)
+        OutageMode::ALL.iter().copied().rfind(|mode| self.0[*mode as usize] > 0)
     }
 }

@@ -1,4 +1,4 @@
-//! Leaves out hours of futile tries, so that a lease of a day takes few steps.
+//! Skips hours of futile polling, so that even a one-day lease takes few steps to simulate.
 
 use super::World;
 use crate::context::MIN_RECOVERY_WINDOW;
@@ -7,14 +7,15 @@ use crate::event_queue::{ScheduledEvent, Timer};
 use crate::node::{ClientId, Node};
 use crate::time::{Duration, Time};
 
-/// How long tries are simulated at each end of a stretch that is left out.
+/// How long polling is still simulated at each end of a skipped interval.
 const SKIP_MARGIN: Duration = Duration::from_secs(30);
 
 impl World {
-    /// Lets a client ask for the lock, or moves its try to shortly before anything can change.
+    /// Lets a client request the lock, or postpones the request until shortly before the state can
+    /// change.
     pub(super) fn poll(&mut self, id: ClientId, observer: &mut dyn Observer) {
-        let futile = self.skip_polling_until(id);
-        self.with_client(id, observer, |client, context| match futile {
+        let skip_until = self.skip_polling_until(id);
+        self.with_client(id, observer, |client, context| match skip_until {
             Some(until) => {
                 context.emit(Node::Client(id), EventKind::PollingSkipped { until });
                 context.set_timer(id, until, Timer::Acquire);
@@ -23,7 +24,7 @@ impl World {
         });
     }
 
-    /// Whether a waiter can find a key over before the others do.
+    /// Returns whether one waiter can see a key expire before the others do.
     fn has_skewed_clocks(&self) -> bool {
         self.profile().uses_client_clocks() && self.clients.iter().any(|it| it.was_clock_adjusted())
     }
@@ -39,7 +40,7 @@ impl World {
         {
             return None;
         }
-        let change = self.event_queue.first_time_of(|what| match *what {
+        let next_change = self.event_queue.first_time_of(|event| match *event {
             ScheduledEvent::ClientTimer(client, _) => !polls(client),
             ScheduledEvent::MessageArrives(envelope) => ![envelope.from, envelope.to]
                 .into_iter()
@@ -50,6 +51,6 @@ impl World {
             | ScheduledEvent::LockDelayCheck
             | ScheduledEvent::PeriodBegins(_) => true,
         })?;
-        (change > self.now + MIN_RECOVERY_WINDOW).then(|| change - SKIP_MARGIN)
+        (next_change > self.now + MIN_RECOVERY_WINDOW).then(|| next_change - SKIP_MARGIN)
     }
 }

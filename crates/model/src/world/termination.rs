@@ -1,4 +1,5 @@
-//! When a run is over, and why. A deadlock follows from the state, never from a limit.
+//! Decides when and why a run ends. A deadlock is always derived from the state, never from hitting
+//! a limit.
 
 use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
 
@@ -11,14 +12,14 @@ use crate::protocol::Protocol;
 use crate::time::{Duration, Time};
 use crate::workload::{ClientStatus, RunStatus};
 
-/// How many steps a run takes at the most. This bounds its time and its memory.
+/// The maximum number of steps in a run, which bounds its time and memory use.
 const MAX_STEPS: u32 = 400_000;
 
-/// Covers the bonus after an election, and a client's wait for an answer.
+/// A margin that covers the session extension after an election and a client's reply timeout.
 const SETTLE_MARGIN: Duration = Duration::from_secs(2);
 
 impl World {
-    /// How the run ends, if it ends now.
+    /// Returns the state to report if the run ends now.
     pub fn run_end(&self) -> RunEnd {
         let ending = self.progress.ending(self);
         let last = self.progress.schedule().and_then(|schedule| schedule.period);
@@ -40,16 +41,12 @@ impl World {
         self.steps >= MAX_STEPS || self.progress.is_finished(self)
     }
 
-    pub(super) fn clients_in(
-        &self,
-        occupations: &[ClientStatus],
-    ) -> impl Iterator<Item = ClientId> {
-        self.setup()
-            .client_ids()
-            .filter(|id| occupations.contains(&self.clients[id.index()].status()))
+    pub(super) fn clients_in(&self, statuses: &[ClientStatus]) -> impl Iterator<Item = ClientId> {
+        self.setup().client_ids().filter(|id| statuses.contains(&self.clients[id.index()].status()))
     }
 
-    /// Whether every lease from the time of the last fault has ended or was renewed since.
+    /// Returns whether every lease that was active at the last fault has since expired or been
+    /// renewed.
     fn has_settled_after_faults(&self) -> bool {
         self.faults.last_activity.is_none_or(|last| {
             let setup = self.setup();
@@ -62,12 +59,14 @@ impl World {
         })
     }
 
-    /// Whether no client with one of these occupations could get even a free lock.
-    fn all_locked_out(&self, occupations: &[ClientStatus]) -> bool {
-        self.clients_in(occupations).all(|id| self.is_locked_out(id))
+    /// Returns whether no client with one of `statuses` could acquire the lock even if it were
+    /// free.
+    fn all_locked_out(&self, statuses: &[ClientStatus]) -> bool {
+        self.clients_in(statuses).all(|id| self.is_locked_out(id))
     }
 
-    /// Whether the lock stays for ever with a client that does not work, unless a fault comes.
+    /// Returns whether, barring another fault, a client that is not working will hold the lock
+    /// forever.
     fn is_lock_stuck(&self) -> bool {
         let Some(id) = self.service.holder().filter(|_| self.has_settled_after_faults()) else {
             return false;
@@ -81,25 +80,25 @@ impl World {
                     _ if self.is_locked_out(id) => true,
                     Exited => !client.awaits_reply(),
                     Waiting => self.service.is_queued(id),
-                    // Its next try may run on the connection that has the lock.
+                    // The client's next attempt may run on the connection that holds the lock.
                     Idle => !self.profile().is_pooled(),
                     Releasing => false,
                 }
             });
         }
-        let (holder, is_endless) = (&self.clients[id.index()], !self.profile().expires());
+        let (holder, never_expires) = (&self.clients[id.index()], !self.profile().expires());
         match holder.status() {
-            Hung => is_endless || holder.keeps_renewing(self.now),
-            Exited => is_endless,
-            // It does not know of its key, unless the news is still on its way.
-            Idle | Waiting => is_endless && self.network.is_idle() && !holder.awaits_reply(),
-            Releasing => is_endless && self.is_locked_out(id),
+            Hung => never_expires || holder.keeps_renewing(self.now),
+            Exited => never_expires,
+            // The holder is unaware of its key, unless the grant is still in flight.
+            Idle | Waiting => never_expires && self.network.is_idle() && !holder.awaits_reply(),
+            Releasing => never_expires && self.is_locked_out(id),
             Working => false,
         }
     }
 
-    /// Whether a client cannot get even a free lock: it reaches too few servers, or each key is
-    /// over before it hears of it.
+    /// Returns whether a client cannot acquire even a free lock, because it cannot reach a majority
+    /// of servers or each key expires before the grant arrives.
     fn is_locked_out(&self, id: ClientId) -> bool {
         let profile = self.profile();
         let is_too_slow = matches!(profile.protocol, Protocol::Keys(_))
@@ -112,14 +111,14 @@ impl World {
     }
 }
 
-/// These are asked before every step, so the cheap tests come first.
+/// These queries run before every step, so each evaluates its cheapest conditions first.
 impl RunStatus for World {
-    fn all_clients_in(&self, occupations: &[ClientStatus]) -> bool {
-        self.clients.iter().all(|client| occupations.contains(&client.status()))
+    fn all_clients_in(&self, statuses: &[ClientStatus]) -> bool {
+        self.clients.iter().all(|client| statuses.contains(&client.status()))
     }
 
-    fn count_clients(&self, occupation: ClientStatus) -> usize {
-        self.clients.iter().filter(|client| client.status() == occupation).count()
+    fn count_clients(&self, status: ClientStatus) -> usize {
+        self.clients.iter().filter(|client| client.status() == status).count()
     }
 
     fn is_quiescent(&self) -> bool {
@@ -133,7 +132,7 @@ impl RunStatus for World {
     fn has_pending_fault(&self) -> bool {
         self.faults.last_activity > Some(self.now)
             || self.service.holder_keepalive_deadline().is_some()
-            || self.event_queue.iter().any(|(at, what)| match what {
+            || self.event_queue.iter().any(|(at, event)| match event {
                 ScheduledEvent::FaultBegins(_) | ScheduledEvent::FaultEnds(..) => true,
                 ScheduledEvent::MessageArrives(envelope) => {
                     self.is_delayed_write(&envelope.message, at)
@@ -159,14 +158,14 @@ impl RunStatus for World {
     }
 
     fn pending_timers(&self) -> usize {
-        let is_timer = |what: &ScheduledEvent| {
-            matches!(what, ScheduledEvent::ClientTimer(_, Timer::JobDue(_)))
+        let is_timer = |event: &ScheduledEvent| {
+            matches!(event, ScheduledEvent::ClientTimer(_, Timer::JobDue(_)))
         };
-        self.event_queue.iter().filter(|(_, what)| is_timer(what)).count()
+        self.event_queue.iter().filter(|(_, event)| is_timer(event)).count()
     }
 
     fn oldest_open_period(&self) -> Option<Period> {
-        let pending = self.event_queue.iter().filter_map(|(_, what)| match *what {
+        let pending = self.event_queue.iter().filter_map(|(_, event)| match *event {
             ScheduledEvent::ClientTimer(_, Timer::JobDue(period)) => Some(period),
             ScheduledEvent::MessageArrives(Envelope { message: Message::Write(write), .. }) => {
                 write.period
@@ -189,20 +188,21 @@ impl RunStatus for World {
     }
 
     fn scan_phase(&self) -> Duration {
-        let cycle = self.profile().scan_period;
-        match cycle.is_zero() || !self.config.can_expire_without_fault {
+        let scan_period = self.profile().scan_period;
+        match scan_period.is_zero() || !self.config.can_expire_without_fault {
             true => Duration::ZERO,
-            false => Duration::from_micros(self.now.as_micros() % cycle.as_micros()),
+            false => Duration::from_micros(self.now.as_micros() % scan_period.as_micros()),
         }
     }
 
     fn has_stable_leader(&self) -> bool {
         let last_fault = self.faults.last_activity.unwrap_or_default();
-        let is_established = |id: ClientId| self.clients[id.index()].is_stable_leader(last_fault);
+        let is_stable = |id: ClientId| self.clients[id.index()].is_stable_leader(last_fault);
         !self.config.can_expire_without_fault
-            && self.service.holder().is_some_and(|id| self.clients[id.index()].is_between_updates() && is_established(id))
-            && self.clients_in(&[Working]).all(is_established)
-            // Each of two primaries ends the leases that were renewed only at the other one.
+            && self.service.holder().is_some_and(|id| self.clients[id.index()].is_between_updates() && is_stable(id))
+            && self.clients_in(&[Working]).all(is_stable)
+            // In a split brain, each primary expires the leases that were renewed only on the
+            // other.
             && (!self.service.has_split_brain() || self.has_settled_after_faults())
     }
 

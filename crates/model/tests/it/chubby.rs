@@ -1,4 +1,4 @@
-//! The special rules of Chubby: the lock-delay, sequencers, jeopardy and grace.
+//! Chubby-specific behavior: the lock-delay, sequencers, jeopardy and the grace period.
 
 use locksim_model::{
     EventKind, LockEndReason, OutcomeClass, RejectReason, SpanKind, Time, Token, Trace,
@@ -9,39 +9,39 @@ use locksim_test_support::{
     writes,
 };
 
-use crate::support::{arrived, granted, when};
+use crate::support::{event_time, grant_time, write_arrival_time};
 
-/// Whether two clients ever hold the lock, or may rely on it, at the same time.
-fn two_holders(trace: &Trace) -> bool {
+/// Returns whether two clients ever hold the lock or a valid local lease at the same time.
+fn has_two_holders(trace: &Trace) -> bool {
     [SpanKind::Ownership, SpanKind::LocalLease]
         .iter()
         .any(|&kind| find_overlap(&spans_of(trace, kind)).is_some())
 }
 
 #[test]
-fn a_lock_delay_longer_than_the_rest_of_the_pause_makes_b_wait_until_a_has_written() {
+fn long_lock_delay_blocks_next_holder_until_late_write_arrives() {
     let trace = run_query("service=chubby&lock-delay=10");
-    let (held_back, until) = (lock_end_time(&trace, A, LockEndReason::Expired), at_millis(15_020));
-    assert_eq!((held_back, granted(&trace, B)), (at_millis(5_020), until));
+    let (expired, until) = (lock_end_time(&trace, A, LockEndReason::Expired), at_millis(15_020));
+    assert_eq!((expired, grant_time(&trace, B)), (at_millis(5_020), until));
     assert!(has_event(&trace, |kind| kind == EventKind::LockDelayBegan { until }));
-    // A's write arrives while nobody has the lock, and only A thinks that it has.
-    let late = arrived(&trace, A);
-    assert!(held_back < late && late < until);
+    // Client A's write arrives while nobody holds the lock, although A believes that it does.
+    let late = write_arrival_time(&trace, A);
+    assert!(expired < late && late < until);
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
-    assert!(!two_holders(&trace));
+    assert!(!has_two_holders(&trace));
     assert_eq!(trace.outcome.belief_overlap, seconds(0));
     assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (0, 0));
-    // A had no lock any more when its write came, so only luck saved the data.
+    // Client A no longer held the lock when its write arrived, so the data survived only by luck.
     assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::AtRisk));
     assert_eq!(
         writes(&trace)[1].0.base_version,
         writes(&trace)[0].0.base_version.next(),
-        "B read what A wrote"
+        "B should read A's write"
     );
 }
 
 #[test]
-fn chubby_refuses_a_late_write_that_the_latest_sequencer_seen_lets_through() {
+fn checked_sequencer_rejects_late_write_that_observed_sequencer_accepts() {
     let observed = run_query("service=chubby&lock-delay=10&storage=fencing");
     assert_eq!(write_results(&observed), [(A, true), (B, true)]);
     let checked = run_query("service=chubby&lock-delay=10&storage=fencing&sequencer=checked");
@@ -50,28 +50,30 @@ fn chubby_refuses_a_late_write_that_the_latest_sequencer_seen_lets_through() {
         matches!(kind, EventKind::WriteRejected { reason: RejectReason::InvalidSequencer, .. })
     }));
     assert_eq!(final_outcome(&checked), (Some(B), OutcomeClass::Protected));
-    assert!(!two_holders(&checked));
+    assert!(!has_two_holders(&checked));
 }
 
 #[test]
-fn a_lock_that_is_given_back_is_free_at_once_in_spite_of_the_lock_delay() {
+fn release_skips_lock_delay() {
     let trace = run_query("service=chubby&lock-delay=60&scenario=normal");
-    assert_eq!(granted(&trace, B), lock_end_time(&trace, A, LockEndReason::Released));
+    assert_eq!(grant_time(&trace, B), lock_end_time(&trace, A, LockEndReason::Released));
     assert!(!has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })));
     assert_eq!(trace.events, run_query("service=chubby&scenario=normal").events);
 }
 
 #[test]
-fn the_lock_delay_comes_on_top_of_the_lease_after_a_crash() {
-    for (link, free) in [("", 5_020), ("&lock-delay=7.5", 12_520), ("&lock-delay=60", 65_020)] {
-        let trace = run_query(&["service=chubby&scenario=crash", link].concat());
-        assert_eq!(granted(&trace, B), at_millis(free), "{link}");
-        assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe), "{link}");
+fn lock_delay_adds_to_lease_after_crash() {
+    for (query, granted_at) in
+        [("", 5_020), ("&lock-delay=7.5", 12_520), ("&lock-delay=60", 65_020)]
+    {
+        let trace = run_query(&["service=chubby&scenario=crash", query].concat());
+        assert_eq!(grant_time(&trace, B), at_millis(granted_at), "{query}");
+        assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe), "{query}");
     }
 }
 
 #[test]
-fn a_waiter_whose_session_ends_leaves_no_lock_delay_behind() {
+fn expired_waiter_causes_no_lock_delay() {
     let trace = run_query(
         "service=chubby&lock-delay=30&scenario=custom&clients=3&work=9&renew=on&faults=crash:B:1",
     );
@@ -80,91 +82,95 @@ fn a_waiter_whose_session_ends_leaves_no_lock_delay_behind() {
 }
 
 #[test]
-fn the_generation_number_rises_when_the_lock_is_got_and_not_while_clients_wait() {
-    // B dies while it waits, so C is the second to hold the lock. In etcd and ZooKeeper, C has
-    // token 35, since B's place in the queue counts too.
-    let link = |service| {
+fn generation_number_counts_acquisitions_not_waiters() {
+    // Client B crashes while waiting, so C is the second holder. In etcd and ZooKeeper, C gets
+    // token 35 because B's queue entry also consumed a token.
+    let query = |service| {
         format!("service={service}&clients=3&scenario=custom&work=8&renew=on&faults=crash:B:1")
     };
     let second = Token::FIRST.next();
-    assert_eq!(first_acquisition(&run_query(&link("chubby")), crate::support::c()).1, Some(second));
     assert_eq!(
-        first_acquisition(&run_query(&link("etcd")), crate::support::c()).1,
+        first_acquisition(&run_query(&query("chubby")), crate::support::client_c()).1,
+        Some(second)
+    );
+    assert_eq!(
+        first_acquisition(&run_query(&query("etcd")), crate::support::client_c()).1,
         Some(second.next())
     );
     assert_eq!(
-        first_acquisition(&run_query(&link("zookeeper")), crate::support::c()).1,
+        first_acquisition(&run_query(&query("zookeeper")), crate::support::client_c()).1,
         Some(second.next())
     );
 }
 
 #[test]
-fn a_holder_out_of_touch_is_in_jeopardy_when_its_own_lease_is_over_before_the_master_ends_it() {
+fn partitioned_holder_enters_jeopardy_before_master_expires_lease() {
     let trace = run_query("service=chubby&scenario=partition");
-    let doubt = when(&trace, A, EventKind::SessionSuspended);
-    let over = when(&trace, A, EventKind::LocalLeaseExpired);
-    assert_eq!(doubt, over);
-    assert!(doubt < lock_end_time(&trace, A, LockEndReason::Expired));
-    // The lease counts from the last renewal that was answered, which A sent before the cut.
+    let suspended = event_time(&trace, A, EventKind::SessionSuspended);
+    let expired = event_time(&trace, A, EventKind::LocalLeaseExpired);
+    assert_eq!(suspended, expired);
+    assert!(suspended < lock_end_time(&trace, A, LockEndReason::Expired));
+    // The lease counts from the last acknowledged renewal, which A sent before the partition.
     assert!(
-        doubt
+        suspended
             <= first_event_time(&trace, |event| matches!(
                 event.kind,
                 EventKind::Partitioned { .. }
             )) + seconds(5)
     );
-    let obeys = run_query("service=chubby&scenario=partition&abort=on");
-    assert_eq!(write_results(&obeys), [(B, true)]);
-    assert_eq!(final_outcome(&obeys), (Some(B), OutcomeClass::Safe));
-    assert_eq!(obeys.outcome.belief_overlap, seconds(0));
+    let aborting = run_query("service=chubby&scenario=partition&abort=on");
+    assert_eq!(write_results(&aborting), [(B, true)]);
+    assert_eq!(final_outcome(&aborting), (Some(B), OutcomeClass::Safe));
+    assert_eq!(aborting.outcome.belief_overlap, seconds(0));
 }
 
-/// A renews and works for 100 s, and cannot reach Chubby for `length` seconds of that.
-fn cut_for(length: u64) -> SimulatedRun {
+/// Returns a run in which A renews and works for 100 s, and is partitioned from Chubby for
+/// `duration` seconds.
+fn partition_for(duration: u64) -> SimulatedRun {
     run_query(&format!(
-        "service=chubby&scenario=custom&work=100&renew=on&faults=partition:A-service:2:{length}"
+        "service=chubby&scenario=custom&work=100&renew=on&faults=partition:A-service:2:{duration}"
     ))
 }
 
 #[test]
-fn after_45_s_of_grace_a_client_takes_its_session_for_lost_by_itself() {
-    let trace = cut_for(90);
-    let doubt = when(&trace, A, EventKind::SessionSuspended);
+fn client_assumes_session_lost_after_45_s_grace_period() {
+    let trace = partition_for(90);
+    let suspended = event_time(&trace, A, EventKind::SessionSuspended);
     assert_eq!(
-        when(&trace, A, EventKind::LossDetected { handled: false, assumed: true }),
-        doubt + seconds(45)
+        event_time(&trace, A, EventKind::LossDetected { handled: false, assumed: true }),
+        suspended + seconds(45)
     );
     assert!(
-        when(&trace, A, EventKind::LossDetected { handled: false, assumed: true })
+        event_time(&trace, A, EventKind::LossDetected { handled: false, assumed: true })
             < at_millis(92_000),
-        "it was cut off all the time"
+        "the partition should not have healed yet"
     );
 }
 
 #[test]
-fn within_the_grace_the_next_answer_tells_whether_the_session_still_lives() {
-    // Longer than the lease: the next answer says that the session is lost.
-    let lost = cut_for(20);
-    let told = when(&lost, A, EventKind::LossDetected { handled: false, assumed: false });
-    assert!(at_millis(22_000) < told && told < at_millis(22_600), "{told}");
-    // Shorter than the lease by the master's clock: the client was never in doubt.
-    let kept = cut_for(2);
+fn reply_within_grace_period_reveals_session_state() {
+    // The partition outlasts the lease, so the next reply reports the session as lost.
+    let lost = partition_for(20);
+    let detected = event_time(&lost, A, EventKind::LossDetected { handled: false, assumed: false });
+    assert!(at_millis(22_000) < detected && detected < at_millis(22_600), "{detected}");
+    // The partition is shorter than the lease, so the client never enters jeopardy.
+    let kept = partition_for(2);
     for kind in
         [EventKind::SessionSuspended, EventKind::LossDetected { handled: false, assumed: true }]
     {
         assert!(!has_event(&kept, |found| found == kind), "{kind:?}");
     }
-    // In between: it was in jeopardy, but the master changed meanwhile and gave it more time.
+    // The client enters jeopardy, but a master failover extends the session in the meantime.
     let trace = run_query(
         "service=chubby&scenario=custom&work=30&renew=on&faults=partition:A-service:2:6,\
          failover:service:5",
     );
-    let back = when(&trace, A, EventKind::SessionResumed);
-    assert!(when(&trace, A, EventKind::SessionSuspended) < back);
+    let resumed = event_time(&trace, A, EventKind::SessionResumed);
+    assert!(event_time(&trace, A, EventKind::SessionSuspended) < resumed);
     assert!(!has_event(&trace, |kind| matches!(
         kind,
         EventKind::LossDetected { handled: false, .. }
     )));
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
-    assert!(back > Time::ZERO);
+    assert!(resumed > Time::ZERO);
 }

@@ -1,4 +1,4 @@
-//! What the introduction to the subject claims, one claim after the other.
+//! Checks each claim made in the introduction to distributed locks.
 
 use locksim_model::OutcomeClass::{Corrupted, Protected, Safe};
 use locksim_model::{ClientId, ServiceKind, StorageCheckKind};
@@ -8,10 +8,10 @@ use locksim_test_support::{
     services_with_lock_values, write_results,
 };
 
-use crate::support::{arrived, granted};
+use crate::support::{grant_time, write_arrival_time};
 
 #[test]
-fn a_client_that_outlives_its_lease_overwrites_what_the_next_one_wrote() {
+fn client_outliving_lease_overwrites_next_holder() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         let trace = run_query(&format!("service={service}&lease=5&pause=8"));
         assert_eq!(final_outcome(&trace), (Some(A), Corrupted), "{service}");
@@ -20,7 +20,7 @@ fn a_client_that_outlives_its_lease_overwrites_what_the_next_one_wrote() {
 }
 
 #[test]
-fn a_storage_that_checks_tokens_refuses_33_after_34() {
+fn fencing_rejects_token_33_after_34() {
     for service in ["etcd", "zookeeper", "chubby"] {
         let trace = run_query(&format!("service={service}&fencing=on"));
         assert_eq!(final_outcome(&trace), (Some(B), Protected), "{service}");
@@ -28,28 +28,34 @@ fn a_storage_that_checks_tokens_refuses_33_after_34() {
         let tokens =
             [A, B].map(|client| first_acquisition(&trace, client).1.map(|token| token.to_string()));
         assert_eq!(tokens, [Some("33".into()), Some("34".into())], "{service}");
-        assert!(granted(&trace, B) >= at_millis(5_000), "{service}: after A's lease expires");
-        assert!(arrived(&trace, B) < arrived(&trace, A), "{service}: 34 was seen already");
+        assert!(
+            grant_time(&trace, B) >= at_millis(5_000),
+            "{service}: A's lease should expire first"
+        );
+        assert!(
+            write_arrival_time(&trace, B) < write_arrival_time(&trace, A),
+            "{service}: token 34 should arrive first"
+        );
     }
 }
 
 #[test]
-fn a_pause_of_3_s_does_no_harm_whatever_the_storage_checks() {
+fn pause_of_3_s_is_safe_with_any_storage_check() {
     for service in ServiceKind::KEYWORDS {
         for storage in StorageCheckKind::KEYWORDS {
-            let link = format!("service={service}&pause=3&storage={storage}");
-            if Query::parse(&link).1.is_empty() {
-                assert_eq!(final_outcome(&run_query(&link)), (Some(B), Safe), "{link}");
+            let query = format!("service={service}&pause=3&storage={storage}");
+            if Query::parse(&query).1.is_empty() {
+                assert_eq!(final_outcome(&run_query(&query)), (Some(B), Safe), "{query}");
             }
         }
     }
 }
 
 #[test]
-fn redlock_has_only_a_random_value_and_so_no_token() {
+fn redlock_has_random_value_but_no_token() {
     let (query, notices) = Query::parse("service=redlock&fencing=on");
-    let said = notices.iter().map(ToString::to_string).collect::<String>();
-    assert!(said.contains("hands out no fencing token"), "{said}");
+    let message = notices.iter().map(ToString::to_string).collect::<String>();
+    assert!(message.contains("issues no fencing tokens"), "{message}");
     assert_eq!(query.run().params().storage, StorageCheckKind::Unchecked);
     assert_eq!(Params { storage: StorageCheckKind::Fencing, ..query.params }.try_resolve(), None);
     let values: Vec<_> = ["seed=0", "seed=1"]
@@ -58,11 +64,11 @@ fn redlock_has_only_a_random_value_and_so_no_token() {
             locksim_test_support::writes(&run_query(&format!("service=redlock&{seed}")))[0].0.value
         })
         .collect();
-    assert_ne!(values[0], values[1], "the value is random");
+    assert_ne!(values[0], values[1], "lock value should depend on the seed");
 }
 
 #[test]
-fn one_clock_that_jumps_lets_two_clients_have_a_majority() {
+fn single_clock_jump_gives_two_clients_a_majority() {
     let trace = run_query("service=redlock&scenario=clock-jump");
     let (_, _, a_until) = first_acquisition(&trace, A);
     assert!(first_acquisition(&trace, B).0 < a_until);
@@ -70,7 +76,7 @@ fn one_clock_that_jumps_lets_two_clients_have_a_majority() {
 }
 
 #[test]
-fn a_lease_of_a_dead_holder_ends_by_itself() {
+fn crashed_holder_lease_expires() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         let trace = run_query(&format!("service={service}&scenario=crash"));
         assert_eq!(final_outcome(&trace), (Some(B), Safe), "{service}");
@@ -79,7 +85,7 @@ fn a_lease_of_a_dead_holder_ends_by_itself() {
 }
 
 #[test]
-fn a_check_right_before_the_write_or_a_write_stuck_in_the_network_ends_in_the_same_way() {
+fn pause_after_check_delayed_write_and_overrun_all_lose_update() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         for scenario in ["check-pause", "delay", "overrun&renew=off"] {
             let trace = run_query(&format!("service={service}&scenario={scenario}"));
@@ -89,7 +95,7 @@ fn a_check_right_before_the_write_or_a_write_stuck_in_the_network_ends_in_the_sa
 }
 
 #[test]
-fn a_storage_that_compares_versions_needs_no_token() {
+fn conditional_write_needs_no_token() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         let trace = run_query(&format!("service={service}&storage=conditional"));
         assert_eq!(final_outcome(&trace), (Some(B), Protected), "{service}");
@@ -97,16 +103,16 @@ fn a_storage_that_compares_versions_needs_no_token() {
 }
 
 #[test]
-fn redis_loses_its_lock_together_with_its_only_server() {
-    for link in ["scenario=failover", "scenario=custom&faults=crash:redis1:acquired:0.1"] {
-        let trace = run_query(&format!("service=redis&{link}"));
-        assert!(!trace.outcome.lease_overlap.is_zero(), "{link}");
-        assert_eq!(final_outcome(&trace), (Some(B), Corrupted), "{link}");
+fn redis_loses_lock_with_its_only_server() {
+    for query in ["scenario=failover", "scenario=custom&faults=crash:redis1:acquired:0.1"] {
+        let trace = run_query(&format!("service=redis&{query}"));
+        assert!(!trace.outcome.lease_overlap.is_zero(), "{query}");
+        assert_eq!(final_outcome(&trace), (Some(B), Corrupted), "{query}");
     }
 }
 
 #[test]
-fn clocks_that_are_slewed_avoid_the_jump_and_random_values_can_be_checked_at_the_resource() {
+fn slewing_avoids_clock_jump_and_lock_values_protect_storage() {
     for service in services_with_lock_values().iter().copied().map(ServiceKind::keyword) {
         let slewed = run_query(&format!("service={service}&scenario=clock-jump&clock=slew"));
         assert_eq!(final_outcome(&slewed), (Some(B), Safe), "{service}");
@@ -118,14 +124,15 @@ fn clocks_that_are_slewed_avoid_the_jump_and_random_values_can_be_checked_at_the
 }
 
 #[test]
-fn a_client_of_redlock_notices_a_delay_before_it_has_the_lock_and_none_after() {
-    // A stops while the answers of the servers wait for it: it counts that time and tries again.
+fn redlock_detects_pause_before_acquisition_but_not_after() {
+    // Client A pauses while the servers' replies are in flight. It counts the pause as elapsed time
+    // and retries.
     let before = run_query("service=redlock&scenario=custom&faults=pause:A:0.01:8");
     assert!(first_acquisition(&before, A).0 > at_millis(8_000));
     assert_eq!(before.outcome.class(), Safe);
-    let wrote: Vec<ClientId> = write_results(&before).iter().map(|(client, _)| *client).collect();
-    assert_eq!(wrote, [B, A]);
-    // A pause after that look does as much harm as with any other lease.
+    let writers: Vec<ClientId> = write_results(&before).iter().map(|(client, _)| *client).collect();
+    assert_eq!(writers, [B, A]);
+    // A pause after the elapsed-time check is as dangerous as with any other lease.
     let after = run_query("service=redlock&scenario=custom&faults=pause:A:acquired~0.1:8");
     assert_eq!(final_outcome(&after), (Some(A), Corrupted));
 }

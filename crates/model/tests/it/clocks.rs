@@ -1,4 +1,4 @@
-//! Clocks that are set, at once and little by little, and leases to the microsecond.
+//! Stepped and slewed clocks, and the exact boundaries of leases.
 
 use locksim_model::{
     AbortReason, Duration, EventKind, LockEndReason, OutcomeClass, Ppm, ServiceKind, Trace,
@@ -10,35 +10,35 @@ use locksim_test_support::{
     services_with_tokens, write_results,
 };
 
-use crate::support::when;
+use crate::support::event_time;
 
 #[test]
-fn when_the_clock_of_redis_jumps_its_key_is_gone_at_once_and_a_relies_on_it_still() {
+fn redis_clock_jump_expires_key_before_local_lease() {
     let trace = run_query("service=redis&scenario=clock-jump");
-    let (learned, _, until) = first_acquisition(&trace, A);
-    assert_eq!(lock_end_time(&trace, A, LockEndReason::Expired), learned);
+    let (acquired_at, _, until) = first_acquisition(&trace, A);
+    assert_eq!(lock_end_time(&trace, A, LockEndReason::Expired), acquired_at);
     assert!(first_acquisition(&trace, B).0 < until);
     assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Corrupted));
     assert_eq!((trace.outcome.lost_updates, trace.outcome.late_accepted), (1, 0));
 }
 
 #[test]
-fn a_clock_jump_leaves_the_monotonic_leases_of_the_others_alone() {
+fn clock_jump_does_not_affect_monotonic_leases() {
     for &service in services_with_tokens() {
         let params = Params { service, ..Params::default() };
-        let calm = run(Params { scenario: Scenario::Normal, ..params });
+        let baseline = run(Params { scenario: Scenario::Normal, ..params });
         let mut jumped = run(Params { scenario: Scenario::ClockJump, ..params });
         jumped
             .trace
             .events
             .retain(|event| !matches!(event.kind, EventKind::ServerClockJumped { .. }));
-        assert_eq!(jumped.events, calm.events, "{service:?}");
-        assert_eq!(jumped.outcome, calm.outcome, "{service:?}");
+        assert_eq!(jumped.events, baseline.events, "{service:?}");
+        assert_eq!(jumped.outcome, baseline.outcome, "{service:?}");
     }
 }
 
 #[test]
-fn a_clock_that_is_slewed_instead_does_no_harm() {
+fn slewed_clock_causes_no_violation() {
     for &service in services_with_lock_values() {
         let trace =
             run_query(&format!("service={}&scenario=clock-jump&clock=slew", service.keyword()));
@@ -58,21 +58,21 @@ fn a_clock_that_is_slewed_instead_does_no_harm() {
 }
 
 #[test]
-fn a_lease_on_a_slewed_clock_ends_at_most_500_ppm_early() {
-    // A has crashed, so its key runs out: within 5 s a clock that runs 500 ppm fast gains 2.5 ms.
-    let link = |clock: &str| {
+fn slewed_clock_expires_lease_at_most_500_ppm_early() {
+    // Client A crashes, so its key expires. A clock that runs 500 ppm fast gains 2.5 ms in 5 s.
+    let query = |clock: &str| {
         format!("service=redis&scenario=custom&{clock}faults=crash:A:work,jump:redis1:acquired:10")
     };
-    let stepped = run_query(&link(""));
+    let stepped = run_query(&query(""));
     assert_eq!(
         lock_end_time(&stepped, A, LockEndReason::Expired),
         first_acquisition(&stepped, A).0
     );
-    let slewed = run_query(&link("clock=slew&"));
+    let slewed = run_query(&query("clock=slew&"));
     let early = at_millis(5_021).since(lock_end_time(&slewed, A, LockEndReason::Expired));
     assert!(millis(2) <= early && early <= millis(3), "{early}");
     assert!(slewed.outcome.lease_overlap <= millis(3));
-    // Redlock has subtracted 52 ms from the lease for that.
+    // Redlock subtracts 52 ms from the lease to allow for this drift.
     let trace = run_query(
         "service=redlock&scenario=custom&clock=slew&faults=crash:A:work,jump:redis1:acquired:10,\
          jump:redis2:acquired:10,jump:redis3:acquired:10,jump:redis4:acquired:10",
@@ -82,35 +82,36 @@ fn a_lease_on_a_slewed_clock_ends_at_most_500_ppm_early() {
 }
 
 #[test]
-fn at_exactly_the_end_of_the_lease_redis_still_holds_and_etcd_does_not() {
-    // Without latency A's lease begins at 0 s and ends at 5 s, which is a scan of etcd.
-    let link = |service| format!("service={service}&scenario=crash&latency=0");
+fn lease_is_valid_at_exact_ttl_in_redis_but_not_in_etcd() {
+    // Without latency, A's lease runs from 0 s to 5 s, which coincides with one of etcd's expiry
+    // scans.
+    let query = |service| format!("service={service}&scenario=crash&latency=0");
     assert_eq!(
-        lock_end_time(&run_query(&link("etcd")), A, LockEndReason::Expired),
+        lock_end_time(&run_query(&query("etcd")), A, LockEndReason::Expired),
         at_millis(5_000)
     );
     assert_eq!(
-        lock_end_time(&run_query(&link("chubby")), A, LockEndReason::Expired),
+        lock_end_time(&run_query(&query("chubby")), A, LockEndReason::Expired),
         at_millis(5_000)
     );
     assert_eq!(
-        lock_end_time(&run_query(&link("redis")), A, LockEndReason::Expired),
+        lock_end_time(&run_query(&query("redis")), A, LockEndReason::Expired),
         at_millis(5_001)
     );
     assert_eq!(
-        lock_end_time(&run_query(&link("redlock")), A, LockEndReason::Expired),
+        lock_end_time(&run_query(&query("redlock")), A, LockEndReason::Expired),
         at_millis(5_001)
     );
     assert_eq!(
-        lock_end_time(&run_query(&link("zookeeper")), A, LockEndReason::Expired),
+        lock_end_time(&run_query(&query("zookeeper")), A, LockEndReason::Expired),
         at_millis(6_000)
     );
 }
 
 #[test]
-fn a_renewal_at_exactly_the_end_comes_in_time_for_redis_and_too_late_for_etcd() {
-    // A stops from 0.25 s until its renewal, sent on waking, arrives exactly at 5 s.
-    let link = |service: ServiceKind| {
+fn renewal_at_exact_ttl_succeeds_in_redis_but_not_in_etcd() {
+    // Client A pauses at 0.25 s and renews when it resumes, so the renewal arrives at exactly 5 s.
+    let query = |service: ServiceKind| {
         format!("service={}&scenario=pause&latency=0&renew=on&work=2&pause=4.75", service.keyword())
     };
     for (service, in_time) in [
@@ -120,7 +121,7 @@ fn a_renewal_at_exactly_the_end_comes_in_time_for_redis_and_too_late_for_etcd() 
         (ServiceKind::Etcd, false),
         (ServiceKind::Chubby, false),
     ] {
-        let trace = run_query(&link(service));
+        let trace = run_query(&query(service));
         let lost = has_event(&trace, |kind| {
             matches!(kind, EventKind::LossDetected { handled: false, .. })
         });
@@ -129,47 +130,51 @@ fn a_renewal_at_exactly_the_end_comes_in_time_for_redis_and_too_late_for_etcd() 
 }
 
 #[test]
-fn a_client_of_redis_whose_clock_is_set_back_thinks_that_its_old_lease_is_valid() {
-    let link = |service: &str, faults: &str| {
+fn clock_rollback_makes_redis_client_trust_expired_lease() {
+    let query = |service: &str, faults: &str| {
         format!("service={service}&scenario=custom&check=on&faults=pause:A:work~0.25:8{faults}")
     };
-    let looks = |trace: &Trace| {
+    let lease_check = |trace: &Trace| {
         trace.events.iter().find_map(|event| match event.kind {
             EventKind::LeaseChecked { valid } if event.client() == Some(A) => Some(valid),
             _ => None,
         })
     };
     for &service in services_with_lock_values() {
-        let right = run_query(&link(service.keyword(), ""));
+        let accurate = run_query(&query(service.keyword(), ""));
         assert_eq!(
-            (looks(&right), final_outcome(&right).1),
+            (lease_check(&accurate), final_outcome(&accurate).1),
             (Some(false), OutcomeClass::Safe),
             "{service:?}"
         );
-        let wrong = run_query(&link(service.keyword(), ",back:A:work:10"));
-        assert_eq!(looks(&wrong), Some(true), "{service:?}");
-        assert_eq!(final_outcome(&wrong), (Some(A), OutcomeClass::Corrupted), "{service:?}");
-        // The service is not at fault: it has not promised the lock to two clients at once.
-        assert_eq!(wrong.outcome.lease_overlap, Duration::ZERO, "{service:?}");
+        let rolled_back = run_query(&query(service.keyword(), ",back:A:work:10"));
+        assert_eq!(lease_check(&rolled_back), Some(true), "{service:?}");
+        assert_eq!(final_outcome(&rolled_back), (Some(A), OutcomeClass::Corrupted), "{service:?}");
+        // The service is not at fault, because the two clients' leases never overlap.
+        assert_eq!(rolled_back.outcome.lease_overlap, Duration::ZERO, "{service:?}");
     }
     for &service in FAST_EXPIRY_SESSION_SERVICES {
-        let trace = run_query(&link(service.keyword(), ",back:A:work:10"));
-        assert_eq!(looks(&trace), Some(false), "{service:?} goes by a monotonic clock");
+        let trace = run_query(&query(service.keyword(), ",back:A:work:10"));
+        assert_eq!(lease_check(&trace), Some(false), "{service:?} should use a monotonic clock");
     }
 }
 
 #[test]
-fn a_client_that_obeys_stops_when_its_own_clock_says_that_the_lease_is_over() {
-    let stops = |faults: &str| {
-        let link = format!("service=redis&scenario=custom&abort=on&work=9&faults={faults}");
-        let trace = run_query(&link);
-        let stopped = |kind| kind == EventKind::Aborted { reason: AbortReason::LockLost };
-        has_event(&trace, stopped)
-            .then(|| when(&trace, A, EventKind::Aborted { reason: AbortReason::LockLost }))
+fn client_aborts_when_lease_expires_by_its_own_clock() {
+    let abort_time = |faults: &str| {
+        let query = format!("service=redis&scenario=custom&abort=on&work=9&faults={faults}");
+        let trace = run_query(&query);
+        let is_abort = |kind| kind == EventKind::Aborted { reason: AbortReason::LockLost };
+        has_event(&trace, is_abort)
+            .then(|| event_time(&trace, A, EventKind::Aborted { reason: AbortReason::LockLost }))
     };
-    assert_eq!(stops("crash:B:0"), Some(at_millis(5_000)));
-    assert_eq!(stops("crash:B:0,back:A:1:2"), Some(at_millis(7_000)));
-    assert_eq!(stops("crash:B:0,jump:A:1:2"), Some(at_millis(3_000)));
-    assert_eq!(stops("crash:B:0,jump:A:4:2"), Some(at_millis(4_000)), "its lease is over at once");
-    assert_eq!(stops("crash:B:0,back:A:1:60"), None);
+    assert_eq!(abort_time("crash:B:0"), Some(at_millis(5_000)));
+    assert_eq!(abort_time("crash:B:0,back:A:1:2"), Some(at_millis(7_000)));
+    assert_eq!(abort_time("crash:B:0,jump:A:1:2"), Some(at_millis(3_000)));
+    assert_eq!(
+        abort_time("crash:B:0,jump:A:4:2"),
+        Some(at_millis(4_000)),
+        "lease should expire immediately"
+    );
+    assert_eq!(abort_time("crash:B:0,back:A:1:60"), None);
 }

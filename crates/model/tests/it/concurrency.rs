@@ -1,4 +1,4 @@
-//! Two jobs or two leaders at work at once are a harm, even if no data is lost.
+//! Two jobs or leaders that work at the same time are a violation, even if no data is lost.
 
 use locksim_model::Duration;
 use locksim_model::OutcomeClass::{Concurrent, Protected, Safe};
@@ -9,26 +9,26 @@ use locksim_test_support::{
 };
 
 #[test]
-fn a_job_that_outlasts_its_lock_runs_beside_the_next_one() {
+fn job_outlasting_lock_overlaps_next_job() {
     let trace = run_query(OVERRUN_QUERY);
     assert_eq!(trace.outcome.class(), Concurrent);
-    for bad in ["overlap:0", "concurrent:0"] {
+    for bounds in ["overlap:0", "concurrent:0"] {
         assert_eq!(
-            start_search(&trace.resolved, parse_bounds(bad)).finish().answer(),
+            start_search(&trace.resolved, parse_bounds(bounds)).finish().answer(),
             SearchAnswer::Yes
         );
     }
 }
 
 #[test]
-fn an_idempotency_key_covers_two_jobs_of_one_period_but_not_of_two() {
-    let same = "service=redis&workload=cron&scenario=normal&starts=0,6&work=7";
-    let class = |link: &str| run_query(&format!("{link}&storage=idempotent")).outcome.class();
-    assert_eq!([same, OVERRUN_QUERY].map(class), [Protected, Concurrent]);
+fn idempotency_key_protects_only_within_one_period() {
+    let same_period = "service=redis&workload=cron&scenario=normal&starts=0,6&work=7";
+    let class = |query: &str| run_query(&format!("{query}&storage=idempotent")).outcome.class();
+    assert_eq!([same_period, OVERRUN_QUERY].map(class), [Protected, Concurrent]);
 }
 
 #[test]
-fn two_leaders_are_a_harm_though_neither_writes_meanwhile() {
+fn split_brain_is_violation_even_without_writes() {
     let trace = run_query(SPLIT_BRAIN_QUERY);
     assert_eq!((trace.outcome.class(), trace.outcome.lost_updates), (Concurrent, 0));
     let checked = run_query(&format!("{SPLIT_BRAIN_QUERY}&storage=conditional"));
@@ -36,23 +36,23 @@ fn two_leaders_are_a_harm_though_neither_writes_meanwhile() {
 }
 
 #[test]
-fn a_leader_that_stops_as_it_wakes_has_not_worked_beside_the_next_one() {
+fn leader_stepping_down_on_resume_has_no_work_overlap() {
     let outcome = run_query("workload=leader&abort=on&work=3&pause=20").trace.outcome;
     assert!(!outcome.belief_overlap.is_zero());
     assert_eq!((outcome.work_overlap, outcome.class()), (Duration::ZERO, Safe));
 }
 
 #[test]
-fn a_dead_client_holds_nothing() {
+fn crashed_client_has_no_lease_overlap() {
     let trace =
         run_query("service=redis&lease=none&scenario=custom&faults=crash:A:0.3,revoke:A:600");
     assert_eq!((trace.outcome.lease_overlap, trace.outcome.class()), (Duration::ZERO, Safe));
 }
 
 #[test]
-fn no_verdict_calls_a_run_safe_in_which_two_worked_at_once_without_a_check() {
+fn unprotected_concurrent_work_is_never_classified_safe() {
     for trace in runs_with_concurrent_work() {
-        let link = query_string(trace.params());
-        assert!(trace.outcome.is_protected || trace.outcome.class() <= Concurrent, "{link}");
+        let query = query_string(trace.params());
+        assert!(trace.outcome.is_protected || trace.outcome.class() <= Concurrent, "{query}");
     }
 }

@@ -1,4 +1,4 @@
-//! Kubernetes, PostgreSQL, ShedLock and Consul. `worst_cases.rs` has their times.
+//! Kubernetes, PostgreSQL, ShedLock and Consul. Their timing is tested in `worst_cases.rs`.
 
 use locksim_model::OutcomeClass::{Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck};
 use locksim_model::{
@@ -11,54 +11,54 @@ use locksim_test_support::{
     lock_end_time, run_query, sample, seconds, sweep, write_results,
 };
 
-use crate::support::when;
+use crate::support::event_time;
 
-fn elected(link: &str) -> SimulatedRun {
-    run_query(&format!("service=kubernetes&workload=leader&lease=15&{link}"))
+fn kubernetes_leader(query: &str) -> SimulatedRun {
+    run_query(&format!("service=kubernetes&workload=leader&lease=15&{query}"))
 }
 
-fn advisory(link: &str) -> SimulatedRun {
-    run_query(&format!("service=postgres&{link}"))
+fn postgres_lock(query: &str) -> SimulatedRun {
+    run_query(&format!("service=postgres&{query}"))
 }
 
-fn scheduled(link: &str) -> SimulatedRun {
-    run_query(&format!("service=shedlock&workload=cron&every=10m&scenario=custom&{link}"))
+fn shedlock_job(query: &str) -> SimulatedRun {
+    run_query(&format!("service=shedlock&workload=cron&every=10m&scenario=custom&{query}"))
 }
 
 #[test]
-fn a_leader_of_client_go_survives_12_frozen_seconds_and_after_30_writes_for_10_more() {
-    assert_eq!(final_outcome(&elected("pause=12")), (Some(A), Safe));
-    let late = elected("pause=30");
-    let woke = when(&late, A, EventKind::Resumed);
-    assert!(first_acquisition(&late, B).0 < woke);
+fn client_go_leader_survives_12_s_pause_and_leads_10_s_past_30_s_pause() {
+    assert_eq!(final_outcome(&kubernetes_leader("pause=12")), (Some(A), Safe));
+    let late = kubernetes_leader("pause=30");
+    let resumed = event_time(&late, A, EventKind::Resumed);
+    assert!(first_acquisition(&late, B).0 < resumed);
     assert_eq!(
-        when(&late, A, EventKind::Aborted { reason: AbortReason::SteppedDown }),
-        woke + seconds(10)
+        event_time(&late, A, EventKind::Aborted { reason: AbortReason::SteppedDown }),
+        resumed + seconds(10)
     );
 }
 
 #[test]
-fn a_leader_of_client_go_rides_out_an_outage_of_5_seconds_and_not_one_of_14() {
-    assert_eq!(final_outcome(&elected("scenario=outage&pause=5")), (Some(A), Safe));
-    let long = elected("scenario=outage&pause=14");
+fn client_go_leader_survives_5_s_outage_but_not_14_s() {
+    assert_eq!(final_outcome(&kubernetes_leader("scenario=outage&pause=5")), (Some(A), Safe));
+    let long = kubernetes_leader("scenario=outage&pause=14");
     assert_eq!(final_outcome(&long), (Some(B), Interrupted));
 }
 
 #[test]
-fn a_release_that_trusts_its_cached_copy_clears_the_name_of_the_next_leader() {
-    let wipes = |more| {
-        let trace = elected(&format!(
-            "shutdown=release&scenario=custom&faults=pause:A:3:30,stop:A:30&{more}"
+fn naive_release_from_cached_lease_clears_next_leader() {
+    let clears_holder = |extra| {
+        let trace = kubernetes_leader(&format!(
+            "shutdown=release&scenario=custom&faults=pause:A:3:30,stop:A:30&{extra}"
         ));
         has_event(&trace, |kind| {
             kind == EventKind::LockEnded { client: B, reason: LockEndReason::Deleted { by: A } }
         })
     };
-    assert_eq!(["release=naive", "release=safe"].map(wipes), [true, false]);
+    assert_eq!(["release=naive", "release=safe"].map(clears_holder), [true, false]);
 }
 
 #[test]
-fn consul_keeps_a_lock_of_15_seconds_through_a_freeze_of_20() {
+fn consul_15_s_lock_survives_20_s_pause() {
     assert_eq!(
         final_outcome(&run_query("service=consul&workload=leader&lease=15&pause=20")),
         (Some(A), Safe)
@@ -66,32 +66,32 @@ fn consul_keeps_a_lock_of_15_seconds_through_a_freeze_of_20() {
 }
 
 #[test]
-fn a_frozen_client_keeps_its_advisory_lock_for_a_day() {
-    let trace = advisory("pause=24h");
+fn advisory_lock_survives_day_long_pause() {
+    let trace = postgres_lock("pause=24h");
     assert_eq!((write_results(&trace), trace.outcome.class()), (vec![(A, true), (B, true)], Safe));
 }
 
 #[test]
-fn an_advisory_lock_ends_at_once_with_its_process_and_only_by_keepalive_with_its_host() {
-    for (faults, free) in [
+fn advisory_lock_ends_immediately_on_crash_but_by_keepalive_on_host_loss() {
+    for (faults, ended_at) in [
         ("crash:A:0.3", 320),
         ("crash:A:0.3,partition:A-service:0.3", 7_875_300),
         ("crash:A:0.3,partition:A-service:0.3&keepalive=30", 30_300),
     ] {
-        let trace = advisory(&format!("scenario=custom&faults={faults}"));
+        let trace = postgres_lock(&format!("scenario=custom&faults={faults}"));
         assert_eq!(
             (lock_end_time(&trace, A, LockEndReason::Disconnected), final_outcome(&trace)),
-            (at_millis(free), (Some(B), Safe))
+            (at_millis(ended_at), (Some(B), Safe))
         );
     }
 }
 
 #[test]
-fn after_the_end_of_its_session_only_a_transaction_stops_the_old_holder() {
+fn only_transaction_stops_old_holder_after_session_ends() {
     for scenario in ["scenario=revoke", "scenario=failover"] {
-        let plain = advisory(scenario);
-        assert_eq!(plain.outcome.class(), Corrupted);
-        let checked = advisory(&format!("{scenario}&storage=transaction"));
+        let unchecked = postgres_lock(scenario);
+        assert_eq!(unchecked.outcome.class(), Corrupted);
+        let checked = postgres_lock(&format!("{scenario}&storage=transaction"));
         assert_eq!(
             (write_results(&checked), checked.outcome.class()),
             (vec![(A, false), (B, true)], Protected)
@@ -100,10 +100,10 @@ fn after_the_end_of_its_session_only_a_transaction_stops_the_old_holder() {
 }
 
 #[test]
-fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() {
-    let runs = |more: &'static str| {
+fn transaction_pool_causes_two_holders_or_stuck_lock_without_fault() {
+    let runs = |extra: &'static str| {
         (0..20).map(move |seed| {
-            advisory(&format!("scenario=normal&pool=transaction&seed={seed}&{more}"))
+            postgres_lock(&format!("scenario=normal&pool=transaction&seed={seed}&{extra}"))
         })
     };
     for class in [Corrupted, Stuck] {
@@ -113,7 +113,7 @@ fn a_transaction_pool_gives_two_holders_or_strands_the_lock_without_any_fault() 
 }
 
 #[test]
-fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
+fn no_fault_loses_update_committed_with_its_lock() {
     for params in sample(any_setups()).take(sweep::input_count(2_000)) {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
             let run =
@@ -124,23 +124,24 @@ fn no_fault_loses_an_update_that_commits_together_with_its_lock() {
 }
 
 #[test]
-fn the_clock_of_the_database_mends_the_expiry_of_shedlock_but_not_a_late_timer() {
-    let skewed = scheduled("lease=2m&faults=jump:B:0:3m");
+fn shedlock_db_time_does_not_fix_scheduler_skew() {
+    let skewed = shedlock_job("lease=2m&faults=jump:B:0:3m");
     assert_eq!(skewed.outcome.class(), Duplicated);
-    let late = |more| scheduled(&format!("lease=5m&starts=0,3m&db-time=on&{more}")).outcome.class();
+    let late =
+        |extra| shedlock_job(&format!("lease=5m&starts=0,3m&db-time=on&{extra}")).outcome.class();
     assert_eq!(["", "hold=4m", "storage=idempotent"].map(late), [Duplicated, Safe, Protected]);
 }
 
 #[test]
-fn the_minimum_hold_of_shedlock_is_in_its_row_so_a_fast_clock_shortens_it_and_a_crash_does_not_prolong_it()
- {
-    let held =
-        |faults| scheduled(&format!("lease=1h&hold=30&starts=0,2&faults={faults}")).outcome.class();
-    assert_eq!(["jump:B:0:3m", "crash:A:5"].map(held), [Duplicated, Safe]);
+fn shedlock_min_hold_is_shortened_by_fast_clock_and_not_extended_by_crash() {
+    let class = |faults| {
+        shedlock_job(&format!("lease=1h&hold=30&starts=0,2&faults={faults}")).outcome.class()
+    };
+    assert_eq!(["jump:B:0:3m", "crash:A:5"].map(class), [Duplicated, Safe]);
 }
 
 #[test]
-fn choosing_a_service_sets_its_usual_workload_and_values_and_keeps_those_of_the_reader() {
+fn choosing_service_applies_its_defaults_and_keeps_user_values() {
     let with_service =
         |run: &Params, it| ChoiceTracker::default().apply(run, UserChoice::Service(it));
     for (before, service, after) in [
@@ -162,7 +163,7 @@ fn choosing_a_service_sets_its_usual_workload_and_values_and_keeps_those_of_the_
             after
         );
     }
-    let tour =
+    let after_all_services =
         ServiceKind::ALL.iter().rev().fold(Params::default(), |run, &it| with_service(&run, it));
-    assert_eq!(tour, Params::default());
+    assert_eq!(after_all_services, Params::default());
 }

@@ -1,4 +1,5 @@
-//! The limits hold at every moment, and agree with each other and with the search.
+//! Checks that the limits hold for any fault start time, and agree with each other and with the
+//! search.
 
 use locksim_model::limits::{
     DataLoss, Limit, Limits, NoLimit, OutageLimit, failover_time, max_work, pause_tolerance,
@@ -18,9 +19,10 @@ use proptest::prelude::any;
 
 use crate::support::search_bases;
 
-/// Random locks, and rare ones whose limits were once too generous, or took minutes.
+/// Returns random setups, plus regression cases whose limits were once too high or took minutes to
+/// compute.
 fn locks() -> impl Iterator<Item = Resolved> {
-    let rare = [
+    let regressions = [
         "renew=work&check=on&abort=on&latency=276&jitter=21",
         "service=redis&renew=work&check=on&latency=3212&jitter=1062.815",
         "lease=120&renew=off&latency=2420&jitter=3931",
@@ -34,11 +36,11 @@ fn locks() -> impl Iterator<Item = Resolved> {
     sample(any_setups())
         .take(sweep::input_count(400))
         .map(|it| it.resolve())
-        .chain(rare.map(resolve_query))
+        .chain(regressions.map(resolve_query))
 }
 
-pub(super) fn costs_the_lock(trace: &Trace) -> bool {
-    // The limits are about one turn with the lock, up to the end of its work.
+pub(super) fn loses_lock(trace: &Trace) -> bool {
+    // The limits cover a single tenure, up to the end of its work.
     let is_done = |it: &&Event| {
         it.client() == Some(A)
             && (matches!(it.kind, EventKind::ReleaseDeferred { .. })
@@ -46,14 +48,14 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     };
     trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::LockEnded { client, reason } => client == A && reason != LockEndReason::Released,
-        // A candidate that freezes after its read has no lock to lose.
+        // A candidate that pauses after its read has no lock to lose.
         EventKind::AcquireFailed { .. }
         | EventKind::JobSkipped { reason: SkipReason::LockDenied, .. }
             if trace.setup.profile().is_timed_by_waiters() =>
         {
             false
         }
-        // From then on, a waiter with the right timing takes over.
+        // After the local lease expires, a waiter with the right timing can take over.
         EventKind::LocalLeaseExpired => {
             event.client() == Some(A) && trace.setup.profile().is_timed_by_waiters()
         }
@@ -68,7 +70,8 @@ pub(super) fn costs_the_lock(trace: &Trace) -> bool {
     })
 }
 
-/// Runs of a lock with one fault of A at a random moment, with random seeds and offsets.
+/// Returns `runs` runs that each inject `fault` at a random time, with random seeds and start
+/// offsets.
 fn with_fault(
     lock: &Resolved,
     fault: Fault,
@@ -83,8 +86,8 @@ fn with_fault(
     let busy = setup.clients[A].work + term + setup.max_latency() * 6;
     let lock = Params { clients: 2, ..*lock.to_custom().params() };
     sample((any::<u32>(), 0..2_000_u64, 0..=busy.as_micros())).take(runs).map(
-        move |(seed, offset, into)| {
-            let at = Time::from_micros(into + 1) + millis(offset);
+        move |(seed, offset, elapsed)| {
+            let at = Time::from_micros(elapsed + 1) + millis(offset);
             let starts = StartTimes::default()
                 .with(A, millis(offset))
                 .with(B, millis(offset + 1) + lock.jitter);
@@ -94,73 +97,72 @@ fn with_fault(
     )
 }
 
-/// The length of a fault that tests a limit, if the limit promises anything.
-pub(super) fn tried_length(limit: Limit) -> Option<Duration> {
+/// Returns the fault duration to test `limit` with, or `None` if the limit guarantees nothing.
+pub(super) fn tolerated_duration(limit: Limit) -> Option<Duration> {
     match limit.duration {
-        Ok(length) => Some(length),
+        Ok(duration) => Some(duration),
         Err(NoLimit::Unbounded) => Some(seconds(100)),
         Err(NoLimit::Impossible | NoLimit::Unknown) => None,
     }
 }
 
-fn assert_survives_freeze(lock: &Resolved, length: Duration, runs: usize) {
-    for (_, trace) in with_fault(lock, Fault::pause(A, length), runs) {
-        assert!(!costs_the_lock(&trace), "{}", trace.resolved.print());
+fn assert_survives_pause(lock: &Resolved, duration: Duration, runs: usize) {
+    for (_, trace) in with_fault(lock, Fault::pause(A, duration), runs) {
+        assert!(!loses_lock(&trace), "{}", trace.resolved.print());
     }
 }
 
-fn assert_survives_outage(lock: &Resolved, form: OutageMode, length: Duration, runs: usize) {
-    for (at, mut trace) in with_fault(lock, form.to_fault(length), runs) {
-        let own = |is: fn(EventKind) -> bool| {
-            trace.events.iter().position(|it| it.client() == Some(A) && is(it.kind))
+fn assert_survives_outage(lock: &Resolved, mode: OutageMode, duration: Duration, runs: usize) {
+    for (at, mut trace) in with_fault(lock, mode.to_fault(duration), runs) {
+        let position_for_a = |predicate: fn(EventKind) -> bool| {
+            trace.events.iter().position(|it| it.client() == Some(A) && predicate(it.kind))
         };
-        let holds = own(|kind| matches!(kind, EventKind::Acquired { .. }))
-            .is_some_and(|got| trace.events[got].at < at);
-        trace.trace.events.truncate(own(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
-        assert!(!holds || !costs_the_lock(&trace), "{}", trace.resolved.print());
+        let holds = position_for_a(|kind| matches!(kind, EventKind::Acquired { .. }))
+            .is_some_and(|index| trace.events[index].at < at);
+        trace
+            .trace
+            .events
+            .truncate(position_for_a(|kind| kind == EventKind::Releasing).unwrap_or(usize::MAX));
+        assert!(!holds || !loses_lock(&trace), "{}", trace.resolved.print());
     }
 }
 
-fn assert_takes_over(lock: &Resolved, longest: Duration, runs: usize) {
+fn assert_fails_over_within(lock: &Resolved, limit: Duration, runs: usize) {
     for (at, trace) in with_fault(&lock.edit(|it| it.tries = None), Fault::crash(A), runs) {
-        assert!(
-            first_acquisition(&trace, B).0 <= at + longest,
-            "{longest} {}",
-            trace.resolved.print()
-        );
+        assert!(first_acquisition(&trace, B).0 <= at + limit, "{limit} {}", trace.resolved.print());
     }
 }
 
 #[test]
-fn no_freeze_within_a_limit_costs_the_lock_at_random_starts() {
+fn pause_within_limit_never_loses_lock_at_random_starts() {
     for lock in locks() {
-        let Ok(longest) = Limits::of(lock.setup()).pause.duration else { continue };
-        for length in [longest, longest * 9 / 10] {
-            assert_survives_freeze(&lock, length, 25);
+        let Ok(limit) = Limits::of(lock.setup()).pause.duration else { continue };
+        for duration in [limit, limit * 9 / 10] {
+            assert_survives_pause(&lock, duration, 25);
         }
     }
 }
 
 #[test]
-fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() {
-    let (mut tried, mut costly) = (0, Vec::new());
+fn pause_within_limit_never_loses_lock_at_any_step_in_either_request_order() {
+    let (mut tried, mut failures) = (0, Vec::new());
     for lock in search_bases().take(sweep::input_count(150)) {
-        let Ok(length) = Limits::of(lock.setup()).pause.duration else { continue };
+        let Ok(duration) = Limits::of(lock.setup()).pause.duration else { continue };
         let gap = millis(1) + lock.setup().jitter;
         for second in [B, A] {
             let starts = StartTimes::default().with(B, Duration::ZERO).with(second, gap);
             let params =
                 Params { clients: 2, starts, faults: FaultList::default(), ..*lock.params() };
-            // A key ends at a whole millisecond. The limits leave out that a waiter, which polls at random
-            // times, can lose a part of one that way.
+            // A key expires on a whole millisecond, so a waiter that polls at random times can lose
+            // a fraction of a millisecond. The limits ignore this.
             let polls = second == A && matches!(lock.setup().profile().protocol, Protocol::Keys(_));
-            let length = length.saturating_sub(millis(polls.into()));
+            let duration = duration.saturating_sub(millis(polls.into()));
             let mut world = World::new(run(params).setup);
             while let Some(at) = world.next_event_time() {
-                let freeze = Fault::pause(A, length).with_start(Start::At(at));
-                let mut trace = run(Params { faults: [freeze].into(), ..params });
-                // A waiter that is turned away has no lock to lose.
-                let is_refusal = |kind| {
+                let pause = Fault::pause(A, duration).with_start(Start::At(at));
+                let mut trace = run(Params { faults: [pause].into(), ..params });
+                // A waiter whose request is denied has no lock to lose.
+                let is_denial = |kind| {
                     matches!(
                         kind,
                         EventKind::AcquireFailed { .. }
@@ -170,50 +172,53 @@ fn no_freeze_within_a_limit_costs_the_lock_before_any_step_whoever_asks_first() 
                 };
                 let first = trace.events.iter().find(|it| it.kind == EventKind::LockRequested);
                 let waits = first.and_then(Event::client) == Some(B);
-                trace.trace.events.retain(|event| !waits || !is_refusal(event.kind));
-                costly.extend(costs_the_lock(&trace).then(|| trace.resolved.print()));
+                trace.trace.events.retain(|event| !waits || !is_denial(event.kind));
+                failures.extend(loses_lock(&trace).then(|| trace.resolved.print()));
                 tried += 1;
                 while world.next_event_time() == Some(at) && world.step(&mut ()) {}
             }
         }
     }
-    assert!(costly.is_empty(), "{}", costly.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
     assert!(tried > sweep::min_hits(3_000), "only {tried} starts were tried");
 }
 
 #[test]
-fn no_wait_after_a_crash_is_longer_than_its_limit() {
+fn failover_time_never_exceeds_limit() {
     for lock in locks() {
         let limits = Limits::of(lock.setup());
-        let (Ok(longest), Ok(_)) = (limits.failover.duration, limits.pause.duration) else {
+        let (Ok(limit), Ok(_)) = (limits.failover.duration, limits.pause.duration) else {
             continue;
         };
-        assert_takes_over(&lock, longest, 25);
+        assert_fails_over_within(&lock, limit, 25);
     }
 }
 
 #[test]
-fn each_witness_shows_its_answer() {
+fn each_witness_demonstrates_its_limit() {
     for params in sample(any_setups()).take(sweep::input_count(600)) {
         let lock = params.resolve();
-        let (own, link) = (Limits::of(lock.setup()), lock.print());
+        let (limits, query) = (Limits::of(lock.setup()), lock.print());
         assert!(
-            own.loss.witness().is_none_or(|it| Outcome::of(it).class() <= OutcomeClass::Duplicated),
-            "{link}"
+            limits
+                .loss
+                .witness()
+                .is_none_or(|it| Outcome::of(it).class() <= OutcomeClass::Duplicated),
+            "{query}"
         );
 
-        let witness = own.pause.witness;
-        if let (Ok(length), Some(fault)) = (own.pause.duration, witness.faults.iter().next()) {
-            assert!(!costs_the_lock(&Trace::of(witness)), "{link}");
-            let longer = witness.with_faults([fault.with_amount(length + millis(1))]);
+        let witness = limits.pause.witness;
+        if let (Ok(duration), Some(fault)) = (limits.pause.duration, witness.faults.iter().next()) {
+            assert!(!loses_lock(&Trace::of(witness)), "{query}");
+            let longer = witness.with_faults([fault.with_amount(duration + millis(1))]);
             let has_margin = !lock.setup().jitter.is_zero();
-            assert!(has_margin || costs_the_lock(&Trace::of(longer)), "{link}");
+            assert!(has_margin || loses_lock(&Trace::of(longer)), "{query}");
         }
     }
 }
 
 #[test]
-fn the_search_finds_no_loss_that_the_limits_rule_out() {
+fn search_finds_no_data_loss_that_limits_rule_out() {
     for lock in search_bases()
         .filter(|it| Limits::of(it.setup()).loss == DataLoss::RuledOut)
         .take(sweep::input_count(40))
@@ -224,20 +229,20 @@ fn the_search_finds_no_loss_that_the_limits_rule_out() {
 }
 
 #[test]
-fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
-    let once_wrong = [
+fn search_finds_no_lost_update_within_pause_tolerance() {
+    let regressions = [
         "lease=9&clients=5",
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
     ];
     let random =
         search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::input_count(150));
-    for lock in once_wrong.map(resolve_query).into_iter().chain(random) {
-        let bounds = Bounds::parse("lost-update:1:pause").expect("bounds");
+    for lock in regressions.map(resolve_query).into_iter().chain(random) {
+        let bounds = Bounds::parse("lost-update:1:pause").expect("bounds should be valid");
         if let Some(found) = start_search(&lock, bounds).finish().counterexample {
-            let length = found.faults.iter().next().map(|fault| fault.duration());
+            let duration = found.faults.iter().next().map(|fault| fault.duration());
             assert!(
-                !Limits::of(lock.setup()).tolerates_pause(length.unwrap_or_default()),
+                !Limits::of(lock.setup()).tolerates_pause(duration.unwrap_or_default()),
                 "{:?}",
                 lock.query_for(&found)
             );
@@ -246,71 +251,71 @@ fn the_search_loses_no_data_with_a_freeze_that_the_limits_call_safe() {
 }
 
 #[test]
-fn no_outage_within_its_limit_costs_a_holder_the_lock() {
+fn outage_within_limit_never_loses_lock() {
     for lock in locks() {
         for OutageLimit { mode, limit } in Limits::of(lock.setup()).outages {
-            if let Some(length) = tried_length(limit) {
-                assert_survives_outage(&lock, mode, length, 25);
+            if let Some(duration) = tolerated_duration(limit) {
+                assert_survives_outage(&lock, mode, duration, 25);
             }
         }
     }
 }
 
 #[test]
-fn none_of_a_thousand_seeds_exceeds_a_limit_of_one_update_or_of_a_scheduled_job() {
+fn update_and_job_limits_hold_for_1000_seeds() {
     for service in sweep::subsample(ServiceKind::KEYWORDS) {
         for workload in ["update", "cron"] {
-            let link = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
-            let lock = resolve_query(&link);
+            let query = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
+            let lock = resolve_query(&query);
             let limits = Limits::of(lock.setup());
-            assert_survives_freeze(&lock, tried_length(limits.pause).expect(&link), 1_000);
-            for form in [OutageMode::Hang, OutageMode::Refuse] {
+            assert_survives_pause(&lock, tolerated_duration(limits.pause).expect(&query), 1_000);
+            for mode in [OutageMode::Hang, OutageMode::Refuse] {
                 assert_survives_outage(
                     &lock,
-                    form,
-                    tried_length(limits.outage(form)).expect(&link),
+                    mode,
+                    tolerated_duration(limits.outage(mode)).expect(&query),
                     1_000,
                 );
             }
-            if let Some(length) = tried_length(limits.worst_outage().limit) {
-                assert_survives_outage(&lock, OutageMode::LoseState, length, 1_000);
+            if let Some(duration) = tolerated_duration(limits.worst_outage().limit) {
+                assert_survives_outage(&lock, OutageMode::LoseState, duration, 1_000);
             }
-            assert_takes_over(&lock, limits.failover.duration.expect(&link), 1_000);
+            assert_fails_over_within(&lock, limits.failover.duration.expect(&query), 1_000);
         }
     }
 }
 
 #[test]
-fn limits_that_would_take_millions_of_renewals_are_not_known() {
-    for link in [
+fn limits_requiring_millions_of_renewals_are_unknown() {
+    for query in [
         "service=kubernetes&lease=48h&interval=0.1&workload=leader",
         "workload=leader&lease=48h&deadline=48h&scenario=outage&pause=48h",
         "service=redlock&lease=48h&work=48h&renew=on&interval=0.1",
     ] {
         assert_eq!(
-            Limits::of(Query::parse(link).0.run().setup()).pause.duration,
+            Limits::of(Query::parse(query).0.run().setup()).pause.duration,
             Err(NoLimit::Unknown)
         );
     }
 }
 
 #[test]
-fn the_pause_tolerance_holds_when_messages_are_slower_than_a_url_allows() {
+fn pause_tolerance_holds_for_latency_beyond_url_range() {
     let lock = resolve_query("lease=120&work=60&latency=5000&jitter=4000");
     let limit = pause_tolerance(lock.setup());
-    let tolerance = limit.duration.expect("the lease is long enough for this network");
+    let tolerance = limit.duration.expect("lease should be long enough for this latency");
     assert!(!tolerance.is_zero());
-    assert_survives_freeze(&lock, tolerance, 500);
+    assert_survives_pause(&lock, tolerance, 500);
 
     assert_eq!(limit.witness.latency, seconds(9));
     assert_eq!(lock.reproduce(&limit.witness), None);
 }
 
 #[test]
-fn a_lease_longer_than_a_url_allows_tolerates_a_pause_of_two_thirds_of_it() {
+fn lease_beyond_url_range_tolerates_pause_of_two_thirds() {
     let lease = seconds(100 * 3_600);
     let lock = Setup::new(Service::new(ServiceKind::Etcd, lease)).with_work(lease);
-    let tolerance = pause_tolerance(&lock).duration.expect("the lease expires");
+    let tolerance = pause_tolerance(&lock).duration.expect("pause tolerance should be finite");
     let expected = lease * 2 / 3;
     assert!(
         (expected.saturating_sub(seconds(1))..=expected + seconds(1)).contains(&tolerance),
@@ -319,7 +324,7 @@ fn a_lease_longer_than_a_url_allows_tolerates_a_pause_of_two_thirds_of_it() {
 }
 
 #[test]
-fn a_limit_ignores_the_faults_the_starts_and_a_missing_second_client() {
+fn limits_ignore_faults_start_times_and_missing_second_client() {
     for &kind in ServiceKind::ALL {
         let lock = Setup::new(Service::new(kind, seconds(10)));
         let alone = Setup { clients: Clients::new(1, |id| lock.clients[id]), ..lock };
@@ -333,8 +338,8 @@ fn a_limit_ignores_the_faults_the_starts_and_a_missing_second_client() {
 }
 
 #[test]
-fn a_client_that_does_not_renew_is_not_aborted_by_the_renewal_loop_of_another() {
-    // In this scenario only A renews, so the limit is that of the other clients.
+fn non_renewing_client_is_not_aborted_by_another_renewal_loop() {
+    // Only A renews in this scenario, so the other clients determine the limit.
     let a_renews = resolve_query("library=redsync&scenario=partition&lease=5&work=3");
     let nobody_renews = resolve_query("library=redsync&scenario=normal&lease=5&work=3");
     assert_eq!(pause_tolerance(a_renews.setup()), pause_tolerance(nobody_renews.setup()));

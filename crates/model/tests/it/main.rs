@@ -1,15 +1,14 @@
 //! Integration tests of the model. They write setups as query strings, and must not depend on the
 //! analysis, the view or the checker.
 
-mod again;
 mod bands;
 mod chubby;
 mod claims;
 mod clocks;
 mod concurrency;
-mod endings;
 mod everyday_locks;
 mod failover;
+mod guarantees;
 mod holders;
 mod leaks;
 mod libraries;
@@ -19,9 +18,9 @@ mod outages;
 mod outcomes;
 mod partitions;
 mod production;
-mod promises;
 mod properties;
 mod redlock;
+mod retries;
 mod search;
 mod search_agrees;
 mod search_replays;
@@ -29,4 +28,5 @@ mod search_stateright;
 mod services;
 mod storage;
 mod support;
+mod termination;
 mod worst_cases;

@@ -1,4 +1,4 @@
-//! The three forms of an outage.
+//! The three outage modes.
 
 use locksim_model::limits::{Limits, NoLimit, OutageLimit};
 use locksim_model::{
@@ -10,13 +10,13 @@ use locksim_test_support::{
     A, B, at_millis, first_acquisition, has_event, lock_end_time, run_query, seconds,
 };
 
-fn is_forgotten(kind: EventKind) -> bool {
+fn is_state_lost(kind: EventKind) -> bool {
     kind == EventKind::LockEnded { client: A, reason: LockEndReason::StateLost }
 }
 
-/// Both were seen with client-go on a real API server.
+/// Both results were observed with client-go against a real API server.
 #[test]
-fn a_deadline_of_61_seconds_survives_a_minute_of_refusals_but_not_35_seconds_of_hanging() {
+fn deadline_of_61_s_survives_60_s_of_refused_requests_but_not_35_s_of_hanging() {
     let lock = "library=client-go&lease=66&deadline=61";
     let stepdowns =
         |outage| run_query(&format!("{lock}&scenario=outage&{outage}")).outcome.stepdowns;
@@ -29,7 +29,7 @@ fn a_deadline_of_61_seconds_survives_a_minute_of_refusals_but_not_35_seconds_of_
 }
 
 #[test]
-fn a_key_without_expiry_survives_any_outage_but_a_restart() {
+fn key_without_expiry_survives_any_outage_except_restart() {
     let lock = "library=redis-py&work=7";
     let trace = run_query(&format!("{lock}&scenario=outage&outage-mode=forget&pause=1"));
     assert!(
@@ -41,35 +41,35 @@ fn a_key_without_expiry_survives_any_outage_but_a_restart() {
 }
 
 #[test]
-fn a_restart_costs_the_lock_exactly_where_the_limits_say_so() {
+fn restart_loses_lock_exactly_when_limits_predict_it() {
     for service in ServiceKind::KEYWORDS {
         let trace = run_query(&format!(
             "service={service}&lease=15&work=3&scenario=outage&outage-mode=forget&pause=1"
         ));
         let OutageLimit { mode, limit } = Limits::of(&trace.setup).worst_outage();
-        let forgets = ["redis", "redlock", "postgres"].contains(service);
+        let loses_state = ["redis", "redlock", "postgres"].contains(service);
         assert_eq!(
-            (has_event(&trace, is_forgotten), mode == OutageMode::LoseState),
-            (forgets, forgets),
+            (has_event(&trace, is_state_lost), mode == OutageMode::LoseState),
+            (loses_state, loses_state),
             "{service}"
         );
-        assert_eq!(has_event(&Trace::of(limit.witness), is_forgotten), forgets, "{service}");
-        assert_eq!(trace.outcome.class() == OutcomeClass::Safe, !forgets, "{service}");
+        assert_eq!(has_event(&Trace::of(limit.witness), is_state_lost), loses_state, "{service}");
+        assert_eq!(trace.outcome.class() == OutcomeClass::Safe, !loses_state, "{service}");
     }
 }
 
 #[test]
-fn a_leader_on_consul_sits_out_a_hang_and_gives_up_three_seconds_into_a_refusal() {
-    let with = |form| {
+fn consul_leader_survives_hang_but_steps_down_on_refused_requests() {
+    let with_mode = |mode| {
         run_query(&format!(
-            "service=consul&workload=leader&lease=15&scenario=outage&pause=20&outage-mode={form}"
+            "service=consul&workload=leader&lease=15&scenario=outage&pause=20&outage-mode={mode}"
         ))
     };
-    assert_eq!(["hang", "refuse"].map(|form| with(form).outcome.stepdowns), [0, 1]);
+    assert_eq!(["hang", "refuse"].map(|mode| with_mode(mode).outcome.stepdowns), [0, 1]);
 }
 
 #[test]
-fn the_restart_delay_extends_a_shorter_restart_but_not_a_longer_one() {
+fn restart_delay_extends_only_shorter_restarts() {
     let server = Target::Server(ServerId::FIRST);
     let restart = |downtime| {
         Fault::new(FaultKind::Restart, server, Extent::For(downtime))

@@ -1,4 +1,4 @@
-//! How every scenario has to end, for each service and storage policy.
+//! The expected outcome of every scenario, for each service and storage policy.
 
 use locksim_model::{
     ClientId, Duration, Event, EventKind, LockEndReason, Node, Observer as _, Outcome,
@@ -12,7 +12,7 @@ use locksim_test_support::{
     write_results, writes,
 };
 
-use crate::support::{granted, services_and_policies};
+use crate::support::{grant_time, services_and_policies};
 
 const TOKEN_A: Token = Token::FIRST;
 
@@ -20,7 +20,7 @@ fn token_b() -> Token {
     TOKEN_A.next()
 }
 
-/// The table: whose data is stored in the end, and the headline.
+/// Returns the client whose write should be stored at the end, and the expected outcome class.
 fn expected(
     scenario: Scenario,
     service: ServiceKind,
@@ -32,18 +32,19 @@ fn expected(
     };
     match (scenario, storage) {
         (Normal | Crash | Custom | Stop | SchedulerSkew, _) => (Some(B), OutcomeClass::Safe),
-        // Their libraries renew for work that hangs.
+        // These services' libraries keep renewing while the work hangs.
         (Hang, _) if services_with_tokens().contains(&service) => (None, OutcomeClass::Stuck),
-        // B's library takes its session for lost. Only Chubby's waits for long enough.
+        // Client B's library assumes that its session is lost. Only Chubby's library waits long
+        // enough.
         (Outage, _) if matches!(service, ServiceKind::Etcd | ServiceKind::ZooKeeper) => {
             (Some(A), OutcomeClass::Stuck)
         }
-        // That check assumes a synchronous replica.
+        // The transaction check assumes a synchronous replica.
         (Failover, StorageCheckKind::Transaction) => (Some(B), OutcomeClass::Safe),
-        // The write waits for the database, and its lease ends meanwhile.
+        // The lease expires while the write waits for the database.
         (Outage, StorageCheckKind::Transaction) => (Some(B), OutcomeClass::Protected),
         (Hang | Outage, _) => (Some(B), OutcomeClass::Safe),
-        // Their libraries renew the lease while A works, so B waits.
+        // These services' libraries renew the lease while A works, so B waits.
         (Overrun, _) if services_with_tokens().contains(&service) => (Some(B), OutcomeClass::Safe),
         (Pause | CheckPause | Overrun | Delay | Partition, StorageCheckKind::Unchecked) => {
             (Some(A), OutcomeClass::Corrupted)
@@ -52,8 +53,8 @@ fn expected(
         (ClockJump | Failover, _) if services_with_tokens().contains(&service) => {
             (Some(B), OutcomeClass::Safe)
         }
-        // Two clients rely on the lock at once. With conditional writes, the first to write wins.
-        // With lock values, B wins, because it is the last to leave its value.
+        // Both clients believe that they hold the lock. With conditional writes, the first writer
+        // wins. With lock values, B wins because it stores its value last.
         (ClockJump | Failover | Revoke, StorageCheckKind::Conditional) => {
             (Some(A), OutcomeClass::Protected)
         }
@@ -66,7 +67,7 @@ fn expected(
 }
 
 #[test]
-fn every_service_scenario_and_policy_ends_as_the_table_says() {
+fn every_service_scenario_and_policy_has_expected_outcome() {
     let mut runs = 0;
     for base in services_and_policies().filter(|it| FAST_EXPIRY_SERVICES.contains(&it.service)) {
         for &scenario in Scenario::ALL {
@@ -81,20 +82,20 @@ fn every_service_scenario_and_policy_ends_as_the_table_says() {
             runs += 1;
         }
     }
-    assert_eq!(runs, 6 * 3 * 15, "every service has three policies");
+    assert_eq!(runs, 6 * 3 * 15, "every service should have three policies");
 }
 
 #[test]
-fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
+fn only_services_without_tokens_cause_lease_overlap() {
     for base in services_and_policies().filter(|it| FAST_EXPIRY_SERVICES.contains(&it.service)) {
         for &scenario in Scenario::ALL {
             let outcome = run(Params { scenario, ..base }).trace.outcome;
-            let services_fault = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
+            let is_service_failure = matches!(scenario, Scenario::ClockJump | Scenario::Failover)
                 && !base.resolve().setup().profile().has_tokens
                 && (scenario, base.storage) != (Scenario::Failover, StorageCheckKind::Transaction);
             assert_eq!(
                 !outcome.lease_overlap.is_zero(),
-                services_fault || scenario == Scenario::Revoke,
+                is_service_failure || scenario == Scenario::Revoke,
                 "{scenario:?} {base:?}"
             );
         }
@@ -102,7 +103,7 @@ fn only_services_without_tokens_let_two_clients_rely_on_the_lock_at_once() {
 }
 
 #[test]
-fn in_a_failover_of_a_service_with_a_quorum_b_waits_longer() {
+fn quorum_service_failover_delays_next_holder() {
     for &service in services_with_tokens() {
         let wait = |scenario| {
             first_acquisition(&run(Params { service, scenario, ..Params::default() }), B).0
@@ -112,7 +113,7 @@ fn in_a_failover_of_a_service_with_a_quorum_b_waits_longer() {
 }
 
 #[test]
-fn a_short_pause_does_no_harm_with_or_without_fencing() {
+fn short_pause_is_safe_with_or_without_fencing() {
     for base in services_and_policies() {
         for scenario in [
             Scenario::Pause,
@@ -131,7 +132,7 @@ fn a_short_pause_does_no_harm_with_or_without_fencing() {
 }
 
 #[test]
-fn a_has_token_33_and_b_34_and_both_send_them_along() {
+fn clients_acquire_and_write_with_tokens_33_and_34() {
     assert_eq!((TOKEN_A.to_string(), token_b().to_string()), ("33".into(), "34".into()));
     for base in services_and_policies().filter(|it| it.resolve().setup().profile().has_tokens) {
         for &scenario in Scenario::for_workload(base.workload) {
@@ -147,54 +148,55 @@ fn a_has_token_33_and_b_34_and_both_send_them_along() {
 }
 
 #[test]
-fn without_fencing_the_paused_client_overwrites_what_the_next_holder_wrote() {
+fn paused_client_overwrites_next_holder_without_fencing() {
     for &service in FAST_EXPIRY_SERVICES {
         let trace = run(Params { service, ..Params::default() });
         assert_eq!(write_results(&trace), [(B, true), (A, true)], "{service:?}");
-        let lease_over = lock_end_time(&trace, A, LockEndReason::Expired);
-        let b_holds = granted(&trace, B);
+        let lease_expired = lock_end_time(&trace, A, LockEndReason::Expired);
+        let b_holds = grant_time(&trace, B);
         let b_writes = first_event_time(
             &trace,
             |event| matches!(event.kind, EventKind::WriteAccepted { write, .. } if write.client == B),
         );
-        let woke = first_event_time(&trace, |event| event.kind == EventKind::Resumed);
+        let resumed = first_event_time(&trace, |event| event.kind == EventKind::Resumed);
         let a_writes = first_event_time(
             &trace,
             |event| matches!(event.kind, EventKind::WriteAccepted { write, .. } if write.client == A),
         );
-        assert!(lease_over <= b_holds, "{service:?}");
-        assert!(b_holds < b_writes && b_writes < woke && woke < a_writes, "{service:?}");
-        assert_eq!(woke.since(first_event_time(&trace, paused)), seconds(8), "{service:?}");
+        assert!(lease_expired <= b_holds, "{service:?}");
+        assert!(b_holds < b_writes && b_writes < resumed && resumed < a_writes, "{service:?}");
+        assert_eq!(resumed.since(first_event_time(&trace, is_pause)), seconds(8), "{service:?}");
         assert_eq!(trace.outcome.overwritten, 1, "{service:?}");
         let (_, _, until) = first_acquisition(&trace, A);
-        assert!(until < a_writes, "{service:?}: the write is late by A's own clock too");
+        assert!(until < a_writes, "{service:?}: write should also be late by A's clock");
     }
 }
 
-fn paused(event: &Event) -> bool {
+fn is_pause(event: &Event) -> bool {
     matches!(event.kind, EventKind::Paused { .. })
 }
 
 #[test]
-fn with_fencing_the_write_with_33_is_refused_because_34_was_seen() {
+fn fencing_rejects_token_33_as_stale_after_34() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
         let trace =
             run(Params { service, storage: StorageCheckKind::Fencing, ..Params::default() });
         assert_eq!(write_results(&trace), [(B, true), (A, false)], "{service:?}");
-        let refusal = trace.events.iter().find_map(|event| match event.kind {
+        let rejection = trace.events.iter().find_map(|event| match event.kind {
             EventKind::WriteRejected { write, reason } => Some((write.token, reason)),
             _ => None,
         });
-        let why = RejectReason::StaleToken { highest: token_b() };
-        assert_eq!(refusal, Some((Some(TOKEN_A), why)), "{service:?}");
-        let answer = EventKind::WriteReplyReceived { accepted: false };
-        let told = trace.events.iter().find(|event| event.kind == answer).and_then(Event::client);
-        assert_eq!(told, Some(A), "{service:?}: A stops and reports it");
+        let reason = RejectReason::StaleToken { highest: token_b() };
+        assert_eq!(rejection, Some((Some(TOKEN_A), reason)), "{service:?}");
+        let reply = EventKind::WriteReplyReceived { accepted: false };
+        let recipient =
+            trace.events.iter().find(|event| event.kind == reply).and_then(Event::client);
+        assert_eq!(recipient, Some(A), "{service:?}: A should receive the rejection");
     }
 }
 
 #[test]
-fn fencing_does_not_shorten_the_overlap_of_what_clients_believe() {
+fn fencing_does_not_shorten_belief_overlap() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
         let overlap =
             |storage| run(Params { service, storage, ..Params::default() }).outcome.belief_overlap;
@@ -208,41 +210,40 @@ fn fencing_does_not_shorten_the_overlap_of_what_clients_believe() {
 }
 
 #[test]
-fn a_check_right_before_the_write_does_not_help_against_a_pause_after_it() {
+fn lease_check_does_not_protect_against_later_pause() {
     for &service in FAST_EXPIRY_SERVICES {
         let trace = run(Params { service, scenario: Scenario::CheckPause, ..Params::default() });
         let checked =
             first_event_time(&trace, |event| event.kind == EventKind::LeaseChecked { valid: true });
         assert_eq!(
             checked,
-            first_event_time(&trace, paused),
-            "{service:?}: the pause comes right after it"
+            first_event_time(&trace, is_pause),
+            "{service:?}: pause should immediately follow the check"
         );
-        let woke = first_event_time(&trace, |event| event.kind == EventKind::Resumed);
+        let resumed = first_event_time(&trace, |event| event.kind == EventKind::Resumed);
         let sent = first_event_time(&trace, |event| {
             matches!(event.kind, EventKind::WriteSent { .. }) && event.client() == Some(A)
         });
-        assert_eq!(woke, sent, "{service:?}: nothing comes between waking and writing");
+        assert_eq!(resumed, sent, "{service:?}: A should write as soon as it resumes");
         assert_eq!(write_results(&trace), [(B, true), (A, true)], "{service:?}");
     }
 }
 
 #[test]
-fn a_check_after_the_pause_and_obeying_the_lease_both_stop_the_late_write() {
+fn lease_check_after_pause_or_abort_prevents_late_write() {
     for &service in FAST_EXPIRY_SERVICES {
-        for (check, obey) in [(true, false), (false, true)] {
-            let trace =
-                run(Params { service, check, abort_on_lease_loss: obey, ..Params::default() });
+        for (check, abort_on_lease_loss) in [(true, false), (false, true)] {
+            let trace = run(Params { service, check, abort_on_lease_loss, ..Params::default() });
             assert_eq!(write_results(&trace), [(B, true)], "{service:?}");
             assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{service:?}");
-            let gave_up = |event: &&Event| matches!(event.kind, EventKind::Aborted { .. });
-            assert_eq!(trace.events.iter().filter(gave_up).count(), 1, "{service:?}");
+            let is_abort = |event: &&Event| matches!(event.kind, EventKind::Aborted { .. });
+            assert_eq!(trace.events.iter().filter(is_abort).count(), 1, "{service:?}");
         }
     }
 }
 
 #[test]
-fn a_delayed_write_is_sent_in_time_and_arrives_late() {
+fn delayed_write_is_sent_in_time_but_arrives_late() {
     for &service in FAST_EXPIRY_SERVICES {
         let trace = run(Params { service, scenario: Scenario::Delay, ..Params::default() });
         let (write, _) = writes(&trace)[1];
@@ -257,20 +258,14 @@ fn a_delayed_write_is_sent_in_time_and_arrives_late() {
 }
 
 #[test]
-fn a_client_that_obeys_while_it_reads_does_not_begin_its_work() {
-    // Every lease is over before the stored value can be read. With some of the seeds, the value
-    // arrives before the answer to the release.
-    let (latency, jitter, obey) = (seconds(5), seconds(5), true);
+fn client_aborting_during_read_does_not_start_work() {
+    // Every lease expires before the read completes. With some seeds, the read's reply arrives
+    // before the release is acknowledged.
+    let (latency, jitter, abort_on_lease_loss) = (seconds(5), seconds(5), true);
     for &service in services_with_tokens() {
         for seed in 0..20 {
-            let params = Params {
-                service,
-                latency,
-                jitter,
-                abort_on_lease_loss: obey,
-                seed,
-                ..Params::default()
-            };
+            let params =
+                Params { service, latency, jitter, abort_on_lease_loss, seed, ..Params::default() };
             let trace = run(params);
             assert_eq!(write_results(&trace), [], "{params:?}");
             let reads = |event: &&Event| matches!(event.kind, EventKind::Read { .. });
@@ -280,9 +275,10 @@ fn a_client_that_obeys_while_it_reads_does_not_begin_its_work() {
 }
 
 #[test]
-fn after_a_crash_the_next_client_waits_for_the_lease_and_no_longer_than_the_service_takes() {
-    // By when the lock is free: etcd scans every half second, ZooKeeper ends whole buckets, and
-    // a client of Redis waits up to a quarter of a second for its next try.
+fn failover_after_crash_takes_lease_plus_bounded_service_delay() {
+    // The latest time at which B is granted the lock. etcd scans for expired leases every 500 ms,
+    // ZooKeeper expires sessions in buckets, and a Redis client waits up to 250 ms between
+    // attempts.
     let latest = [
         ("etcd", 5_500),
         ("zookeeper", 7_000),
@@ -291,11 +287,14 @@ fn after_a_crash_the_next_client_waits_for_the_lease_and_no_longer_than_the_serv
         ("chubby", 5_020),
     ];
     for (service, latest) in latest {
-        let service = ServiceKind::from_keyword(service).expect("the service is known");
+        let service = ServiceKind::from_keyword(service).expect("service keyword should be valid");
         let trace = run(Params { service, scenario: Scenario::Crash, ..Params::default() });
         assert_eq!(write_results(&trace), [(B, true)], "{service:?}");
-        let free = granted(&trace, B);
-        assert!(at_millis(5_000) <= free && free <= at_millis(latest), "{service:?}: {free}");
+        let granted_at = grant_time(&trace, B);
+        assert!(
+            at_millis(5_000) <= granted_at && granted_at <= at_millis(latest),
+            "{service:?}: {granted_at}"
+        );
         let crashed = first_event_time(&trace, |event| event.kind == EventKind::Crashed);
         let held = lock_end_time(&trace, A, LockEndReason::Expired).since(crashed);
         assert_eq!(trace.outcome.held_by_dead, held, "{service:?}");
@@ -303,7 +302,7 @@ fn after_a_crash_the_next_client_waits_for_the_lease_and_no_longer_than_the_serv
 }
 
 #[test]
-fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_lost() {
+fn write_within_local_lease_is_not_late_even_if_lock_is_lost() {
     let server = Node::Server(ServerId::FIRST);
     let granted = |client| (server, EventKind::Granted { client, token: None });
     let acquired = |client| {
@@ -324,7 +323,7 @@ fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_l
         (Node::Storage, EventKind::WriteAccepted { write, version })
     };
     let version = Version::default().next();
-    let story = [
+    let events = [
         granted(A),
         acquired(A),
         (server, EventKind::LockEnded { client: A, reason: LockEndReason::Expired }),
@@ -333,32 +332,32 @@ fn a_write_within_its_senders_promise_is_never_called_late_even_if_the_lock_is_l
         accepted(B, version),
         accepted(A, version.next()),
     ];
-    let mut judge = OutcomeTracker::default();
-    for (second, (actor, kind)) in story.into_iter().enumerate() {
-        judge.observe(Event {
+    let mut tracker = OutcomeTracker::default();
+    for (second, (actor, kind)) in events.into_iter().enumerate() {
+        tracker.observe(Event {
             at: Time::ZERO + seconds(second as u64),
             actor,
             attempt: None,
             kind,
         });
     }
-    let outcome = judge.finish(RunEnd { at: at_millis(7_000), ..RunEnd::default() });
+    let outcome = tracker.finish(RunEnd { at: at_millis(7_000), ..RunEnd::default() });
     assert_eq!((outcome.late_accepted, outcome.overwritten, outcome.lost_updates), (0, 0, 1));
     assert_eq!(outcome.lease_overlap, seconds(3));
 }
 
 #[test]
-fn the_headline_is_the_worst_of_what_happened() {
+fn outcome_class_is_most_severe_result() {
     let nothing = Outcome::default();
     let wrote = Outcome { accepted: 1, ..nothing.clone() };
     let overlap = Outcome { belief_overlap: seconds(1), conflicts: 1, ..wrote.clone() };
-    let refused = Outcome { late_rejected: 1, ..overlap.clone() };
-    let waiting = Outcome { waiting: vec![B], ..refused.clone() };
-    let dropped = Outcome { dropped: vec![B], ..refused.clone() };
-    let late = Outcome { late_accepted: 1, ..refused.clone() };
+    let rejected = Outcome { late_rejected: 1, ..overlap.clone() };
+    let waiting = Outcome { waiting: vec![B], ..rejected.clone() };
+    let dropped = Outcome { dropped: vec![B], ..rejected.clone() };
+    let late = Outcome { late_accepted: 1, ..rejected.clone() };
     let both = Outcome { work_overlap: seconds(1), ..waiting.clone() };
     let late_and_waiting = Outcome { late_accepted: 1, ..waiting.clone() };
-    let double = Outcome { lease_overlap: Duration::from_micros(1), ..refused.clone() };
+    let double = Outcome { lease_overlap: Duration::from_micros(1), ..rejected.clone() };
     let lost = Outcome { lost_updates: 1, ..late.clone() };
     let overwritten = Outcome { overwritten: 1, ..double.clone() };
     for (outcome, class) in [
@@ -366,16 +365,16 @@ fn the_headline_is_the_worst_of_what_happened() {
         (waiting, OutcomeClass::Stuck),
         (dropped, OutcomeClass::Stuck),
         (wrote, OutcomeClass::Safe),
-        // Neither overlapping beliefs nor conflicts do harm by themselves.
+        // Neither overlapping beliefs nor conflicts are violations on their own.
         (overlap, OutcomeClass::Safe),
-        (refused, OutcomeClass::Protected),
+        (rejected, OutcomeClass::Protected),
         (late, OutcomeClass::AtRisk),
-        // Harm that is done counts for more than harm that is risked.
+        // An actual violation outranks the risk of one.
         (late_and_waiting, OutcomeClass::Stuck),
         (both, OutcomeClass::Concurrent),
         (double, OutcomeClass::AtRisk),
         (lost, OutcomeClass::Corrupted),
-        // A late write that has read the newer data loses nothing.
+        // A late write that is based on the newer value loses no data.
         (overwritten, OutcomeClass::AtRisk),
     ] {
         assert_eq!(outcome.class(), class, "{outcome:?}");

@@ -1,4 +1,4 @@
-//! Cuts between clients and servers, and how a client finds out that it is out of touch.
+//! Network partitions between clients and servers, and how clients detect them.
 
 use locksim_model::{
     AbortReason, EventKind, LockEndReason, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
@@ -10,69 +10,73 @@ use locksim_test_support::{
     millis, run_query, seconds, services_with_tokens, spans_of, write_results,
 };
 
-use crate::support::{granted, when};
+use crate::support::{event_time, grant_time};
 
-/// The moment from which a client cannot reach the service.
-fn cut_off(trace: &Trace) -> Time {
+/// Returns when the first partition starts.
+fn partition_start(trace: &Trace) -> Time {
     first_event_time(trace, |event| matches!(event.kind, EventKind::Partitioned { .. }))
 }
 
-/// When the last renewal of A was answered.
-fn last_heard(trace: &Trace) -> Time {
-    let heard = trace.events.iter().rfind(|event| {
+/// Returns when A last received a grant or renewal reply before the partition.
+fn last_renewal_time(trace: &Trace) -> Time {
+    let renewed = trace.events.iter().rfind(|event| {
         event.client() == Some(A)
             && matches!(event.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
             && event.at <= at_millis(2_100)
     });
-    heard.expect("A has the lock").at
+    renewed.expect("A should hold the lock").at
 }
 
-/// A renews and works long, and cannot reach the service from 2 s on.
-fn cut_for(service: ServiceKind, length: &str, more: &str) -> SimulatedRun {
+/// Returns a run in which A renews and works for 60 s, and is partitioned from the service at 2 s.
+fn partition_for(service: ServiceKind, duration: &str, extra: &str) -> SimulatedRun {
     run_query(&format!(
-        "service={}&scenario=custom&renew=on&work=60&faults=partition:A-service:2:{length}{more}",
+        "service={}&scenario=custom&renew=on&work=60&faults=partition:A-service:2:{duration}{extra}",
         service.keyword()
     ))
 }
 
 #[test]
-fn a_client_of_zookeeper_is_told_disconnected_after_two_thirds_and_lost_after_four_thirds() {
-    let trace = cut_for(ServiceKind::ZooKeeper, "20", "");
-    let heard = last_heard(&trace);
-    let thirds = |count| heard + seconds(5) * count / 3;
-    assert_eq!(when(&trace, A, EventKind::SessionSuspended), thirds(2));
+fn zookeeper_client_is_suspended_at_two_thirds_and_lost_at_four_thirds_of_timeout() {
+    let trace = partition_for(ServiceKind::ZooKeeper, "20", "");
+    let renewed = last_renewal_time(&trace);
+    let thirds = |count| renewed + seconds(5) * count / 3;
+    assert_eq!(event_time(&trace, A, EventKind::SessionSuspended), thirds(2));
     assert_eq!(
-        when(&trace, A, EventKind::LossDetected { handled: false, assumed: true }),
+        event_time(&trace, A, EventKind::LossDetected { handled: false, assumed: true }),
         thirds(4)
     );
     assert!(
-        when(&trace, A, EventKind::SessionSuspended)
-            < when(&trace, A, EventKind::LocalLeaseExpired)
+        event_time(&trace, A, EventKind::SessionSuspended)
+            < event_time(&trace, A, EventKind::LocalLeaseExpired)
     );
-    // It finds out only after the service has given the lock to B.
+    // Client A detects the loss only after the service has granted the lock to B.
     assert!(
-        granted(&trace, B)
-            < when(&trace, A, EventKind::LossDetected { handled: false, assumed: true })
+        grant_time(&trace, B)
+            < event_time(&trace, A, EventKind::LossDetected { handled: false, assumed: true })
     );
 }
 
 #[test]
-fn a_client_of_zookeeper_that_obeys_stops_before_its_lease_ends() {
-    let trace = cut_for(ServiceKind::ZooKeeper, "20", "&abort=on");
-    let stops = when(&trace, A, EventKind::Aborted { reason: AbortReason::SessionSuspended });
-    assert!(stops < lock_end_time(&trace, A, LockEndReason::Expired));
-    assert!(stops < at_millis(5_000) + millis(400), "{stops}");
+fn aborting_zookeeper_client_stops_before_lease_expires() {
+    let trace = partition_for(ServiceKind::ZooKeeper, "20", "&abort=on");
+    let aborted =
+        event_time(&trace, A, EventKind::Aborted { reason: AbortReason::SessionSuspended });
+    assert!(aborted < lock_end_time(&trace, A, LockEndReason::Expired));
+    assert!(aborted < at_millis(5_000) + millis(400), "{aborted}");
     assert_eq!(write_results(&trace), [(B, true)]);
     assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe));
     assert_eq!(trace.outcome.belief_overlap, seconds(0));
 }
 
 #[test]
-fn a_client_of_zookeeper_that_comes_back_in_time_goes_on() {
-    let trace = cut_for(ServiceKind::ZooKeeper, "4", "");
-    let [doubt, back] =
-        [EventKind::SessionSuspended, EventKind::SessionResumed].map(|kind| when(&trace, A, kind));
-    assert!(doubt < back && at_millis(6_000) < back && back < at_millis(6_600), "{doubt} {back}");
+fn zookeeper_client_continues_if_partition_heals_in_time() {
+    let trace = partition_for(ServiceKind::ZooKeeper, "4", "");
+    let [suspended, resumed] = [EventKind::SessionSuspended, EventKind::SessionResumed]
+        .map(|kind| event_time(&trace, A, kind));
+    assert!(
+        suspended < resumed && at_millis(6_000) < resumed && resumed < at_millis(6_600),
+        "{suspended} {resumed}"
+    );
     assert!(!has_event(&trace, |kind| matches!(
         kind,
         EventKind::LossDetected { handled: false, .. }
@@ -82,31 +86,31 @@ fn a_client_of_zookeeper_that_comes_back_in_time_goes_on() {
 }
 
 #[test]
-fn a_client_of_etcd_finds_out_by_itself_at_a_whole_second_a_ttl_after_the_last_answer() {
-    let trace = cut_for(ServiceKind::Etcd, "20", "");
-    let lost = when(&trace, A, EventKind::LossDetected { handled: false, assumed: true });
-    let deadline = last_heard(&trace) + seconds(5);
+fn etcd_client_assumes_loss_one_ttl_after_last_reply_rounded_up_to_second() {
+    let trace = partition_for(ServiceKind::Etcd, "20", "");
+    let lost = event_time(&trace, A, EventKind::LossDetected { handled: false, assumed: true });
+    let deadline = last_renewal_time(&trace) + seconds(5);
     assert_eq!(lost, deadline.round_up(seconds(1)));
-    // That can be after the server has revoked the lease, and is here.
+    // The client may detect the loss after the server has revoked the lease, as it does here.
     assert!(lock_end_time(&trace, A, LockEndReason::Expired) <= lost, "{lost}");
     assert!(
         !has_event(&trace, |kind| kind == EventKind::SessionSuspended),
-        "etcd's library is never in doubt"
+        "etcd's library should never suspend a session"
     );
 }
 
 #[test]
-fn a_client_of_etcd_that_obeys_stops_by_its_own_clock() {
-    // The library may tell it too late. But it also looks at its own clock, and stops when its
-    // promise ends.
-    let trace = cut_for(ServiceKind::Etcd, "20", "&abort=on");
-    let stops = when(&trace, A, EventKind::Aborted { reason: AbortReason::LockLost });
-    assert_eq!(stops, when(&trace, A, EventKind::LocalLeaseExpired));
+fn aborting_etcd_client_stops_at_local_lease_deadline() {
+    // The library may report the loss too late, but the client also checks its own clock and aborts
+    // at its local lease deadline.
+    let trace = partition_for(ServiceKind::Etcd, "20", "&abort=on");
+    let aborted = event_time(&trace, A, EventKind::Aborted { reason: AbortReason::LockLost });
+    assert_eq!(aborted, event_time(&trace, A, EventKind::LocalLeaseExpired));
     assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Safe));
 }
 
 #[test]
-fn without_renewal_no_library_finds_out_anything() {
+fn no_library_detects_partition_without_renewal() {
     for &service in services_with_tokens() {
         let trace = run_query(&format!(
             "service={}&scenario=custom&renew=off&work=60&faults=partition:A-service:2:50",
@@ -121,10 +125,10 @@ fn without_renewal_no_library_finds_out_anything() {
 }
 
 #[test]
-fn a_holder_that_is_cut_off_loses_its_lock_though_it_renews_and_its_write_is_late() {
+fn partitioned_holder_loses_lock_and_writes_late_despite_renewing() {
     for &service in FAST_EXPIRY_SERVICES {
         let trace = run_query(&format!("service={}&scenario=partition", service.keyword()));
-        assert!(cut_off(&trace) < at_millis(1_000), "{service:?}");
+        assert!(partition_start(&trace) < at_millis(1_000), "{service:?}");
         assert_eq!(write_results(&trace), [(B, true), (A, true)], "{service:?}");
         assert_eq!(final_outcome(&trace), (Some(A), OutcomeClass::Corrupted), "{service:?}");
         assert_eq!(trace.outcome.overwritten, 1, "{service:?}");
@@ -132,28 +136,28 @@ fn a_holder_that_is_cut_off_loses_its_lock_though_it_renews_and_its_write_is_lat
 }
 
 #[test]
-fn a_request_that_is_lost_is_repeated_until_it_is_answered() {
+fn lost_request_is_retried_until_answered() {
     for &service in ServiceKind::ALL {
-        let word = service.keyword();
-        // The first question, the first answer, the release, and its answer.
+        let keyword = service.keyword();
+        // These start times drop the first request, its reply, the release, and its reply.
         for start in ["0", "0.03", "0.61", "0.65"] {
             let trace = run_query(&format!(
-                "service={word}&scenario=custom&faults=partition:A-service:{start}:1"
+                "service={keyword}&scenario=custom&faults=partition:A-service:{start}:1"
             ));
             assert_eq!(trace.outcome.waiting, [], "{service:?} {start}");
             assert_eq!(trace.outcome.unfinished, [], "{service:?} {start}");
-            let mut wrote: Vec<_> = write_results(&trace);
-            wrote.sort_unstable();
-            assert_eq!(wrote, [(A, true), (B, true)], "{service:?} {start}");
+            let mut results: Vec<_> = write_results(&trace);
+            results.sort_unstable();
+            assert_eq!(results, [(A, true), (B, true)], "{service:?} {start}");
             assert_eq!(trace.outcome.class(), OutcomeClass::Safe, "{service:?} {start}");
         }
     }
 }
 
 #[test]
-fn a_client_that_asks_again_since_the_answer_was_lost_has_its_lease_from_then_on() {
+fn lease_counts_from_retried_request_after_lost_reply() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
-        // The service has given the lock to A at 0.02 s, and A hears of it at 3.54 s.
+        // The service grants the lock to A at 0.02 s, and A receives a reply at 3.54 s.
         let trace = run_query(&format!(
             "service={}&scenario=custom&faults=partition:A-service:0.03:3,crash:A:acquired",
             service.keyword()
@@ -162,62 +166,66 @@ fn a_client_that_asks_again_since_the_answer_was_lost_has_its_lease_from_then_on
         assert_eq!((learned, until), (at_millis(3_540), at_millis(8_500)), "{service:?}");
         assert!(
             until <= lock_end_time(&trace, A, LockEndReason::Expired),
-            "{service:?}: the promise is kept"
+            "{service:?}: lease should not expire before the local deadline"
         );
         assert_eq!(find_overlap(&spans_of(&trace, SpanKind::LocalLease)), None, "{service:?}");
     }
-    // If its lease is over by then and only not revoked yet, it has to queue up again.
+    // If the lease has expired by then but has not been revoked yet, A must rejoin the queue.
     let trace = run_query("scenario=custom&faults=partition:A-service:0.03:4.7,crash:A:acquired");
     assert!(first_acquisition(&trace, B).0 < first_acquisition(&trace, A).0);
 }
 
 #[test]
-fn a_waiter_that_was_cut_off_while_its_turn_came_still_gets_the_lock() {
+fn waiter_partitioned_during_grant_still_acquires_lock() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
-        // However short the cut, and whether a renewal is lost in it or not.
-        for (start, length) in [("0.645", "0.05"), ("0.64", "0.021"), ("0.5", "2.2"), ("0.3", "4")]
+        // This holds for any short partition, whether or not it drops a renewal.
+        for (start, duration) in
+            [("0.645", "0.05"), ("0.64", "0.021"), ("0.5", "2.2"), ("0.3", "4")]
         {
             let trace = run_query(&format!(
-                "service={}&scenario=custom&faults=partition:B-service:{start}:{length}",
+                "service={}&scenario=custom&faults=partition:B-service:{start}:{duration}",
                 service.keyword()
             ));
             assert_eq!(
                 write_results(&trace),
                 [(A, true), (B, true)],
-                "{service:?} {start} {length}"
+                "{service:?} {start} {duration}"
             );
             assert!(
                 first_acquisition(&trace, B).0 < at_millis(5_000),
-                "{service:?} {start} {length}"
+                "{service:?} {start} {duration}"
             );
         }
     }
 }
 
 #[test]
-fn a_waiter_of_etcd_without_a_session_that_missed_its_turn_takes_the_lock_if_it_does_not_look() {
-    // C's turn comes just before it is cut off, and its session ends before it is back.
-    let link = "scenario=custom&clients=3&work=3.84&faults=partition:C-service:7.99:4";
-    let naive = run_query(&[link, "&recheck=off"].concat());
+fn etcd_waiter_without_recheck_assumes_lock_after_missed_grant() {
+    // Client C is granted the lock around the time it is partitioned, and its session expires
+    // before the partition heals.
+    let query = "scenario=custom&clients=3&work=3.84&faults=partition:C-service:7.99:4";
+    let naive = run_query(&[query, "&recheck=off"].concat());
     assert_eq!(naive.outcome.waiting, []);
-    assert_eq!(write_results(&naive), [(A, true), (B, true), (crate::support::c(), true)]);
-    assert_eq!(write_results(&run_query(link)), [(A, true), (B, true)]);
+    assert_eq!(write_results(&naive), [(A, true), (B, true), (crate::support::client_c(), true)]);
+    assert_eq!(write_results(&run_query(query)), [(A, true), (B, true)]);
 }
 
 #[test]
-fn two_cuts_of_the_same_link_are_one_until_both_are_over() {
+fn overlapping_partitions_merge() {
     let trace =
         run_query("scenario=custom&work=9&faults=partition:A-service:1:2,partition:A-service:2:3");
-    let cuts = spans_of(&trace, SpanKind::Partition(None));
-    let found: Vec<(Time, Time)> = cuts.iter().map(|span| (span.from, span.to)).collect();
+    let partitions = spans_of(&trace, SpanKind::Partition(None));
+    let found: Vec<(Time, Time)> = partitions.iter().map(|span| (span.from, span.to)).collect();
     assert_eq!(found, [(at_millis(1_000), at_millis(5_000))]);
-    let count = |is: fn(EventKind) -> bool| trace.events.iter().filter(|e| is(e.kind)).count();
+    let count = |predicate: fn(EventKind) -> bool| {
+        trace.events.iter().filter(|e| predicate(e.kind)).count()
+    };
     assert_eq!(count(|kind| matches!(kind, EventKind::Partitioned { .. })), 1);
     assert_eq!(count(|kind| matches!(kind, EventKind::PartitionHealed { .. })), 1);
 }
 
 #[test]
-fn a_cut_of_some_servers_leaves_the_others_and_the_storage_within_reach() {
+fn partial_partition_leaves_other_servers_and_storage_reachable() {
     let trace = run_query(
         "service=redlock&scenario=custom&faults=partition:A-redis1:0,partition:A-redis2:0",
     );

@@ -1,4 +1,4 @@
-//! What is true of every run, over random setups.
+//! Invariants of every run, checked on random setups.
 
 use locksim_model::{
     AbortReason, ClientId, ClockDirection, Event, EventKind, Fault, LeaseClock, Observer as _,
@@ -9,24 +9,24 @@ use locksim_params::Params;
 use locksim_test_support::{SimulatedRun, custom_setups, run, seconds, update_setups};
 use proptest::prelude::*;
 
-/// Lets a world run to its end.
+/// Runs `world` to completion, and returns its remaining events, end time and waiting clients.
 fn finish(mut world: World) -> (Vec<Event>, Time, Vec<ClientId>) {
     let mut events = Vec::new();
     while world.step(&mut events) {}
     (events, world.now(), world.run_end().waiting)
 }
 
-/// The state of a client. It can act only while it is awake.
+/// The state of a client process, which can act only while it is running.
 #[derive(Clone, Copy, PartialEq, Debug)]
-enum Still {
-    Awake,
+enum ProcessState {
+    Running,
     Paused,
-    Dead,
+    Crashed,
 }
 
-/// Whether an event happens to a client without any action of its own, such as the end of its
-/// promise or a cut of its link.
-fn is_done_to_it(kind: EventKind) -> bool {
+/// Returns whether an event happens to a client without any action on its part, such as local lease
+/// expiry or a partition.
+fn is_external(kind: EventKind) -> bool {
     matches!(
         kind,
         EventKind::LocalLeaseExpired
@@ -37,95 +37,95 @@ fn is_done_to_it(kind: EventKind) -> bool {
     )
 }
 
-/// Any setup, as often with faults of its own as with those of a scenario.
+/// Generates scenario setups and custom-fault setups with equal probability.
 fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
 
-/// A time by which every fault of a run is over.
+/// Returns an upper bound on the end times of a run's faults.
 fn end_of_faults(trace: &SimulatedRun) -> Time {
-    let begun = |fault: &Fault| match fault.start {
+    let start_time = |fault: &Fault| match fault.start {
         Start::At(at) => Some(at),
-        // An anchor is reached at an event of its client. The fault begins `offset` later.
+        // An anchor is one of its client's events, and the fault starts `offset` later.
         Start::After { client, offset, .. } => {
-            let own = trace.events.iter().filter(|event| event.client() == Some(client));
-            own.map(|event| event.at + offset).max()
+            let client_events = trace.events.iter().filter(|event| event.client() == Some(client));
+            client_events.map(|event| event.at + offset).max()
         }
     };
-    let ended = |fault: &Fault| begun(fault).map(|at| at + fault.duration());
-    trace.setup.faults.iter().filter_map(ended).max().unwrap_or(Time::ZERO)
+    let end_time = |fault: &Fault| start_time(fault).map(|at| at + fault.duration());
+    trace.setup.faults.iter().filter_map(end_time).max().unwrap_or(Time::ZERO)
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { cases: 100, ..ProptestConfig::default() })]
 
     #[test]
-    fn the_same_setup_gives_the_same_trace(params in any_setups()) {
+    fn same_setup_produces_same_trace(params in any_setups()) {
         prop_assert_eq!(run(params), run(params));
     }
 
     #[test]
-    fn events_come_in_order_and_the_run_ends_within_ten_minutes_of_the_last_fault_or_work(
+    fn events_are_ordered_and_run_ends_within_10_min_of_last_fault_or_work(
         params in any_setups(),
     ) {
         let trace = run(params);
         prop_assert!(trace.events.is_sorted_by_key(|event| event.at));
         let last_event = trace.events.last().map_or(Time::ZERO, |event| event.at);
         prop_assert!(last_event <= trace.end);
-        let written = trace.events.iter().filter_map(|event| match event.kind {
+        let work_ends = trace.events.iter().filter_map(|event| match event.kind {
             EventKind::Read { .. } | EventKind::Resumed => Some(event.at + trace.setup.clients[event.client()?].work),
             _ => None,
         });
-        prop_assert!(trace.end <= written.fold(end_of_faults(&trace), Time::max) + seconds(600));
+        prop_assert!(trace.end <= work_ends.fold(end_of_faults(&trace), Time::max) + seconds(600));
     }
 
     #[test]
-    fn the_number_of_events_is_bounded_by_the_length_of_the_run(params in any_setups()) {
-        // At the most a client of Redlock tries twenty times a second on seven servers.
+    fn event_count_is_bounded_by_run_duration(params in any_setups()) {
+        // In the worst case, a Redlock client makes 20 attempts per second on seven servers.
         let trace = run(params);
-        let most = (trace.end.as_micros() / 1_000_000 + 1) * u64::from(params.clients);
-        prop_assert!(trace.events.len() as u64 <= 400 * most, "{}", trace.events.len());
+        let client_seconds = (trace.end.as_micros() / 1_000_000 + 1) * u64::from(params.clients);
+        prop_assert!(trace.events.len() as u64 <= 400 * client_seconds, "{}", trace.events.len());
     }
 
     #[test]
-    fn a_run_goes_on_to_its_limit_unless_every_client_is_done(params in any_setups()) {
+    fn run_continues_to_limit_unless_all_clients_are_done(params in any_setups()) {
         let trace = run(params);
-        let over = |client| {
-            let own = trace.events.iter().filter(|event| event.client() == Some(client));
-            own.map(|event| event.kind).any(|kind| {
+        let has_terminated = |client| {
+            let client_events = trace.events.iter().filter(|event| event.client() == Some(client));
+            client_events.map(|event| event.kind).any(|kind| {
                 matches!(kind, EventKind::Finished | EventKind::Crashed)
                     || kind == EventKind::Aborted { reason: AbortReason::SessionEnded }
             })
         };
         let early = trace.end < Time::ZERO + locksim_test_support::seconds(600);
-        // A lock that is stranded in a pool ends the run too.
+        // A lock that is stranded in a connection pool also ends the run.
         let is_stranded = trace.setup.profile().is_pooled() && !trace.outcome.waiting.is_empty();
-        if early && !is_stranded && !trace.setup.client_ids().all(over) {
-            // Many clients that poll many servers reach the limit of steps first.
-            let (mut world, mut judge) = (World::new(*params.resolve().setup()), OutcomeTracker::default());
-            let steps = (0..).take_while(|_| world.step(&mut judge)).count();
+        if early && !is_stranded && !trace.setup.client_ids().all(has_terminated) {
+            // When many clients poll many servers, the run reaches the step limit first.
+            let (mut world, mut tracker) = (World::new(*params.resolve().setup()), OutcomeTracker::default());
+            let steps = (0..).take_while(|_| world.step(&mut tracker)).count();
             prop_assert_eq!((trace.outcome.ending, steps), (RunEndReason::Truncated, 400_000), "ended at {}", trace.end);
         }
         for client in &trace.outcome.waiting {
-            prop_assert!(!over(*client));
+            prop_assert!(!has_terminated(*client));
         }
     }
 
     #[test]
-    fn a_paused_or_dead_client_sends_nothing_and_reports_nothing(params in any_setups()) {
-        let mut states = [Still::Awake; ClientId::MAX];
+    fn paused_or_crashed_client_emits_no_events(params in any_setups()) {
+        let mut states = [ProcessState::Running; ClientId::MAX];
         for event in run(params).trace.events {
             let Some(client) = event.client() else {
                 continue;
             };
             let state = &mut states[client.index()];
             match (*state, event.kind) {
-                (_, kind) if is_done_to_it(kind) => {}
-                (Still::Awake, EventKind::Paused { .. }) => *state = Still::Paused,
-                (Still::Paused, EventKind::Resumed) => *state = Still::Awake,
-                (Still::Awake | Still::Paused, EventKind::Crashed) => *state = Still::Dead,
-                (Still::Awake, _) => {}
-                (Still::Paused | Still::Dead, _) => {
+                (_, kind) if is_external(kind) => {}
+                (ProcessState::Running, EventKind::Paused { .. }) => *state = ProcessState::Paused,
+                (ProcessState::Paused, EventKind::Resumed) => *state = ProcessState::Running,
+                (ProcessState::Running | ProcessState::Paused, EventKind::Crashed) => *state = ProcessState::Crashed,
+                (ProcessState::Running, _) => {}
+                (ProcessState::Paused | ProcessState::Crashed, _) => {
                     prop_assert!(false, "{:?} while {:?}", event, state);
                 }
             }
@@ -133,10 +133,10 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_is_done_reports_nothing_more(params in any_setups()) {
+    fn finished_client_emits_no_events(params in any_setups()) {
         let mut done = [false; ClientId::MAX];
         for event in run(params).trace.events {
-            if let Some(client) = event.client().filter(|_| !is_done_to_it(event.kind)) {
+            if let Some(client) = event.client().filter(|_| !is_external(event.kind)) {
                 prop_assert!(!done[client.index()], "{:?}", event);
                 done[client.index()] = event.kind == EventKind::Finished;
             }
@@ -144,19 +144,19 @@ proptest! {
     }
 
     #[test]
-    fn each_client_gets_the_lock_reads_and_writes_once_at_the_most_until_it_begins_again(
+    fn client_acquires_reads_and_writes_at_most_once_per_attempt(
         params in any_setups(),
     ) {
         let trace = run(params);
         for client in trace.setup.client_ids() {
-            let own: Vec<EventKind> = trace
+            let client_events: Vec<EventKind> = trace
                 .events
                 .iter()
                 .filter(|event| event.client() == Some(client))
                 .map(|event| event.kind)
                 .collect();
-            for own in own.split(|kind| *kind == EventKind::Retrying) {
-            let steps: Vec<u8> = own
+            for client_events in client_events.split(|kind| *kind == EventKind::Retrying) {
+            let steps: Vec<u8> = client_events
                 .iter()
                 .filter_map(|kind| match kind {
                     EventKind::Acquired { .. } => Some(1),
@@ -175,44 +175,44 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_obeys_and_checks_writes_only_within_its_promise(params in any_setups()) {
-        let careful = Params { abort_on_lease_loss: true, check: true, ..params };
-        let careful = careful.try_resolve().expect("any client can be careful");
-        let mut judge = OutcomeTracker::default();
-        let mut is_misled = [false; ClientId::MAX];
+    fn aborting_and_checking_client_writes_only_within_local_lease(params in any_setups()) {
+        let cautious = Params { abort_on_lease_loss: true, check: true, ..params };
+        let cautious = cautious.try_resolve().expect("abort and check should always be valid");
+        let mut tracker = OutcomeTracker::default();
+        let mut is_clock_behind = [false; ClientId::MAX];
         let mut paused_after_check = [false; ClientId::MAX];
-        for event in SimulatedRun::of(&careful).trace.events {
+        for event in SimulatedRun::of(&cautious).trace.events {
             if let Some(client) = event.client() {
                 let paused = &mut paused_after_check[client.index()];
                 match event.kind {
                     EventKind::LeaseChecked { .. } => *paused = false,
                     EventKind::Paused { .. } => *paused = true,
-                    // It cannot see through a wall clock that is set back: `clocks.rs` shows that.
+                    // A client cannot detect a wall clock rollback (see `clocks.rs`).
                     EventKind::ClientClockChanged { direction: ClockDirection::Backward, .. } => {
-                        is_misled[client.index()] = careful.setup().profile().client_clock == LeaseClock::Wall;
+                        is_clock_behind[client.index()] = cautious.setup().profile().client_clock == LeaseClock::Wall;
                     }
-                    EventKind::WriteSent { .. } if !is_misled[client.index()] => {
-                        prop_assert!(judge.has_local_lease(client) || *paused, "{:?}", event);
+                    EventKind::WriteSent { .. } if !is_clock_behind[client.index()] => {
+                        prop_assert!(tracker.has_local_lease(client) || *paused, "{:?}", event);
                     }
                     _ => {}
                 }
             }
-            judge.observe(event);
+            tracker.observe(event);
         }
     }
 
     #[test]
-    fn a_judge_who_watches_step_by_step_comes_to_the_outcome_of_the_trace(params in any_setups()) {
+    fn outcome_tracker_matches_trace_outcome(params in any_setups()) {
         let mut world = World::new(*params.resolve().setup());
-        let mut judge = OutcomeTracker::default();
-        while world.step(&mut judge) {}
-        let outcome = judge.finish(world.run_end());
+        let mut tracker = OutcomeTracker::default();
+        while world.step(&mut tracker) {}
+        let outcome = tracker.finish(world.run_end());
         prop_assert_eq!(&outcome, &run(params).outcome);
         prop_assert_eq!(outcome, Outcome::of(*params.resolve().setup()));
     }
 
     #[test]
-    fn a_world_cloned_halfway_goes_on_like_the_original(params in any_setups(), steps in 0_usize..400) {
+    fn cloned_world_continues_like_original(params in any_setups(), steps in 0_usize..400) {
         let mut world = World::new(*params.resolve().setup());
         for _ in 0..steps {
             world.step(&mut ());
@@ -221,19 +221,19 @@ proptest! {
     }
 
     #[test]
-    fn a_world_that_is_over_stays_so(params in any_setups()) {
+    fn finished_world_stays_finished(params in any_setups()) {
         let mut world = World::new(*params.resolve().setup());
         while world.step(&mut ()) {}
         let end = world.now();
-        let mut more = Vec::new();
+        let mut events = Vec::new();
         for _ in 0..10 {
-            prop_assert!(!world.step(&mut more));
+            prop_assert!(!world.step(&mut events));
         }
-        prop_assert_eq!((world.now(), more), (end, Vec::new()));
+        prop_assert_eq!((world.now(), events), (end, Vec::new()));
     }
 
     #[test]
-    fn spans_are_well_formed_and_those_of_one_kind_and_client_do_not_overlap(params in any_setups()) {
+    fn spans_are_well_formed_and_disjoint_per_kind_and_client(params in any_setups()) {
         let trace = run(params);
         let mut last_end: Vec<(SpanKind, ClientId, Time)> = Vec::new();
         for span in trace.spans() {
@@ -251,29 +251,30 @@ proptest! {
     }
 
     #[test]
-    fn the_facts_of_an_outcome_go_together(params in any_setups()) {
+    fn outcome_fields_are_consistent(params in any_setups()) {
         let trace = run(params);
         let outcome = &trace.outcome;
         prop_assert!(outcome.late_accepted <= outcome.accepted);
         prop_assert!(outcome.overwritten <= outcome.late_accepted);
         prop_assert_eq!(outcome.late_rejected + outcome.conflicts, outcome.rejected);
         prop_assert_eq!(outcome.stored.is_some(), outcome.accepted > 0);
-        // Each write saves the lines that its client has read, and one more.
+        // Each write stores the lines that its client read, plus one new line.
         let mut lines = vec![(Version::default(), 0)];
         for event in &trace.events {
             if let EventKind::WriteAccepted { write, version } = event.kind {
-                let read = lines.iter().find(|(it, _)| *it == write.base_version).expect("it was stored");
+                let read = lines.iter().find(|(it, _)| *it == write.base_version).expect("base version should have been stored");
                 lines.push((version, read.1 + 1));
             }
         }
         let has_every_line = lines.last().is_some_and(|(_, count)| *count == outcome.accepted);
         prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, !has_every_line);
-        // A late writer that has read the newest data loses nothing, but the run is not safe.
+        // A late write that is based on the latest value loses no data, but the run is still not
+        // safe.
         prop_assert!(outcome.overwritten == 0 || outcome.class() != OutcomeClass::Safe);
     }
 }
 
 #[test]
-fn the_properties_have_a_seed_that_can_be_given_again() {
+fn proptest_seed_is_reproducible() {
     assert_ne!(ProptestConfig::default().rng_seed, proptest::test_runner::RngSeed::Random);
 }

@@ -1,4 +1,4 @@
-//! A bad run that a search finds is as bad when somebody opens its link.
+//! Checks that a counterexample reproduces its violation when it is opened from its URL.
 
 use std::cell::Cell;
 
@@ -20,29 +20,32 @@ fn any_kinds() -> impl Strategy<Value = FaultKinds> {
 
 prop_compose! {
     fn any_bounds()(
-        bad in proptest::sample::select(Property::SEARCHABLE),
-        most in 0..=3_u8,
+        property in proptest::sample::select(Property::SEARCHABLE),
+        max_faults in 0..=3_u8,
         kinds in any_kinds(),
     ) -> Bounds {
-        Bounds { property: bad, max_faults: most, kinds }
+        Bounds { property, max_faults, kinds }
     }
 }
 
-/// The most steps and copies that a search may take, since some searches would last too long.
-const STEPS: u64 = 45_000;
+/// The budget of steps and world copies for each search, because some searches would take too long.
+const STEP_BUDGET: u64 = 45_000;
 
-/// Asserts that the faults that were added to a run are within the bounds.
+/// Asserts that the faults added to `run` are within `bounds`.
 fn assert_within(bounds: Bounds, run: &Resolved, found: Setup) -> Result<(), TestCaseError> {
-    let scope = run.search_space(bounds);
-    let own = scope.base().faults;
-    let added = found.faults.len() - own.iter().count();
+    let space = run.search_space(bounds);
+    let base_faults = space.base().faults;
+    let added = found.faults.len() - base_faults.iter().count();
     prop_assert!(added <= usize::from(bounds.max_faults));
-    prop_assert!(found.faults.iter().skip(added).eq(own.iter()), "those of the run stay");
+    prop_assert!(
+        found.faults.iter().skip(added).eq(base_faults.iter()),
+        "base faults should be kept"
+    );
     for fault in found.faults.iter().take(added) {
-        let is_tried = scope.faults().iter().any(|tried| {
+        let is_tried = space.faults().iter().any(|tried| {
             let is_shorter = tried.has_variable_duration()
                 && fault.extent.is_same_variant(tried.extent)
-                && fault.duration() <= scope.max_duration();
+                && fault.duration() <= space.max_duration();
             tried.has_same_kind_and_target(fault) && (tried.extent == fault.extent || is_shorter)
         });
         prop_assert!(bounds.kinds.contains(fault.kind) && is_tried, "{fault:?}");
@@ -51,53 +54,59 @@ fn assert_within(bounds: Bounds, run: &Resolved, found: Setup) -> Result<(), Tes
 }
 
 #[test]
-fn a_run_that_a_search_finds_goes_wrong_in_the_same_way_by_its_link() {
+fn counterexample_reproduces_violation_from_url() {
     let (tried, found) = (Cell::new(0), Cell::new(0));
-    // The share at the end would fail by chance with a new seed each time.
+    // With a random seed, the final assertion on the share of counterexamples would be flaky.
     let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
     let mut runner = TestRunner::new_with_rng(
         ProptestConfig::with_cases(sweep::input_count(1_000) as u32),
         random,
     );
-    let outcome = runner.run(&(any_setups(), any_bounds()), |(given, bounds)| {
+    let outcome = runner.run(&(any_setups(), any_bounds()), |(resolved, bounds)| {
         tried.set(tried.get() + 1);
-        let given = given.resolve();
-        let mut search = start_search(&given, bounds);
-        search.advance(STEPS);
+        let resolved = resolved.resolve();
+        let mut search = start_search(&resolved, bounds);
+        search.advance(STEP_BUDGET);
         let Some(witness) = search.result().counterexample else {
             return Ok(());
         };
-        let link = given.query_for(&witness).expect("a URL can express every counterexample");
-        if witness.faults != given.search_base().faults {
+        let query = resolved.query_for(&witness).expect("counterexample should have a URL");
+        if witness.faults != resolved.search_base().faults {
             found.set(found.get() + 1);
         }
-        let (query, notices) = Query::parse(&link);
-        prop_assert!(notices.is_empty(), "{link}: {notices:?}");
+        let (parsed, notices) = Query::parse(&query);
+        prop_assert!(notices.is_empty(), "{query}: {notices:?}");
         prop_assert!(
-            bounds.property.occurred_in(&Outcome::of(*query.run().setup())),
-            "{} {link}",
+            bounds.property.occurred_in(&Outcome::of(*parsed.run().setup())),
+            "{} {query}",
             bounds.print()
         );
-        assert_within(bounds, &given, witness)
+        assert_within(bounds, &resolved, witness)
     });
     if let Err(failure) = outcome {
         panic!("{failure}\n{runner}");
     }
     let (tried, found) = (tried.get(), found.get());
-    assert!(found * 10 > tried, "{found} of {tried} go wrong by faults that were added");
+    assert!(
+        found * 10 > tried,
+        "only {found} of {tried} runs have a violation caused by added faults"
+    );
 }
 
 #[test]
-fn where_clients_time_the_lock_it_is_their_clock_that_jumps() -> Result<(), TestCaseError> {
+fn search_jumps_client_clock_when_clients_time_lease() -> Result<(), TestCaseError> {
     let run = resolve_query("service=shedlock&scenario=custom");
-    let bounds = Bounds::parse("double:1:jump").expect("bounds");
-    let found = start_search(&run, bounds).finish().counterexample.expect("B sees it expired");
+    let bounds = Bounds::parse("double:1:jump").expect("bounds should be valid");
+    let found = start_search(&run, bounds)
+        .finish()
+        .counterexample
+        .expect("B should see the lock as expired");
     assert_within(bounds, &run, found)
 }
 
 proptest! {
     #[test]
-    fn bounds_can_be_written_and_read(bounds in any_bounds()) {
+    fn bounds_round_trip(bounds in any_bounds()) {
         prop_assert_eq!(Bounds::parse(&bounds.print()), Ok(bounds));
     }
 }

@@ -1,4 +1,4 @@
-//! Compares the search with a model checker.
+//! Compares the search with the stateright model checker.
 
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{Duration, Property, ServiceKind};
@@ -6,20 +6,20 @@ use locksim_params::search::parse_kinds;
 use locksim_params::{AnalysisOptions, Params, Resolved, Scenario};
 use locksim_test_support::{resolve_query, seconds, start_search, sweep};
 
-use crate::support::model_checker::{COMPARED, Checked, GOES_WRONG, Schedules};
+use crate::support::model_checker::{CheckResult, SAFE_CASES, ScheduleModel, VIOLATING_CASES};
 use crate::support::{search_bases, services_and_policies};
 
-/// Asserts that both agree on whether some run goes wrong.
-fn assert_agree(run: Resolved, bounds: Bounds) -> Checked {
+/// Asserts that the search and the model checker agree on whether a violation exists.
+fn assert_agree(run: Resolved, bounds: Bounds) -> CheckResult {
     let found = start_search(&run, bounds).finish().counterexample;
-    let checked = Schedules::new(&run, bounds).check();
-    assert_eq!(found.is_some(), checked.goes_wrong, "{bounds:?} {}", run.print());
+    let checked = ScheduleModel::new(&run, bounds).check();
+    assert_eq!(found.is_some(), checked.has_violation, "{bounds:?} {}", run.print());
     assert!(checked.states > 0);
     checked
 }
 
-/// What can go wrong in the workload of a setup.
-fn possible_in(run: &Resolved) -> Vec<Property> {
+/// Returns the searchable properties that apply to the run's workload.
+fn applicable_properties(run: &Resolved) -> Vec<Property> {
     Property::SEARCHABLE
         .iter()
         .copied()
@@ -27,12 +27,12 @@ fn possible_in(run: &Resolved) -> Vec<Property> {
         .collect()
 }
 
-fn linked(link: &str) -> Resolved {
-    resolve_query(&["scenario=custom&", link].concat())
+fn resolve_custom(query: &str) -> Resolved {
+    resolve_query(&["scenario=custom&", query].concat())
 }
 
 #[test]
-fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
+fn model_checker_agrees_for_every_service_and_storage() {
     for params in sweep::subsample(services_and_policies()) {
         let quick = Params {
             lease: seconds(2),
@@ -42,7 +42,7 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
             keepalive: seconds(2),
             ..params
         };
-        // Polls and long sessions take many steps. Without latency they take fewer.
+        // Polling and long sessions take many steps. Zero latency reduces the number.
         let quick = match params.service {
             ServiceKind::Kubernetes | ServiceKind::Consul => Params {
                 latency: Duration::ZERO,
@@ -51,17 +51,18 @@ fn a_model_checker_comes_to_the_same_verdict_for_every_service_and_storage() {
             },
             _ => quick,
         };
-        let given =
-            Params { scenario: Scenario::Custom, ..quick }.try_resolve().expect("it is possible");
-        for bad in possible_in(&given) {
-            assert_agree(given, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
+        let resolved = Params { scenario: Scenario::Custom, ..quick }
+            .try_resolve()
+            .expect("setup should be valid");
+        for property in applicable_properties(&resolved) {
+            assert_agree(resolved, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL });
         }
     }
 }
 
 #[test]
-fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
-    for (link, kinds) in sweep::subsample([
+fn model_checker_agrees_for_two_faults() {
+    for (query, kinds) in sweep::subsample([
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&fence-reads=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
@@ -69,46 +70,46 @@ fn a_model_checker_comes_to_the_same_verdict_with_two_faults() {
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),
         ("service=redlock&nodes=3&lease=0.5&retry=500&work=0&latency=100", "delay.restart"),
     ]) {
-        let kinds = parse_kinds(kinds, '.').expect("these are kinds");
-        for bad in possible_in(&linked(link)) {
-            assert_agree(linked(link), Bounds { property: bad, max_faults: 2, kinds });
+        let kinds = parse_kinds(kinds, '.').expect("fault kinds should be valid");
+        for property in applicable_properties(&resolve_custom(query)) {
+            assert_agree(resolve_custom(query), Bounds { property, max_faults: 2, kinds });
         }
     }
 }
 
 #[test]
-fn the_setups_of_the_benchmark_go_wrong_exactly_where_it_says_so() {
-    let agree = |(link, bounds)| {
-        assert_agree(linked(link), Bounds::parse(bounds).expect("these are bounds"))
+fn benchmark_cases_have_expected_results() {
+    let agree = |(query, bounds)| {
+        assert_agree(resolve_custom(query), Bounds::parse(bounds).expect("bounds should be valid"))
     };
-    for checked in COMPARED.map(agree) {
-        assert!(!checked.goes_wrong);
-        // Schedules that lead to the same state are continued only once.
+    for checked in SAFE_CASES.map(agree) {
+        assert!(!checked.has_violation);
+        // Schedules that reach the same state are explored only once.
         assert!(checked.unique < checked.states);
     }
-    assert!(GOES_WRONG.map(agree).iter().all(|checked| checked.goes_wrong));
+    assert!(VIOLATING_CASES.map(agree).iter().all(|checked| checked.has_violation));
 }
 
 #[test]
-fn a_model_checker_comes_to_the_same_verdict_with_every_key() {
-    for (number, run) in search_bases().take(sweep::input_count(25)).enumerate() {
-        let possible = possible_in(&run);
-        let bad = possible[number % possible.len()];
-        assert_agree(run, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
+fn model_checker_agrees_for_every_key() {
+    for (index, run) in search_bases().take(sweep::input_count(25)).enumerate() {
+        let properties = applicable_properties(&run);
+        let property = properties[index % properties.len()];
+        assert_agree(run, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL });
     }
 }
 
 #[test]
-fn a_model_checker_comes_to_the_same_verdict_for_jobs_and_leaders() {
-    for link in sweep::subsample([
+fn model_checker_agrees_for_jobs_and_leaders() {
+    for query in sweep::subsample([
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
     ]) {
-        let run = linked(link);
-        for bad in possible_in(&run) {
-            assert_agree(run, Bounds { property: bad, max_faults: 1, kinds: FaultKinds::ALL });
+        let run = resolve_custom(query);
+        for property in applicable_properties(&run) {
+            assert_agree(run, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL });
         }
     }
 }

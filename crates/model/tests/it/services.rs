@@ -1,4 +1,4 @@
-//! The special rules of each lock service.
+//! Behavior specific to each lock service.
 
 use locksim_model::{
     AbortReason, Duration, Event, EventKind, LockEndReason, OutcomeClass, ServiceKind,
@@ -10,10 +10,10 @@ use locksim_test_support::{
     millis, run, seconds, services_with_lock_values, services_with_tokens, write_results, writes,
 };
 
-use crate::support::granted;
+use crate::support::grant_time;
 
 #[test]
-fn renewal_makes_overlong_work_and_a_delayed_write_safe() {
+fn renewal_makes_overrun_and_delayed_write_safe() {
     for &service in ServiceKind::ALL {
         for scenario in [Scenario::Overrun, Scenario::Delay] {
             let trace =
@@ -25,7 +25,7 @@ fn renewal_makes_overlong_work_and_a_delayed_write_safe() {
 }
 
 #[test]
-fn a_holder_goes_on_renewing_after_a_pause_that_its_lease_outlives() {
+fn holder_keeps_renewing_after_pause_shorter_than_lease() {
     for &service in ServiceKind::ALL {
         let (renew, work, pause) = (RenewalChoice::On, seconds(20), seconds(3));
         let trace = run(Params { service, renew, work, pause, ..Params::default() });
@@ -35,34 +35,35 @@ fn a_holder_goes_on_renewing_after_a_pause_that_its_lease_outlives() {
 }
 
 #[test]
-fn etcd_renews_no_lease_at_exactly_its_ttl_though_it_is_not_revoked_yet() {
-    // A renews every third of its lease. A pause delays one renewal, so that it arrives exactly at
-    // the TTL, or one microsecond before.
+fn etcd_rejects_renewal_at_exact_ttl_before_revocation() {
+    // Client A renews every third of its lease. A pause delays one renewal so that it arrives
+    // exactly at the TTL, or 1 µs earlier.
     let scenario = Scenario::Pause;
     for (micros, renewed) in [(0, false), (1, true)] {
-        // A acquires at 0.04 s, works from 0.08 s, stops at 0.33 s, and its lease, granted at
-        // 0.02 s, is over at 5.02 s. It renews on waking, 0.02 s before that arrives.
+        // Client A acquires the lock at 0.04 s, starts work at 0.08 s and pauses at 0.33 s. Its
+        // lease is granted at 0.02 s and expires at 5.02 s. The renewal sent on resuming takes 0.02
+        // s to arrive.
         let pause = Duration::from_micros(4_670_000 - micros);
         let (renew, work) = (RenewalChoice::On, seconds(2));
         let trace = run(Params { scenario, pause, renew, work, ..Params::default() });
-        let extended = |event: &&Event| {
+        let is_renewal = |event: &&Event| {
             matches!(event.kind, EventKind::Renewed { .. }) && event.client() == Some(A)
         };
-        let told =
+        let is_loss =
             |event: &&Event| matches!(event.kind, EventKind::LossDetected { handled: false, .. });
-        assert_eq!(trace.events.iter().any(|event| extended(&event)), renewed);
-        assert_eq!(trace.events.iter().any(|event| told(&event)), !renewed);
+        assert_eq!(trace.events.iter().any(|event| is_renewal(&event)), renewed);
+        assert_eq!(trace.events.iter().any(|event| is_loss(&event)), !renewed);
         if !renewed {
-            let learned = first_event_time(&trace, |event| {
+            let detected = first_event_time(&trace, |event| {
                 matches!(event.kind, EventKind::LossDetected { handled: false, .. })
             });
-            assert_eq!(learned, at_millis(5_520), "the answer waits for the revocation");
+            assert_eq!(detected, at_millis(5_520), "reply should wait for the revocation");
         }
     }
 }
 
 #[test]
-fn a_service_without_tokens_cannot_have_fencing() {
+fn fencing_requires_service_with_tokens() {
     for &service in services_with_lock_values() {
         let params = Params { service, storage: StorageCheckKind::Fencing, ..Params::default() };
         assert_eq!(params.try_resolve(), None);
@@ -72,7 +73,7 @@ fn a_service_without_tokens_cannot_have_fencing() {
 }
 
 #[test]
-fn a_storage_can_compare_lock_values_only_where_there_are_any() {
+fn lock_value_check_requires_service_with_lock_values() {
     for &service in services_with_tokens() {
         let params = Params { service, storage: StorageCheckKind::LockValue, ..Params::default() };
         assert_eq!(params.try_resolve(), None);
@@ -84,7 +85,7 @@ fn a_storage_can_compare_lock_values_only_where_there_are_any() {
 }
 
 #[test]
-fn a_service_may_grant_another_lease_than_was_asked_for() {
+fn granted_lease_can_differ_from_requested_lease() {
     let etcd = |lease| Params { lease: millis(lease), ..Params::default() };
     let zookeeper =
         |lease, tick| Params { service: ServiceKind::ZooKeeper, tick: millis(tick), ..etcd(lease) };
@@ -104,39 +105,39 @@ fn a_service_may_grant_another_lease_than_was_asked_for() {
     ] {
         let granted = millis(granted);
         assert_eq!(
-            params.try_resolve().map(|given| given.setup().granted_lease()),
+            params.try_resolve().map(|resolved| resolved.setup().granted_lease()),
             Some(granted),
             "{params:?}"
         );
         assert_eq!(first_acquisition(&run(params), A).2, Time::ZERO + granted, "{params:?}");
     }
     for service in [ServiceKind::Redis, ServiceKind::Redlock, ServiceKind::Chubby] {
-        let given = Params { service, ..etcd(500) }.try_resolve();
-        assert_eq!(given.map(|given| given.setup().granted_lease()), Some(millis(500)));
+        let resolved = Params { service, ..etcd(500) }.try_resolve();
+        assert_eq!(resolved.map(|resolved| resolved.setup().granted_lease()), Some(millis(500)));
     }
 }
 
-/// When A's lock ends, if A never gives it back.
-fn end_of_lease(service: ServiceKind, latency: Duration, lease: Duration, tick: Duration) -> Time {
+/// Returns when A's lease expires if A never releases the lock.
+fn expiry_time(service: ServiceKind, latency: Duration, lease: Duration, tick: Duration) -> Time {
     let (scenario, renew) = (Scenario::Crash, RenewalChoice::Off);
     let params = Params { service, scenario, latency, lease, tick, renew, ..Params::default() };
     let trace = run(params);
-    assert_eq!(granted(&trace, A), Time::ZERO + latency);
+    assert_eq!(grant_time(&trace, A), Time::ZERO + latency);
     lock_end_time(&trace, A, LockEndReason::Expired)
 }
 
 #[test]
-fn etcd_ends_a_lease_at_the_first_half_second_that_is_not_before_its_ttl() {
+fn etcd_expires_lease_at_first_half_second_at_or_after_ttl() {
     for (latency, lease, end) in
         [(0, 5_000, 5_000), (20, 5_000, 5_500), (500, 5_000, 5_500), (501, 5_000, 6_000)]
     {
-        let end_found = end_of_lease(ServiceKind::Etcd, millis(latency), millis(lease), seconds(2));
-        assert_eq!(end_found, at_millis(end), "latency {latency} ms");
+        let actual = expiry_time(ServiceKind::Etcd, millis(latency), millis(lease), seconds(2));
+        assert_eq!(actual, at_millis(end), "latency {latency} ms");
     }
 }
 
 #[test]
-fn zookeeper_ends_a_session_at_the_next_boundary_of_its_ticks_and_never_early() {
+fn zookeeper_expires_session_at_next_tick_boundary() {
     for (latency, lease, tick, end) in [
         (0, 4_000, 2_000, 6_000),
         (0, 5_000, 2_000, 6_000),
@@ -145,10 +146,10 @@ fn zookeeper_ends_a_session_at_the_next_boundary_of_its_ticks_and_never_early() 
         (1_000, 5_000, 2_000, 8_000),
         (20, 5_000, 500, 5_500),
     ] {
-        let end_found =
-            end_of_lease(ServiceKind::ZooKeeper, millis(latency), millis(lease), millis(tick));
+        let actual =
+            expiry_time(ServiceKind::ZooKeeper, millis(latency), millis(lease), millis(tick));
         assert_eq!(
-            end_found,
+            actual,
             at_millis(end),
             "latency {latency} ms, lease {lease} ms, tick {tick} ms"
         );
@@ -156,18 +157,19 @@ fn zookeeper_ends_a_session_at_the_next_boundary_of_its_ticks_and_never_early() 
 }
 
 #[test]
-fn redis_still_holds_a_key_at_exactly_its_ttl_and_not_a_millisecond_later() {
+fn redis_key_expires_1_ms_after_ttl() {
     for service in [ServiceKind::Redis, ServiceKind::Redlock] {
-        // The key is set within millisecond 20, and Redis counts from the beginning of that.
+        // The key is set during millisecond 20, and Redis counts from the start of that
+        // millisecond.
         for latency in [20_000, 20_001, 20_999].map(Duration::from_micros) {
-            let end = end_of_lease(service, latency, seconds(5), seconds(2));
+            let end = expiry_time(service, latency, seconds(5), seconds(2));
             assert_eq!(end, at_millis(5_021), "{service:?}, latency {latency} s");
         }
     }
 }
 
 #[test]
-fn a_lock_that_is_over_before_its_client_hears_of_it_is_never_held_and_the_client_says_so() {
+fn lock_expiring_before_reply_arrives_is_never_acquired() {
     for service in [ServiceKind::Redis, ServiceKind::Redlock] {
         let (latency, lease) = (seconds(5), millis(500));
         let trace = run(Params { service, latency, lease, ..Params::default() });
@@ -180,41 +182,42 @@ fn a_lock_that_is_over_before_its_client_hears_of_it_is_never_held_and_the_clien
 }
 
 #[test]
-fn a_client_whose_session_ends_while_it_waits_reports_that_and_stops() {
-    // Renewals take so long that the session of B is over before the first of them arrives.
+fn waiter_aborts_when_session_expires() {
+    // The latency is so high that B's session expires before its first renewal arrives.
     let (latency, lease) = (seconds(5), seconds(2));
     let trace = run(Params { latency, lease, ..Params::default() });
     let reason = AbortReason::SessionEnded;
-    let gave_up = first_event_time(&trace, |event| event.kind == EventKind::Aborted { reason });
-    assert!(gave_up < trace.end);
+    let aborted = first_event_time(&trace, |event| event.kind == EventKind::Aborted { reason });
+    assert!(aborted < trace.end);
     assert_eq!(trace.outcome.waiting, []);
 }
 
 #[test]
-fn a_client_that_hears_too_late_that_redis_gave_it_the_key_gives_it_back() {
+fn client_releases_redis_key_if_grant_arrives_too_late() {
     let mut too_late = 0;
     for seed in 0..20 {
         let (service, lease) = (ServiceKind::Redis, millis(500));
         let (latency, jitter) = (millis(100), millis(300));
         let params = Params { service, lease, latency, jitter, seed, ..Params::default() };
         let trace = run(Params { scenario: Scenario::Normal, ..params });
-        let count =
-            |is: fn(EventKind) -> bool| trace.events.iter().filter(|event| is(event.kind)).count();
-        let refused_late = count(|kind| matches!(kind, EventKind::AcquireFailed { grants: 1, .. }));
+        let count = |predicate: fn(EventKind) -> bool| {
+            trace.events.iter().filter(|event| predicate(event.kind)).count()
+        };
+        let late_grants = count(|kind| matches!(kind, EventKind::AcquireFailed { grants: 1, .. }));
         let finished = count(|kind| kind == EventKind::Finished);
-        let given_back = count(|kind| {
+        let releases = count(|kind| {
             let released =
                 matches!(kind, EventKind::LockEnded { reason: LockEndReason::Released, .. });
             released || matches!(kind, EventKind::NothingToRelease { .. })
         });
-        assert_eq!((finished, given_back), (2, refused_late + 2), "{params:?}");
-        too_late += refused_late;
+        assert_eq!((finished, releases), (2, late_grants + 2), "{params:?}");
+        too_late += late_grants;
     }
     assert!(too_late > 0);
 }
 
 #[test]
-fn a_holder_has_one_renewal_under_way_at_a_time_even_on_a_slow_network() {
+fn holder_has_one_renewal_in_flight_on_slow_network() {
     let (renew, work, latency) = (RenewalChoice::On, seconds(75), millis(1_570));
     for &service in FAST_EXPIRY_SERVICES {
         let params = Params { service, renew, work, latency, ..Params::default() };
@@ -225,8 +228,8 @@ fn a_holder_has_one_renewal_under_way_at_a_time_even_on_a_slow_network() {
             });
             let times: Vec<Time> = renewed.map(|event| event.at).collect();
             assert!(times.len() > 15, "{service:?} {client}: {times:?}");
-            // The first renewal may still be one from the time in the queue.
-            let too_soon = times[1..].windows(2).find(|two| two[1].since(two[0]) < latency * 2);
+            // The first renewal may have been sent while the client was still queued.
+            let too_soon = times[1..].windows(2).find(|pair| pair[1].since(pair[0]) < latency * 2);
             assert_eq!(too_soon, None, "{service:?} {client}");
         }
     }

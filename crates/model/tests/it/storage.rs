@@ -1,4 +1,4 @@
-//! What each storage policy prevents, in random runs and in chosen cases.
+//! The violations that each storage policy prevents, in random runs and specific cases.
 
 use locksim_model::{
     EventKind, FaultKind, Observer as _, OutcomeClass, OutcomeTracker, RejectReason, RenewMode,
@@ -11,26 +11,27 @@ use locksim_test_support::{
 };
 use proptest::prelude::*;
 
-/// The same setup with another storage.
-fn with(params: Params, storage: StorageCheckKind, mark: bool) -> Option<Params> {
-    Params { storage, fence_reads: mark, ..params }.try_resolve().map(|run| *run.params())
+/// Returns `params` with a different storage policy, or `None` if the combination is invalid.
+fn with_storage(params: Params, storage: StorageCheckKind, fence_reads: bool) -> Option<Params> {
+    Params { storage, fence_reads, ..params }.try_resolve().map(|run| *run.params())
 }
 
-/// Whether a single Redis may hand out a token twice: it has forgotten its counter.
+/// Returns whether a single Redis server can lose its counter and issue the same token twice.
 fn tokens_may_repeat(params: &Params) -> bool {
-    let forgets =
+    let loses_state =
         |kind| matches!(kind, FaultKind::Failover | FaultKind::SplitBrain | FaultKind::Restart);
     params.service == ServiceKind::Redis
-        && params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind))
+        && params.resolve().setup().faults.iter().any(|fault| loses_state(fault.kind))
 }
 
-/// Whether a careless renewal sets an expired key again. The newer holder then has the older token.
+/// Returns whether a naive renewal recreates an expired key, which leaves the newer holder with the
+/// older token.
 fn revives_key(trace: &SimulatedRun) -> bool {
-    let (params, mut judge) = (trace.params(), OutcomeTracker::default());
+    let (params, mut tracker) = (trace.params(), OutcomeTracker::default());
     (params.service, params.extend) == (ServiceKind::Redis, RenewMode::Naive)
         && trace.events.iter().any(|event| {
-            judge.observe(*event);
-            matches!(event.kind, EventKind::Granted { client, .. } if judge.believes(client))
+            tracker.observe(*event);
+            matches!(event.kind, EventKind::Granted { client, .. } if tracker.believes(client))
         })
 }
 
@@ -38,19 +39,19 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
 
     #[test]
-    fn with_conditional_writes_no_update_is_ever_lost(
+    fn conditional_writes_never_lose_update(
         params in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
     ) {
-        let trace = Trace::of(*with(params, StorageCheckKind::Conditional, false).expect("always possible").resolve().setup());
+        let trace = Trace::of(*with_storage(params, StorageCheckKind::Conditional, false).expect("conditional writes should always be valid").resolve().setup());
         prop_assert_eq!(trace.outcome.lost_updates, 0);
     }
 
     #[test]
-    fn with_fencing_no_stale_write_replaces_what_a_newer_holder_wrote(
+    fn fencing_prevents_stale_write_from_overwriting_newer_holder(
         params in prop_oneof![update_setups(), custom_setups(services_with_tokens())],
     ) {
-        for mark in [false, true] {
-            if let Some(fenced) = with(params, StorageCheckKind::Fencing, mark)
+        for fence_reads in [false, true] {
+            if let Some(fenced) = with_storage(params, StorageCheckKind::Fencing, fence_reads)
                 && !tokens_may_repeat(&fenced)
             {
                 let trace = run(fenced);
@@ -59,36 +60,36 @@ proptest! {
         }
     }
 
-    // This is true with `recheck=off` too. A client that takes the lock without a session still has
-    // a token of its own, from its place in the queue. Between its marked read and its accepted
-    // write, the storage can accept only writes with the same token, and nobody else has that.
+    // This also holds with `recheck=off`. A client that assumes the lock without a session still
+    // has a unique token from its queue position. Between its fenced read and its accepted write,
+    // storage accepts only writes with that token, which no other client has.
     #[test]
-    fn with_fencing_and_marks_no_update_is_lost(
+    fn fencing_with_fenced_reads_never_loses_update(
         params in prop_oneof![update_setups(), custom_setups(services_with_tokens())],
     ) {
-        if let Some(marked) = with(params, StorageCheckKind::Fencing, true)
-            && !tokens_may_repeat(&marked)
+        if let Some(fenced_reads) = with_storage(params, StorageCheckKind::Fencing, true)
+            && !tokens_may_repeat(&fenced_reads)
         {
-            let trace = run(marked);
+            let trace = run(fenced_reads);
             prop_assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (0, 0));
         }
     }
 
     #[test]
-    fn with_sequencers_that_chubby_checks_no_late_write_is_ever_accepted(
-        given in custom_setups(&[ServiceKind::Chubby]),
+    fn checked_chubby_sequencers_reject_every_late_write(
+        base in custom_setups(&[ServiceKind::Chubby]),
     ) {
         let sequencer = locksim_params::SequencerCheck::Checked;
-        let params = Params { storage: StorageCheckKind::Fencing, sequencer, ..given };
-        let trace = Trace::of(*params.try_resolve().expect("Chubby has sequencers").setup());
+        let params = Params { storage: StorageCheckKind::Fencing, sequencer, ..base };
+        let trace = Trace::of(*params.try_resolve().expect("Chubby should support sequencers").setup());
         prop_assert_eq!((trace.outcome.late_accepted, trace.outcome.lost_updates), (0, 0));
     }
 
     #[test]
-    fn the_storage_refuses_for_the_reason_of_its_policy_and_otherwise_takes_the_write(
+    fn storage_accepts_or_rejects_writes_according_to_policy(
         params in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
     ) {
-                let mut highest = Token::default();
+        let mut highest = Token::default();
         let mut stored = Version::default();
         for event in run(params).trace.events {
             match event.kind {
@@ -103,23 +104,23 @@ proptest! {
                     (highest, stored) = (highest.max(token), version);
                 }
                 EventKind::WriteRejected { write, reason } => {
-                    let fits = match reason {
+                    let is_justified = match reason {
                         RejectReason::StaleToken { highest } => {
                             params.storage == StorageCheckKind::Fencing && write.token < Some(highest)
                         }
                         RejectReason::TransactionAborted => params.storage == StorageCheckKind::Transaction,
                         RejectReason::Duplicate => params.storage == StorageCheckKind::IdempotencyKey,
                         RejectReason::InvalidSequencer => params.service == ServiceKind::Chubby,
-                        RejectReason::VersionMismatch { stored: said } => {
+                        RejectReason::VersionMismatch { stored: reported } => {
                             params.storage == StorageCheckKind::Conditional
-                                && said == stored
+                                && reported == stored
                                 && write.base_version < stored
                         }
-                        RejectReason::LockValueMismatch { stored: said } => {
-                            params.storage == StorageCheckKind::LockValue && said != write.value
+                        RejectReason::LockValueMismatch { stored: reported } => {
+                            params.storage == StorageCheckKind::LockValue && reported != write.value
                         }
                     };
-                    prop_assert!(fits, "{:?} for {:?}", reason, write);
+                    prop_assert!(is_justified, "{:?} for {:?}", reason, write);
                 }
                 _ => {}
             }
@@ -128,8 +129,8 @@ proptest! {
 }
 
 #[test]
-fn without_marks_a_late_write_between_read_and_write_of_the_next_holder_loses_an_update() {
-    // A's write arrives while B, who holds the lock by then, is at work.
+fn late_write_between_next_holder_read_and_write_loses_update_unless_reads_are_fenced() {
+    // Client A's write arrives while B holds the lock and is working.
     for (service, pause) in
         [(ServiceKind::Etcd, 5_000), (ServiceKind::ZooKeeper, 5_700), (ServiceKind::Chubby, 4_700)]
     {
@@ -142,15 +143,15 @@ fn without_marks_a_late_write_between_read_and_write_of_the_next_holder_loses_an
             writes(&trace).iter().map(|(write, _)| write.base_version).collect();
         assert_eq!(based_on, [Version::default(); 2], "{service:?}");
         assert_eq!((trace.outcome.lost_updates, trace.outcome.overwritten), (1, 0), "{service:?}");
-        let marked = run(Params { fence_reads: true, ..params });
-        assert_eq!(write_results(&marked), [(A, false), (B, true)], "{service:?}");
-        assert_eq!(final_outcome(&marked), (Some(B), OutcomeClass::Protected), "{service:?}");
+        let fenced_reads = run(Params { fence_reads: true, ..params });
+        assert_eq!(write_results(&fenced_reads), [(A, false), (B, true)], "{service:?}");
+        assert_eq!(final_outcome(&fenced_reads), (Some(B), OutcomeClass::Protected), "{service:?}");
     }
 }
 
 #[test]
-fn with_conditional_writes_the_first_writer_wins_though_its_lease_is_over() {
-    // A's late write falls between B's read and B's write, and B learns of the conflict.
+fn first_conditional_write_wins_even_after_lease_expiry() {
+    // Client A's late write arrives between B's read and B's write, so B's write conflicts.
     let trace = run_query("storage=conditional&pause=5");
     assert_eq!(write_results(&trace), [(A, true), (B, false)]);
     assert_eq!(final_outcome(&trace), (Some(A), OutcomeClass::Protected));
@@ -158,10 +159,11 @@ fn with_conditional_writes_the_first_writer_wins_though_its_lease_is_over() {
 }
 
 #[test]
-fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
+fn lock_value_check_accepts_only_last_client_to_store_value() {
     for &service in services_with_lock_values() {
         let base = Params { service, storage: StorageCheckKind::LockValue, ..Params::default() };
-        // B has left its value when A's late write comes, whether B has written or not.
+        // Client B has stored its lock value by the time A's late write arrives, whether or not B
+        // has written.
         let late = run(base);
         assert_eq!(write_results(&late), [(B, true), (A, false)], "{service:?}");
         let between = run(Params { pause: seconds(5), ..base });
@@ -169,7 +171,8 @@ fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
         for trace in [late, between] {
             assert_eq!(final_outcome(&trace), (Some(B), OutcomeClass::Protected), "{service:?}");
         }
-        // Two holders at once: A writes after B has left its value, and is the one refused.
+        // With two simultaneous holders, A writes after B has stored its value, so A's write is
+        // rejected.
         let scenario = Scenario::ClockJump;
         let jump = run(Params { scenario, ..base });
         assert_eq!(write_results(&jump), [(A, false), (B, true)], "{service:?}");
@@ -179,7 +182,7 @@ fn with_lock_values_only_the_last_client_to_store_its_value_can_write() {
 }
 
 #[test]
-fn a_conflict_is_told_apart_from_a_late_write_that_was_refused() {
+fn conflict_is_distinguished_from_rejected_late_write() {
     let conflict = run_query("service=redis&scenario=clock-jump&storage=conditional");
     assert_eq!((conflict.outcome.conflicts, conflict.outcome.late_rejected), (1, 0));
     let late = run_query("storage=conditional");
@@ -187,7 +190,7 @@ fn a_conflict_is_told_apart_from_a_late_write_that_was_refused() {
 }
 
 #[test]
-fn a_holder_may_write_with_the_token_that_was_seen_last() {
+fn fencing_accepts_token_equal_to_highest_seen() {
     for &service in services_with_tokens() {
         let params =
             Params { service, scenario: Scenario::Normal, fence_reads: true, ..Params::default() };
@@ -198,7 +201,7 @@ fn a_holder_may_write_with_the_token_that_was_seen_last() {
 }
 
 #[test]
-fn a_redis_that_lives_on_beside_its_successor_can_repeat_a_token() {
+fn redis_split_brain_can_repeat_token() {
     let trace = run_query(
         "service=redis&token=incr&storage=fencing&fence-reads=on&scenario=custom&faults=split:A:acquired:5",
     );
@@ -206,12 +209,12 @@ fn a_redis_that_lives_on_beside_its_successor_can_repeat_a_token() {
 }
 
 #[test]
-fn a_new_attempt_does_not_take_the_late_answer_to_an_earlier_read() {
+fn retry_ignores_late_reply_to_earlier_read() {
     for check in ["storage=fencing&fence-reads=on", "service=redis&storage=value"] {
-        let link = format!(
+        let query = format!(
             "{check}&renew=off&abort=on&retry-work=on&scenario=custom&faults=delay:storage-A:0:8"
         );
-        let outcome = run_query(&link).trace.outcome;
-        assert_eq!((outcome.accepted, outcome.lost_updates), (2, 0), "{link}");
+        let outcome = run_query(&query).trace.outcome;
+        assert_eq!((outcome.accepted, outcome.lost_updates), (2, 0), "{query}");
     }
 }

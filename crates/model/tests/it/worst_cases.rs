@@ -1,4 +1,5 @@
-//! The worst cases that the page states hold with any seed and any start, and on real servers.
+//! Checks that the worst cases shown in the app hold for any seed and start time, and match real
+//! servers.
 
 use locksim_model::limits::Limits;
 use locksim_model::{Duration, Event, EventKind, Fault, OutageMode, ServiceKind, Start, Time};
@@ -9,53 +10,63 @@ use locksim_test_support::{
 };
 use proptest::prelude::any;
 
-use super::limits::{costs_the_lock, tried_length};
+use super::limits::{loses_lock, tolerated_duration};
 
-/// How far a real time may lie outside the model's range. It was fixed before the comparison.
+/// How far a measured time may fall outside the model's range. The value was chosen before the
+/// comparison was made.
 const TOLERANCE: Duration = Duration::from_millis(500);
 
-/// A run for each seed. The fault begins within a whole cycle of renewals, and B at any time before.
+/// Returns one run per seed. The fault starts anywhere within a full renewal cycle, and B starts at
+/// a random earlier time.
 fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, SimulatedRun)> {
     (0..seeds).zip(sample(any::<[u64; 2]>())).map(move |(seed, [onset, start])| {
-        let begins = at_millis(6_000) + Duration::from_micros(onset % 7_500_000);
-        let faults = [fault.with_start(Start::At(begins))].into();
+        let fault_start = at_millis(6_000) + Duration::from_micros(onset % 7_500_000);
+        let faults = [fault.with_start(Start::At(fault_start))].into();
         let starts = lock.starts.with(B, millis(200 + start % 5_000));
-        (begins, run(Params { seed, faults, starts, ..lock }))
+        (fault_start, run(Params { seed, faults, starts, ..lock }))
     })
 }
 
-fn leader(link: &str) -> Params {
-    *run_query(&format!("workload=leader&scenario=custom&lease=15&work=2&{link}")).params()
+fn leader(query: &str) -> Params {
+    *run_query(&format!("workload=leader&scenario=custom&lease=15&work=2&{query}")).params()
 }
 
 #[test]
-fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
-    let services = ServiceKind::KEYWORDS.iter().map(|word| format!("service={word}&retry=2000"));
-    for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|link| leader(&link)) {
+fn leader_limits_hold_for_1000_seeds_on_every_service() {
+    let services =
+        ServiceKind::KEYWORDS.iter().map(|keyword| format!("service={keyword}&retry=2000"));
+    for lock in services.chain(["service=kubernetes&jitter=30".into()]).map(|query| leader(&query))
+    {
         let limits = Limits::of(lock.resolve().setup());
-        let length = |limit| tried_length(limit).expect("there is a limit");
-        let outages =
-            limits.outages.iter().filter_map(|it| Some(it.mode.to_fault(tried_length(it.limit)?)));
-        // What holds for the worst form has to hold for each, also for one that the limits leave out.
-        let worst = tried_length(limits.worst_outage().limit).into_iter();
-        let of_any_form =
-            worst.flat_map(|length| OutageMode::ALL.iter().map(move |it| it.to_fault(length)));
-        for fault in
-            [Fault::pause(A, length(limits.pause))].into_iter().chain(outages).chain(of_any_form)
+        let duration = |limit| tolerated_duration(limit).expect("limit should exist");
+        let outages = limits
+            .outages
+            .iter()
+            .filter_map(|it| Some(it.mode.to_fault(tolerated_duration(it.limit)?)));
+        // The worst mode's limit must hold for every outage mode, including those that the limits
+        // omit.
+        let worst = tolerated_duration(limits.worst_outage().limit).into_iter();
+        let in_every_mode =
+            worst.flat_map(|duration| OutageMode::ALL.iter().map(move |it| it.to_fault(duration)));
+        for fault in [Fault::pause(A, duration(limits.pause))]
+            .into_iter()
+            .chain(outages)
+            .chain(in_every_mode)
         {
             for (_, trace) in runs(lock, fault, 1_000) {
-                assert!(!costs_the_lock(&trace), "{}", query_string(trace.params()));
+                assert!(!loses_lock(&trace), "{}", query_string(trace.params()));
             }
         }
-        let witness = lock.resolve().reproduce(&limits.failover.witness).expect("it has a URL");
+        let witness =
+            lock.resolve().reproduce(&limits.failover.witness).expect("witness should have a URL");
         let worst = Params { worst_backoff: false, ..*witness.params() };
         let Some(&Fault { start: Start::At(crash), .. }) = worst.faults.iter().next() else {
-            panic!("no crash")
+            panic!("witness should start with a crash")
         };
-        let at_worst_moment = (0..1_000).map(|seed| (crash, run(Params { seed, ..worst })));
-        for (crash, trace) in runs(lock, Fault::crash(A), 1_000).chain(at_worst_moment) {
+        let at_worst_time = (0..1_000).map(|seed| (crash, run(Params { seed, ..worst })));
+        for (crash, trace) in runs(lock, Fault::crash(A), 1_000).chain(at_worst_time) {
             assert!(
-                first_acquisition(&trace, B).0 <= crash + length(limits.failover),
+                first_acquisition(&trace, B).0 <= crash + duration(limits.failover),
                 "{}",
                 query_string(trace.params())
             );
@@ -64,26 +75,30 @@ fn none_of_a_thousand_seeds_exceeds_a_limit_of_any_service() {
 }
 
 #[test]
-fn a_takeover_on_kubernetes_can_take_24_seconds_and_not_only_17() {
+fn kubernetes_failover_can_take_24_s_not_just_17_s() {
     let lock = leader("service=kubernetes");
-    let longest = Limits::of(lock.resolve().setup()).failover.duration.expect("B takes over");
-    assert!((millis(23_800)..millis(24_100)).contains(&longest), "{longest}");
+    let failover_time =
+        Limits::of(lock.resolve().setup()).failover.duration.expect("B should take over");
+    assert!((millis(23_800)..millis(24_100)).contains(&failover_time), "{failover_time}");
 }
 
 #[test]
-fn the_next_holder_comes_15_to_24_seconds_after_the_last_renewal_or_45_to_50_with_consul() {
-    let (crash, freeze) = (Fault::crash(A), Fault::pause(A, seconds(60)));
-    for (service, fault, least, most) in
-        [("kubernetes", crash, 15, 24), ("consul", crash, 45, 50), ("consul", freeze, 45, 50)]
+fn failover_after_last_renewal_takes_15_to_24_s_on_kubernetes_and_45_to_50_s_on_consul() {
+    let (crash, pause) = (Fault::crash(A), Fault::pause(A, seconds(60)));
+    for (service, fault, min, max) in
+        [("kubernetes", crash, 15, 24), ("consul", crash, 45, 50), ("consul", pause, 45, 50)]
     {
-        for (begins, trace) in runs(leader(&format!("service={service}&latency=0")), fault, 200) {
+        for (fault_start, trace) in
+            runs(leader(&format!("service={service}&latency=0")), fault, 200)
+        {
             let renewed = trace.events.iter().rfind(|it| {
-                it.at < begins
+                it.at < fault_start
                     && matches!(it.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
             });
-            let wait = first_acquisition(&trace, B).0.since(renewed.expect("A leads").at);
+            let wait =
+                first_acquisition(&trace, B).0.since(renewed.expect("A should be the leader").at);
             assert!(
-                (seconds(least)..=seconds(most)).contains(&wait),
+                (seconds(min)..=seconds(max)).contains(&wait),
                 "{wait} {}",
                 query_string(trace.params())
             );
@@ -91,56 +106,58 @@ fn the_next_holder_comes_15_to_24_seconds_after_the_last_renewal_or_45_to_50_wit
     }
 }
 
-/// What was timed after a fault.
+/// The event whose delay after a fault was measured.
 #[derive(Clone, Copy, Debug)]
 enum Milestone {
-    Takeover,
-    GivingUp,
+    Failover,
+    StepDown,
 }
 
-/// Milliseconds after the fault, on Kubernetes 1.34, Consul 1.7, PostgreSQL 15, Redis 7.0 and
-/// ZooKeeper 3.8: the shortest and the longest. An empty list means never.
+/// The shortest and longest measured delays after a fault, in milliseconds, on Kubernetes 1.34,
+/// Consul 1.7, PostgreSQL 15, Redis 7.0 and ZooKeeper 3.8. An empty list means that the event never
+/// occurred.
 ///
-/// Not among them is what the profiles in `crates/model/src/service` leave out: kube-scheduler's release
-/// that hangs (it exits up to 5 s later), a process killed during a query, and PostgreSQL's idle
-/// timeouts. An API server that is paused answers late, and not never. That ended as a
-/// refusal did.
+/// The table omits behavior that the profiles in `crates/model/src/service` do not model:
+/// kube-scheduler's hanging release (it exits up to 5 s later), a process killed during a query,
+/// and PostgreSQL's idle timeouts. A paused API server replies late rather than never, which had
+/// the same result as refused requests.
 const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
-    ("kubernetes", "crash:A:0", Milestone::Takeover, &[15_100, 20_200]),
-    ("kubernetes", "stop:A:0", Milestone::Takeover, &[15_300, 16_700]),
-    ("kubernetes&shutdown=release", "stop:A:0", Milestone::Takeover, &[300, 2_900]),
-    ("kubernetes", "pause:A:0:5", Milestone::Takeover, &[]),
-    ("kubernetes", "pause:A:0:12", Milestone::Takeover, &[]),
-    ("kubernetes", "pause:A:0:12", Milestone::GivingUp, &[]),
-    ("kubernetes", "pause:A:0:30", Milestone::Takeover, &[14_300, 18_700]),
-    ("kubernetes", "pause:A:0:30", Milestone::GivingUp, &[40_000]),
-    ("kubernetes", "refuse:service:0:5", Milestone::GivingUp, &[]),
-    ("kubernetes", "refuse:service:0:8", Milestone::GivingUp, &[]),
-    ("kubernetes", "refuse:service:0:11", Milestone::GivingUp, &[10_600, 11_800]),
-    ("kubernetes", "refuse:service:0:11", Milestone::Takeover, &[14_100, 17_000, 30_000]),
-    ("kubernetes", "refuse:service:0:14", Milestone::GivingUp, &[10_000, 11_800]),
-    ("kubernetes", "refuse:service:0:14", Milestone::Takeover, &[16_200, 18_300]),
-    ("kubernetes", "refuse:service:0:30", Milestone::GivingUp, &[11_200, 12_000]),
-    ("kubernetes", "refuse:service:0:30", Milestone::Takeover, &[30_100, 50_000]),
-    ("consul", "stop:A:0", Milestone::Takeover, &[0, 100]),
-    ("consul", "crash:A:0", Milestone::Takeover, &[38_900, 44_000]),
-    ("consul", "pause:A:0:60", Milestone::Takeover, &[38_900, 44_000]),
-    ("consul", "pause:A:0:60", Milestone::GivingUp, &[60_000]),
-    ("consul", "pause:A:0:20", Milestone::Takeover, &[]),
-    ("consul", "refuse:service:0:90", Milestone::GivingUp, &[3_000]),
-    ("consul", "outage:service:0:90", Milestone::GivingUp, &[]),
-    ("postgres", "crash:A:0", Milestone::Takeover, &[20]),
-    ("postgres", "pause:A:0:40", Milestone::Takeover, &[]),
-    ("redis&lease=3&retry=100", "pause:A:0:5", Milestone::Takeover, &[3_000, 3_300]),
-    ("zookeeper&lease=60", "pause:A:0:60", Milestone::Takeover, &[40_000, 40_300]),
-    ("zookeeper&lease=10", "pause:A:0:20", Milestone::Takeover, &[10_300, 11_700]),
+    ("kubernetes", "crash:A:0", Milestone::Failover, &[15_100, 20_200]),
+    ("kubernetes", "stop:A:0", Milestone::Failover, &[15_300, 16_700]),
+    ("kubernetes&shutdown=release", "stop:A:0", Milestone::Failover, &[300, 2_900]),
+    ("kubernetes", "pause:A:0:5", Milestone::Failover, &[]),
+    ("kubernetes", "pause:A:0:12", Milestone::Failover, &[]),
+    ("kubernetes", "pause:A:0:12", Milestone::StepDown, &[]),
+    ("kubernetes", "pause:A:0:30", Milestone::Failover, &[14_300, 18_700]),
+    ("kubernetes", "pause:A:0:30", Milestone::StepDown, &[40_000]),
+    ("kubernetes", "refuse:service:0:5", Milestone::StepDown, &[]),
+    ("kubernetes", "refuse:service:0:8", Milestone::StepDown, &[]),
+    ("kubernetes", "refuse:service:0:11", Milestone::StepDown, &[10_600, 11_800]),
+    ("kubernetes", "refuse:service:0:11", Milestone::Failover, &[14_100, 17_000, 30_000]),
+    ("kubernetes", "refuse:service:0:14", Milestone::StepDown, &[10_000, 11_800]),
+    ("kubernetes", "refuse:service:0:14", Milestone::Failover, &[16_200, 18_300]),
+    ("kubernetes", "refuse:service:0:30", Milestone::StepDown, &[11_200, 12_000]),
+    ("kubernetes", "refuse:service:0:30", Milestone::Failover, &[30_100, 50_000]),
+    ("consul", "stop:A:0", Milestone::Failover, &[0, 100]),
+    ("consul", "crash:A:0", Milestone::Failover, &[38_900, 44_000]),
+    ("consul", "pause:A:0:60", Milestone::Failover, &[38_900, 44_000]),
+    ("consul", "pause:A:0:60", Milestone::StepDown, &[60_000]),
+    ("consul", "pause:A:0:20", Milestone::Failover, &[]),
+    ("consul", "refuse:service:0:90", Milestone::StepDown, &[3_000]),
+    ("consul", "outage:service:0:90", Milestone::StepDown, &[]),
+    ("postgres", "crash:A:0", Milestone::Failover, &[20]),
+    ("postgres", "pause:A:0:40", Milestone::Failover, &[]),
+    ("redis&lease=3&retry=100", "pause:A:0:5", Milestone::Failover, &[3_000, 3_300]),
+    ("zookeeper&lease=60", "pause:A:0:60", Milestone::Failover, &[40_000, 40_300]),
+    ("zookeeper&lease=10", "pause:A:0:20", Milestone::Failover, &[10_300, 11_700]),
 ];
 
-/// Whether a leader of client-go freezes while it waits for the answer to a renewal. That takes one
-/// moment in a thousand, and was measured by itself.
-fn freezes_in_renewal(begins: Time, trace: &SimulatedRun) -> bool {
+/// Returns whether a client-go leader pauses while a renewal is in flight. This happens for about
+/// one start time in a thousand, and was measured separately.
+fn pauses_during_renewal(fault_start: Time, trace: &SimulatedRun) -> bool {
     let setup = &trace.setup;
-    let is_renewed = |it: &&Event| it.at < begins && matches!(it.kind, EventKind::Renewed { .. });
+    let is_renewed =
+        |it: &&Event| it.at < fault_start && matches!(it.kind, EventKind::Renewed { .. });
     let due = trace
         .events
         .iter()
@@ -148,48 +165,49 @@ fn freezes_in_renewal(begins: Time, trace: &SimulatedRun) -> bool {
         .map(|it| it.at + setup.nominal_interval(setup.granted_lease()));
     setup.profile().is_timed_by_waiters()
         && has_event(trace, |kind| matches!(kind, EventKind::Paused { .. }))
-        && due.is_some_and(|due| due < begins)
+        && due.is_some_and(|due| due < fault_start)
 }
 
-/// kube-controller-manager 1.34.3 ended each of these the same way in five runs of five. To catch it
-/// in a renewal, the API server was stopped until the freeze began.
+/// kube-controller-manager 1.34.3 produced each of these results in five out of five runs. To pause
+/// it during a renewal, the API server was stopped until the pause began.
 #[test]
-fn a_leader_that_freezes_in_a_renewal_gives_up_as_the_real_one_does() {
-    for (millis, length, is_in_renewal, stepdowns) in
+fn leader_paused_during_renewal_steps_down_like_real_one() {
+    for (millis, duration, is_in_renewal, stepdowns) in
         [(4_130, 11, true, 1), (4_130, 6, true, 0), (5_000, 11, false, 0)]
     {
-        let trace = run(leader(&format!("service=kubernetes&faults=pause:A:{millis}ms:{length}")));
-        assert_eq!(freezes_in_renewal(at_millis(millis), &trace), is_in_renewal);
-        assert_eq!(trace.outcome.stepdowns, stepdowns, "{millis} {length}");
+        let trace =
+            run(leader(&format!("service=kubernetes&faults=pause:A:{millis}ms:{duration}")));
+        assert_eq!(pauses_during_renewal(at_millis(millis), &trace), is_in_renewal);
+        assert_eq!(trace.outcome.stepdowns, stepdowns, "{millis} {duration}");
     }
 }
 
 #[test]
-fn times_of_real_servers_lie_within_the_range_of_the_model() {
+fn measured_times_fall_within_model_range() {
     let mut outside = Vec::new();
     for &(service, fault, milestone, real) in MEASURED {
-        // Of two leases in a link, the last one counts.
+        // If a query repeats `lease`, the last value wins.
         let lock = Query::parse(&format!("workload=leader&scenario=custom&lease=15&work=2&latency=1&faults={fault}&service={service}")).0.params;
         let first = lock.faults[0];
         let mut model: Vec<Duration> = runs(lock, first, 300)
-            .filter(|(begins, trace)| !freezes_in_renewal(*begins, trace))
-            .filter_map(|(begins, trace)| {
+            .filter(|(fault_start, trace)| !pauses_during_renewal(*fault_start, trace))
+            .filter_map(|(fault_start, trace)| {
                 let event = trace.events.iter().find(|it| match milestone {
-                    Milestone::Takeover => {
+                    Milestone::Failover => {
                         it.client() == Some(B) && matches!(it.kind, EventKind::Acquired { .. })
                     }
-                    Milestone::GivingUp => {
+                    Milestone::StepDown => {
                         it.client() == Some(A) && matches!(it.kind, EventKind::Aborted { .. })
                     }
                 });
-                Some(event?.at.since(begins))
+                Some(event?.at.since(fault_start))
             })
             .collect();
         model.sort_unstable();
         let range = model
             .first()
             .zip(model.last())
-            .map(|(least, most)| least.saturating_sub(TOLERANCE)..=*most + TOLERANCE);
+            .map(|(min, max)| min.saturating_sub(TOLERANCE)..=*max + TOLERANCE);
         let fits = range.as_ref().map_or(real.is_empty(), |range| {
             !real.is_empty() && real.iter().all(|it| range.contains(&millis(*it)))
         });

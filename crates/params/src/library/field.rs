@@ -1,4 +1,4 @@
-//! Prints and reads one setting of a library, in that library's unit.
+//! Prints and parses library settings in the library's own units.
 
 use locksim_model::{Duration, ZooKeeper};
 
@@ -8,7 +8,7 @@ use crate::{Params, Query, RenewalChoice, Value, parse_duration};
 const MINUTE: Duration = Duration::from_secs(60);
 
 impl Unit {
-    /// What follows a number on the page.
+    /// Returns the symbol that follows a number in the UI, or an empty string if there is none.
     pub fn symbol(self) -> &'static str {
         match self {
             Unit::Seconds | Unit::WholeSeconds | Unit::GoSeconds => "s",
@@ -18,12 +18,12 @@ impl Unit {
         }
     }
 
-    /// Advice comes in multiples of this.
+    /// Returns the granularity of recommended values.
     pub fn step(self) -> Duration {
         if self == Unit::Minutes { MINUTE } else { Duration::from_secs(1) }
     }
 
-    /// The library can be given only multiples of this.
+    /// Returns the granularity of the values that the library accepts.
     fn resolution(self) -> Duration {
         match self {
             Unit::Minutes | Unit::WholeSeconds => self.step(),
@@ -50,7 +50,8 @@ impl Params {
         self.renewal() != RenewalChoice::Off
     }
 
-    /// Returns these parameters with each `auto` replaced by its value, as a library needs it.
+    /// Returns these parameters with each `auto` replaced by the concrete value that a library
+    /// needs.
     pub(super) fn with_auto_resolved(&self) -> Params {
         let profile = self.profile();
         Params {
@@ -66,7 +67,7 @@ impl Params {
 }
 
 impl Field {
-    /// Whether the library uses it in a run.
+    /// Returns whether the library uses this setting with these parameters.
     pub fn applies(&self, params: &Params) -> bool {
         self.condition.is_met(params) && (self.key.is_relevant)(params)
     }
@@ -75,111 +76,115 @@ impl Field {
         (self.key.get)(&params.with_auto_resolved().into())
     }
 
-    /// Whether its value in a run is a number that the library can be given.
+    /// Returns whether the setting's value is a number that the library can represent.
     pub(super) fn has_numeric_value(&self, params: &Params) -> bool {
         let value = self.value(params);
-        let fits = |length: Duration| length.round_up(self.unit.resolution()) == length;
+        let fits = |duration: Duration| duration.round_up(self.unit.resolution()) == duration;
         value.number().is_some() || value.duration().is_some_and(fits)
     }
 
-    /// Its value in a run, as the library writes it.
+    /// Prints the setting's value in the library's format.
     pub fn print(&self, params: &Params) -> String {
         let (key, value) = (self.key, self.value(params));
         match (self.unit, value) {
-            (Unit::Choice(all), _) => {
-                let chosen = all.iter().find(|(word, _)| *word == key.kind.print(value));
-                chosen.or(all.first()).map_or("", |(_, name)| name).into()
+            (Unit::Choice(choices), _) => {
+                let chosen = choices.iter().find(|(keyword, _)| *keyword == key.kind.print(value));
+                chosen.or(choices.first()).map_or("", |(_, name)| name).into()
             }
             (Unit::Retries, Value::Number(tries)) => tries.saturating_sub(1).to_string(),
-            (Unit::Millis, Value::Duration(length)) => (length * 1_000).to_string(),
-            (Unit::Minutes, Value::Duration(length)) => (length / 60).to_string(),
-            (Unit::Iso8601, Value::Duration(length)) => print_iso(length),
-            (_, Value::Duration(length)) => length.to_string(),
+            (Unit::Millis, Value::Duration(duration)) => (duration * 1_000).to_string(),
+            (Unit::Minutes, Value::Duration(duration)) => (duration / 60).to_string(),
+            (Unit::Iso8601, Value::Duration(duration)) => print_iso(duration),
+            (_, Value::Duration(duration)) => duration.to_string(),
             _ => key.kind.print(value),
         }
     }
 
-    /// Its value in a run, as an expression in code.
+    /// Returns the setting's value as a source code expression.
     pub(super) fn expression(&self, params: &Params) -> String {
         let value = self.print(params);
         match (self.unit, self.value(params).duration()) {
-            // Go does not multiply a duration by a fraction.
-            (Unit::GoSeconds, Some(length)) if value.contains('.') => {
-                format!("{} * time.Millisecond", length.as_millis())
+            // Go cannot multiply a `time.Duration` by a fractional constant.
+            (Unit::GoSeconds, Some(duration)) if value.contains('.') => {
+                format!("{} * time.Millisecond", duration.as_millis())
             }
             (Unit::GoSeconds, _) => format!("{value} * time.Second"),
-            // Only Python has a lock without expiry.
+            // Only the Python example supports a lock without an expiry.
             (Unit::Seconds, None) => "None".into(),
             _ => value,
         }
     }
 
-    /// What a reader has typed, as a link would write it.
+    /// Converts user input in the library's format to the URL format.
     fn normalize_input(&self, text: &str) -> Option<String> {
-        let typed = text.trim().trim_matches('"').to_ascii_lowercase().replace([' ', '_'], "");
-        let is_number = !typed.contains(char::is_alphabetic);
+        let input = text.trim().trim_matches('"').to_ascii_lowercase().replace([' ', '_'], "");
+        let is_number = !input.contains(char::is_alphabetic);
         match self.unit {
-            Unit::Choice(all) => {
-                all.iter().find(|(_, name)| *name == text).map(|(word, _)| word.to_string())
-            }
+            Unit::Choice(choices) => choices
+                .iter()
+                .find(|(_, name)| *name == text)
+                .map(|(keyword, _)| keyword.to_string()),
             Unit::Retries if is_number => {
-                Some(typed.parse::<u32>().ok()?.checked_add(1)?.to_string())
+                Some(input.parse::<u32>().ok()?.checked_add(1)?.to_string())
             }
-            Unit::Tries | Unit::Retries => Some(typed),
-            _ if typed.starts_with('p') => parse_iso(&typed[1..]).map(|it| it.to_string() + "s"),
-            _ if !is_number => Some(typed),
-            Unit::Seconds | Unit::WholeSeconds | Unit::GoSeconds => Some(typed + "s"),
+            Unit::Tries | Unit::Retries => Some(input),
+            _ if input.starts_with('p') => parse_iso(&input[1..]).map(|it| it.to_string() + "s"),
+            _ if !is_number => Some(input),
+            Unit::Seconds | Unit::WholeSeconds | Unit::GoSeconds => Some(input + "s"),
             // ShedLock reads a bare number as milliseconds.
-            Unit::Millis | Unit::Iso8601 => Some(typed + "ms"),
-            Unit::Minutes => Some(typed + "m"),
+            Unit::Millis | Unit::Iso8601 => Some(input + "ms"),
+            Unit::Minutes => Some(input + "m"),
         }
     }
 
-    /// The run with a value that a reader has typed. A length may also have a unit of its own.
+    /// Returns `params` with this setting parsed from user input. A duration may include an
+    /// explicit unit.
     ///
     /// # Errors
     ///
-    /// Names the field, the text, and what is allowed.
+    /// Returns a message that names the field, quotes the text and gives the allowed range.
     pub fn apply_input(&self, text: &str, params: &Params) -> Result<Params, String> {
         let key = self.key;
-        let with = |value: Value| {
+        let apply = |value: Value| {
             let mut query = Query::from(*params);
             (key.set)(&mut query, value);
             ((key.get)(&query.normalized()) == value).then_some(query.params)
         };
-        // Not every key takes a unit.
-        let read = |word: String| {
-            let length =
-                || key.kind.parse(&key.kind.print(Value::Duration(parse_duration(&word)?)));
-            key.kind.parse(&word).or_else(length)
+        // Some keys do not accept a unit, so fall back to converting the duration to the key's
+        // format.
+        let parse = |input: String| {
+            let as_duration =
+                || key.kind.parse(&key.kind.print(Value::Duration(parse_duration(&input)?)));
+            key.kind.parse(&input).or_else(as_duration)
         };
-        self.normalize_input(text).and_then(read).and_then(with).ok_or_else(|| {
-            let range = key.kind.min_max_text().map(|(least, most)| {
-                let [least, most] = [least, most].map(|end| {
-                    key.kind.parse(&end).and_then(with).map_or(end, |it| self.print(&it))
+        self.normalize_input(text).and_then(parse).and_then(apply).ok_or_else(|| {
+            let range = key.kind.min_max_text().map(|(min, max)| {
+                let [min, max] = [min, max].map(|bound| {
+                    key.kind.parse(&bound).and_then(apply).map_or(bound, |it| self.print(&it))
                 });
                 match self.unit.symbol() {
-                    "" => format!(" It can be {least} to {most}."),
+                    "" => format!(" Expected {min} to {max}."),
                     unit => format!(
-                        " It can be {least} to {most} {unit}. You can add another unit, as in 10s."
+                        " Expected {min} to {max} {unit}. You can also give a unit, as in 10s."
                     ),
                 }
             });
-            format!("{}: “{text}” is not possible.{}", self.name, range.unwrap_or_default())
+            format!("{}: “{text}” is not valid.{}", self.name, range.unwrap_or_default())
         })
     }
 }
 
-fn print_iso(length: Duration) -> String {
-    let minutes = length.as_micros() / MINUTE.as_micros();
-    let rest = length.saturating_sub(MINUTE * minutes);
+fn print_iso(duration: Duration) -> String {
+    let minutes = duration.as_micros() / MINUTE.as_micros();
+    let rest = duration.saturating_sub(MINUTE * minutes);
     let part =
         |count: u64, letter| if count > 0 { format!("{count}{letter}") } else { String::new() };
     let seconds = if rest.is_zero() && minutes > 0 { String::new() } else { format!("{rest}S") };
     format!("PT{}{}{seconds}", part(minutes / 60, 'H'), part(minutes % 60, 'M'))
 }
 
-/// Reads what follows `P`, in small letters. Before the `t`, an `m` would mean months.
+/// Parses the lowercased part of an ISO 8601 duration after the `P`. An `m` before the `t` would
+/// mean months, so it is rejected.
 fn parse_iso(text: &str) -> Option<Duration> {
     let (days, time) = text.split_once('t').unwrap_or((text, ""));
     let has_units =

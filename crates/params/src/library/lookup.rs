@@ -1,4 +1,4 @@
-//! Reads the entry of a library: its defaults, its client and its rules.
+//! Looks up a library's defaults, fields, notes and rules in its spec.
 
 use locksim_model::{Duration, Setup};
 
@@ -7,7 +7,7 @@ use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation};
 use crate::{Key, Keyword, Params, Query, schema};
 
 impl LibraryId {
-    /// The run with this library and its defaults.
+    /// Returns the parameters for this library with its defaults.
     pub fn default_params(self) -> Params {
         let library = self.spec();
         let params = Params { library: Some(self), service: library.service, ..Params::default() };
@@ -20,25 +20,25 @@ impl LibraryId {
         query.params
     }
 
-    /// The same, with some keys of a link on top.
-    pub fn params_with(self, keys: &str) -> Params {
-        Query::parse(&["library=", self.keyword(), "&", keys].concat()).0.params
+    /// Returns the library's default parameters, overridden by the query string `overrides`.
+    pub fn params_with(self, overrides: &str) -> Params {
+        Query::parse(&["library=", self.keyword(), "&", overrides].concat()).0.params
     }
 }
 
 impl LibrarySpec {
-    /// Its field for a key in a run, if it has one.
+    /// Returns the field for `key` that applies with these parameters, if any.
     pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
         self.fields.iter().find(|field| field.key == key && field.applies(params))
     }
 
-    /// Whether its documentation suggests renewal before a longer lease.
+    /// Returns whether the library's documentation suggests renewal before a longer lease.
     pub fn prefers_renewal(&self) -> bool {
-        let place = |key: &Key| {
+        let position = |key: &Key| {
             self.remedies.iter().position(|it| it.change.iter().any(|(changed, _)| *changed == key))
         };
-        let lease = place(&schema::LEASE);
-        place(&schema::RENEW).is_some_and(|renewal| lease.is_none_or(|it| renewal < it))
+        let lease = position(&schema::LEASE);
+        position(&schema::RENEW).is_some_and(|renewal| lease.is_none_or(|it| renewal < it))
     }
 }
 
@@ -47,7 +47,7 @@ impl LibrarySpec {
 pub struct RuleViolation {
     /// The library that has the rule.
     pub library: &'static LibrarySpec,
-    /// The setting that breaks it.
+    /// The setting that violates the rule.
     pub field: &'static Field,
     /// How the value must compare with the bound.
     pub relation: Relation,
@@ -60,17 +60,17 @@ pub struct RuleViolation {
 }
 
 impl Params {
-    /// The library of the clients, as long as the run has that library's service.
+    /// Returns the selected library, or `None` if there is none or it uses a different service.
     pub fn library(&self) -> Option<&'static LibrarySpec> {
         self.library.map(LibraryId::spec).filter(|it| it.service == self.service)
     }
 
-    /// The setting of its library for a key, if it has a library that uses one in this run.
+    /// Returns the selected library's field for `key`, if one applies with these parameters.
     pub fn library_field(&self, key: &Key) -> Option<&'static Field> {
         self.library()?.field(key, self)
     }
 
-    /// The notes of its library on a topic.
+    /// Returns the selected library's notes on a topic.
     pub fn notes_on(&self, topic: NoteTopic) -> impl Iterator<Item = &'static str> + use<> {
         let notes = self.library().map_or(&[][..], |it| it.notes);
         notes.iter().filter(move |it| it.topic == topic).map(|it| it.text)
@@ -83,9 +83,11 @@ impl Params {
         }
     }
 
-    /// The first rule of the library that these settings break. The model still runs them.
+    /// Returns the first library rule that these settings violate. The model can still simulate
+    /// them.
     ///
-    /// Kubernetes and ShedLock are defined by one library each, so its rules hold for them too.
+    /// If the catalog has only one library for the service, as for Kubernetes and ShedLock, its
+    /// rules apply even when no library is selected.
     pub fn rule_violation(&self) -> Option<RuleViolation> {
         let mut candidates = LibrarySpec::all().filter(|it| it.service == self.service);
         let only = candidates.next().filter(|_| candidates.next().is_none());
@@ -104,7 +106,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_rule_is_about_a_field_of_its_library() {
+    fn every_rule_refers_to_field_of_its_library() {
         for library in LibrarySpec::all() {
             for Rule { key, .. } in (library.rules)(&library.id.default_params()) {
                 assert!(library.fields.iter().any(|field| field.key == key), "{}", key.name);

@@ -1,12 +1,12 @@
-//! The catalog of client libraries. Each has a folder with its settings, its spec and its example
-//! client.
+//! The catalog of client libraries. Each library has a folder with its settings, its spec and its
+//! example client.
 //!
 //! A library's `Settings` type holds its values under the library's own names. `from_params` reads
 //! them from the URL parameters, `rules` validates them, and `configure` applies them to the
 //! [`Setup`](locksim_model::Setup), together with the library's client rules and abort behavior.
 //! Which clients renew their lease is left to the scenario, because it can differ between clients.
 //!
-//! The [`LibrarySpec`] spec adds the URL defaults and the texts that the checker shows.
+//! The [`LibrarySpec`] adds the URL defaults and the text that the checker shows.
 
 mod field;
 mod lookup;
@@ -65,8 +65,9 @@ impl LibrarySpec {
         LibraryId::ALL.iter().map(|id| id.spec())
     }
 
-    /// Returns the example client, or `None` if the library was never run. This is not a field, so
-    /// that a page that only simulates the library does not download the example's source.
+    /// Returns the example client, or `None` if the harness does not run this library. This is a
+    /// method rather than a field so that a page that only simulates the library does not download
+    /// the example's source.
     pub fn example_client(&self) -> Option<&'static ExampleClient> {
         match self.id {
             LibraryId::ClientGo => Some(&client_go::EXAMPLE_CLIENT),
@@ -90,7 +91,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn client_rules_match_the_protocol_of_the_service() {
+    fn client_rules_match_service_protocol() {
         for library in LibrarySpec::all() {
             let setup = library.id.default_params().to_setup();
             let pair = (setup.client_rules, setup.profile().protocol);
@@ -105,7 +106,7 @@ mod tests {
     }
 
     #[test]
-    fn defaults_are_valid_values_of_their_keys() {
+    fn library_defaults_are_valid_values() {
         for (key, text) in LibrarySpec::all().flat_map(|library| library.defaults) {
             assert!(key.kind.parse(text).is_some(), "{}={text}", key.name);
         }

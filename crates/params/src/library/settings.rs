@@ -1,11 +1,11 @@
-//! What the libraries' `Settings` types share: validation rules and the abort behavior.
+//! Helpers for the libraries' `Settings` types: validation rules and abort behavior.
 
 use locksim_model::{AbortPolicy, Duration, Setup};
 
 use crate::schema::Key;
 
-/// Makes every client abort its work on at least the signals of `level`. This has no effect in a run
-/// without renewals, because only a renewal can reveal that the lock is lost.
+/// Raises every client's abort policy to at least `level`. This has no effect in a run without
+/// renewals, because only a renewal can reveal that the lock is lost.
 pub(super) fn abort_on(setup: &mut Setup, level: AbortPolicy) {
     if setup.has_renewals() {
         setup.renewal_abort = setup.renewal_abort.max(level);

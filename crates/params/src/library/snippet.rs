@@ -1,14 +1,16 @@
-//! The program of a library with the values of a run, and the parts of it that the page prints.
+//! Renders a library's example client with the values of a run, and extracts the excerpts that the
+//! page shows.
 
 use locksim_model::Duration;
 
 use crate::library::{ExampleClient, LibrarySpec, Unit, Variant};
 use crate::{Key, Params, Query, schema};
 
-/// The programs wait 0.5 s for an answer, so they cannot work on a much slower network.
+/// The highest latency for which code is shown. The example clients time out after 0.5 s, so they
+/// would not work on a much slower network.
 const MAX_LATENCY: Duration = Duration::from_millis(200);
 
-/// The keys that say what the client's program does, and not what happens to it.
+/// The keys that describe the client's code, as opposed to its environment and the faults.
 static CLIENT_CODE_KEYS: &[&Key] = &[
     &schema::WORKLOAD,
     &schema::LEASE,
@@ -31,42 +33,42 @@ static CLIENT_CODE_KEYS: &[&Key] = &[
     &schema::RECHECK,
 ];
 
-/// The code for the settings of a run.
+/// An excerpt of an example client that matches a run's settings.
 #[derive(Clone, Debug)]
 pub struct Snippet {
-    /// The combination of settings with which it was run.
+    /// The variant that the harness ran.
     pub variant: &'static Variant,
-    /// The parts of the program that belong to that, with the values of the run.
+    /// The variant's regions of the example client, with the run's values filled in.
     pub code: String,
 }
 
 impl Params {
-    /// The code of its library. `None` unless the harness has run that code with this combination of
-    /// settings, so that only numbers differ.
+    /// Returns the example code for the selected library. Returns `None` unless the harness has run
+    /// a variant that differs from these settings only in its numbers.
     pub fn snippet(&self) -> Option<Snippet> {
-        let (library, program, variant) = self.matching_variant()?;
+        let (library, example, variant) = self.matching_variant()?;
         Some(Snippet {
             variant,
-            code: extract_regions(&library.render_example(program, self), variant.name),
+            code: extract_regions(&library.render_example(example, self), variant.name),
         })
     }
 
-    /// The lines of its library's code that have some settings. `None` if no such code was run.
+    /// Returns the lines of the example code that set `keys`, or `None` if no variant matches.
     pub fn code_lines_for(&self, keys: &[&Key]) -> Option<Vec<String>> {
-        // No snippet has a lock without expiry, but the same code can take one.
+        // No variant uses a lock without an expiry, but the same code supports one.
         let finite =
             Params { lease: self.lease.finite().unwrap_or(self.profile().finite_lease()), ..*self };
-        let (library, program, usage) = finite.matching_variant()?;
+        let (library, example, variant) = finite.matching_variant()?;
         let fields = || keys.iter().filter_map(|key| library.field(key, self));
         let has_field = |line: &str| {
-            let is_marked = |mark: &&str| line.contains(mark);
+            let has_marker = |marker: &&str| line.contains(marker);
             !line.starts_with(['/', '#'])
                 && fields().any(|it| {
-                    line.contains(&placeholder(it.key)) || it.line_markers.iter().any(is_marked)
+                    line.contains(&placeholder(it.key)) || it.line_markers.iter().any(has_marker)
                 })
         };
-        let [template, code] = [program.template, &library.render_example(program, self)]
-            .map(|it| extract_regions(it, usage.name));
+        let [template, code] = [example.template, &library.render_example(example, self)]
+            .map(|it| extract_regions(it, variant.name));
         let lines = template.lines().zip(code.lines()).filter(|(line, _)| has_field(line.trim()));
         Some(lines.map(|(_, line)| line.trim().into()).collect())
     }
@@ -75,30 +77,31 @@ impl Params {
         &self,
     ) -> Option<(&'static LibrarySpec, &'static ExampleClient, &'static Variant)> {
         let library = self.library()?;
-        let program =
+        let example =
             library.example_client().filter(|_| self.latency + self.jitter <= MAX_LATENCY)?;
-        let usage = program.variants.iter().find(|usage| {
-            let (tried, template) = (
-                library.id.params_with(usage.query),
-                extract_regions(program.template, usage.name),
+        let variant = example.variants.iter().find(|variant| {
+            let (tested, template) = (
+                library.id.params_with(variant.query),
+                extract_regions(example.template, variant.name),
             );
-            CLIENT_CODE_KEYS.iter().all(|key| library.is_equivalent(key, &template, self, &tried))
+            CLIENT_CODE_KEYS.iter().all(|key| library.is_equivalent(key, &template, self, &tested))
         })?;
-        Some((library, program, usage))
+        Some((library, example, variant))
     }
 
-    /// What the clients of this run do, though no setting of their library makes them do it.
+    /// Returns the keys that differ from the library's defaults but have no library setting, so
+    /// that the application must implement them itself.
     pub fn application_level_keys(&self) -> impl Iterator<Item = &'static Key> {
-        let usual = self.library().map(|it| (it, it.id.default_params()));
+        let defaults = self.library().map(|it| (it, it.id.default_params()));
         CLIENT_CODE_KEYS.iter().copied().filter(move |key| {
-            usual.is_some_and(|(library, usual)| {
+            defaults.is_some_and(|(library, defaults)| {
                 *key != &schema::WORKLOAD
                     && library.field(key, self).is_none()
                     && !library.is_equivalent(
                         key,
                         "",
                         self,
-                        &Params { workload: self.workload, ..usual },
+                        &Params { workload: self.workload, ..defaults },
                     )
             })
         })
@@ -106,14 +109,15 @@ impl Params {
 }
 
 impl LibrarySpec {
-    /// The whole text of its program, with the values of a run.
-    pub fn render_example(&self, program: &ExampleClient, params: &Params) -> String {
-        self.fields.iter().fold(program.template.into(), |text, field| {
+    /// Returns the full source of an example client, with the values of `params` filled in.
+    pub fn render_example(&self, example: &ExampleClient, params: &Params) -> String {
+        self.fields.iter().fold(example.template.into(), |text, field| {
             text.replace(&placeholder(field.key), &field.expression(params))
         })
     }
 
-    /// Whether two runs are the same in a key, except for a number that the template takes.
+    /// Returns whether two runs agree on `key`, ignoring a number that the template has a
+    /// placeholder for.
     fn is_equivalent(&self, key: &Key, template: &str, one: &Params, other: &Params) -> bool {
         let is_same = |value: &dyn Fn(&Params) -> String| value(one) == value(other);
         match self.field(key, one) {
@@ -136,14 +140,14 @@ fn placeholder(key: &Key) -> String {
     format!("__{}__", key.name.replace('-', "").to_ascii_uppercase())
 }
 
-/// The regions of a program that have a name, without their common indent.
+/// Returns the regions named `name`, joined and with their common indentation removed.
 fn extract_regions(text: &str, name: &str) -> String {
     let (mut lines, mut is_inside) = (Vec::new(), false);
     for line in text.lines() {
         let comment = line.trim_start().strip_prefix(['#', '/']).unwrap_or_default();
         match comment.trim_start_matches(['/', ' ']) {
             "endregion" => is_inside = false,
-            words => match words.strip_prefix("region: ") {
+            other => match other.strip_prefix("region: ") {
                 Some(names) => is_inside = names.split(' ').any(|it| it == name),
                 None => lines.extend(is_inside.then_some(line)),
             },
@@ -160,7 +164,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_regions_with_a_name_are_joined_without_their_marks_and_their_indent() {
+    fn named_regions_are_joined_without_markers_or_indent() {
         let text = "a\n  // region: one two\n  b\n\n  // endregion\nc\n  # region: two\n    d\n# endregion";
         assert_eq!(extract_regions(text, "one"), "b");
         assert_eq!(extract_regions(text, "two"), "b\n\n  d");

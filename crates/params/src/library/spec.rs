@@ -1,4 +1,4 @@
-//! What an entry says about a library.
+//! The types that describe a client library in the catalog.
 
 use locksim_model::{ServiceKind, Setup};
 
@@ -8,22 +8,22 @@ use crate::library_id::LibraryId;
 use crate::params::Params;
 use crate::schema::Key;
 
-/// A library that takes locks.
+/// The description of a lock client library.
 #[derive(Debug)]
 pub struct LibrarySpec {
-    /// What a link calls it.
+    /// The library's identifier in URLs.
     pub id: LibraryId,
-    /// Its name on the page.
+    /// The display name.
     pub name: &'static str,
-    /// Other names that users may search for, such as frameworks that are built on it.
+    /// Other names that users may search for, such as frameworks that are built on the library.
     pub aliases: &'static [&'static str],
-    /// The version that the entry describes, and that its program pins.
+    /// The version that this spec describes and that the example client pins.
     pub version: &'static str,
-    /// The address of its source code.
+    /// The URL of the library's source code.
     pub source_url: &'static str,
-    /// What a reader should know about it, and what the model leaves out.
+    /// A summary for users of how the library behaves and what the model omits.
     pub behavior: &'static str,
-    /// The service that it talks to.
+    /// The lock service that the library uses.
     pub service: ServiceKind,
     /// The URL keys whose default differs with this library, and their values as written in a URL.
     /// Published URLs rely on them, because they omit default values.
@@ -33,20 +33,21 @@ pub struct LibrarySpec {
     pub(super) configure: fn(&Params, &mut Setup),
     /// Returns the validation rules for the library's settings, in the order that it checks them.
     pub(super) rules: fn(&Params) -> Vec<Rule>,
-    /// How its settings are labeled, printed and entered.
+    /// The library's settings, and how they are labeled, printed and parsed.
     pub fields: &'static [Field],
-    /// Whether it changes settings that break a rule, and does not refuse them.
+    /// Whether the library adjusts settings that violate its rules instead of rejecting them.
     pub adjusts_invalid_settings: bool,
     /// Whether the lock holder is itself the storage, so that nothing downstream can check its writes.
     pub manages_storage: bool,
-    /// What it logs or throws when something goes wrong.
+    /// The messages that the library logs or throws on failure.
     pub messages: &'static [LogMessage],
-    /// What helps, in the order of its documentation. The check tries renewal and a longer lease in
-    /// this order, and its advice for the first problem is run for real.
+    /// The remedies, in the order of the library's documentation. The checker tries renewal and a
+    /// longer lease in this order, and the harness verifies its advice for the first problem
+    /// against the real library.
     pub remedies: &'static [Remedy],
     /// A remedy for outages that the model cannot simulate.
     pub outage_remedy: Option<ManualRemedy>,
-    /// What the check adds to its answer.
+    /// Library-specific notes that the checker adds to its report.
     pub notes: &'static [Note],
 }
 
@@ -61,20 +62,22 @@ impl Eq for LibrarySpec {}
 /// One setting of a library.
 #[derive(Debug)]
 pub struct Field {
-    /// What the library calls it.
+    /// The library's name for the setting.
     pub name: &'static str,
-    /// The key of a link that it sets. In the program, `__LEASE__` stands for the field of `lease`.
+    /// The URL key that the setting maps to. In the example client, the placeholder `__LEASE__` is
+    /// replaced by the value of the field for `lease`.
     pub key: &'static Key,
-    /// How the library writes it.
+    /// The unit or format in which the library expects the value.
     pub unit: Unit,
-    /// In which runs the library uses it.
+    /// The runs in which the library uses the setting.
     pub condition: FieldCondition,
-    /// Text by which its lines in the program are found, if they have no placeholder.
+    /// Substrings that identify the setting's lines in the example client if they have no
+    /// placeholder.
     pub line_markers: &'static [&'static str],
 }
 
 impl Field {
-    /// A setting that the library uses whenever its key matters.
+    /// Creates a setting that the library uses whenever its key is relevant.
     pub(super) const fn new(name: &'static str, key: &'static Key, unit: Unit) -> Field {
         Field { name, key, unit, condition: FieldCondition::Always, line_markers: &[] }
     }
@@ -88,90 +91,91 @@ impl Field {
     }
 }
 
-/// In which runs a setting counts.
+/// The condition under which a library uses a setting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FieldCondition {
-    /// In all of them.
+    /// In every run.
     Always,
-    /// If holders renew their lease.
+    /// Only if holders renew their lease.
     Renewing,
-    /// If they do not.
+    /// Only if holders do not renew their lease.
     NotRenewing,
-    /// If the holder is a leader.
+    /// Only for the leader workload.
     Leader,
-    /// If it is not.
+    /// For every workload except the leader.
     NotLeader,
 }
 
-/// How a library writes a value.
+/// The unit or format of a library setting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Unit {
     /// A number of seconds.
     Seconds,
     /// A whole number of seconds.
     WholeSeconds,
-    /// A number of seconds, which is a `time.Duration` of Go in code.
+    /// A number of seconds, written as a Go `time.Duration` in code.
     GoSeconds,
     /// A whole number of milliseconds.
     Millis,
     /// A whole number of minutes.
     Minutes,
-    /// A duration of ISO 8601, such as `PT2H`.
+    /// An ISO 8601 duration, such as `PT2H`.
     Iso8601,
-    /// A number of tries.
+    /// A number of attempts.
     Tries,
-    /// A number of tries, without the first one.
+    /// A number of retries, which excludes the first attempt.
     Retries,
-    /// One of some values: each as a link writes it, and as the library does. The first one also
-    /// stands for all values that are not listed.
+    /// One of several values, each a pair of the URL keyword and the library's term. The first pair
+    /// is also the fallback for unlisted values.
     Choice(&'static [(&'static str, &'static str)]),
 }
 
-/// Something that a library logs or throws. A recorded run has to show it.
+/// A message that a library logs or throws. It must appear in a recorded run.
 #[derive(Debug)]
 pub struct LogMessage {
-    /// Its words, without the parts that vary.
+    /// The message text, without its variable parts.
     pub text: &'static str,
-    /// Its entry on the page of symptoms.
+    /// The matching entry on the symptoms page.
     pub symptom: SymptomId,
 }
 
 keyword_enum! {
-    /// Something that people see when their lock fails. Its word is its anchor on the page of symptoms.
+    /// A symptom that users see when their lock fails. Its keyword is its anchor on the symptoms
+    /// page.
     SymptomId {
-        /// A leader on Kubernetes gives up.
+        /// A Kubernetes leader steps down.
         LeaderElectionLost = "leader-election-lost",
         /// Patroni demotes a primary.
         PrimaryDemoted = "primary-demoted",
-        /// A waiter runs out of tries.
+        /// A waiter exhausts its attempts.
         WaiterGivesUp = "waiter-gives-up",
-        /// Two instances do the same job.
+        /// Two instances run the same job.
         JobRanTwice = "job-ran-twice",
-        /// The release finds the lock gone.
+        /// A release fails because the client no longer owns the lock.
         LockNotOwned = "lock-not-owned",
         /// Clients share a pooled connection.
         PgBouncer = "pgbouncer",
-        /// A dead client keeps a job from running.
+        /// A crashed client's lock prevents a job from running.
         JobStopped = "job-stopped",
-        /// A client that hangs keeps the lock.
+        /// A hung client holds the lock indefinitely.
         Stuck = "stuck",
-        /// A renewal does not get through.
+        /// A renewal fails.
         RenewalFailed = "renewal-failed",
-        /// A session ends during a freeze.
+        /// A session expires during a process pause.
         SessionExpired = "session-expired",
         /// The service loses a lock.
         TwoHolders = "two-holders",
-        /// A client frees the lock of another.
+        /// A client releases another client's lock.
         ForeignRelease = "foreign-release",
     }
 }
 
-/// What a reader of the check has to know about a library, beyond the numbers of the model.
+/// Library-specific information that the checker shows in addition to the model's results.
 #[derive(Debug)]
 pub struct Note {
-    /// Where the answer has it.
+    /// The part of the report in which the note appears.
     pub topic: NoteTopic,
-    /// One or two sentences.
+    /// The text of the note, usually one or two sentences.
     pub text: &'static str,
 }
 
@@ -179,38 +183,39 @@ impl Note {
     /// The warning for a library that never notifies the application when its lock is lost.
     pub(super) const LOCK_LOSS_UNREPORTED: Note = Note {
         topic: NoteTopic::Partition,
-        text: "This needs your own timer that stops the leader. The library does not tell it that \
-            its lock is lost.",
+        text: "This requires your own timer to stop the leader, because the library does not \
+            report that the lock was lost.",
     };
 }
 
-/// A place in the answer of the check.
+/// The part of the checker's report to which a note is attached.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum NoteTopic {
-    /// Beside the change of this key.
+    /// The recommendation to change this key.
     Change(&'static Key),
-    /// Beside the limit for outages.
+    /// The outage tolerance.
     Outage,
-    /// Beside the duration of a split brain after a network partition.
+    /// The duration of a split brain after a network partition.
     Partition,
-    /// At the field of the wait, in a few words.
+    /// The hint for the failover time field, which must be only a few words.
     FailoverField,
-    /// Beside the wait after a crash.
+    /// The failover time.
     Failover,
-    /// Beside the limit for late timers.
+    /// The tolerance for scheduler skew.
     Skew,
-    /// How to free a lock that a dead client has left.
+    /// The instructions for releasing a crashed client's lock manually.
     ManualUnlock,
-    /// What no setting of the model rules out.
+    /// The risks that no modeled setting eliminates.
     ResidualRisk,
 }
 
-/// A change that solves a problem. The harness runs both.
+/// A settings change that fixes a problem. The harness runs the problem with and without the
+/// change.
 #[derive(Debug)]
 pub struct Remedy {
-    /// What to do, in the library's words.
+    /// The action to take, in the library's terms.
     pub name: &'static str,
-    /// Keys of a link with short lengths, in which something goes wrong.
+    /// A query string that reproduces the problem, with durations short enough for the harness.
     pub problem_query: &'static str,
     /// The keys that fix the problem, with their values as written in a URL.
     pub change: &'static [(&'static Key, &'static str)],
@@ -233,20 +238,22 @@ pub struct ManualRemedy {
     pub explanation: &'static str,
 }
 
-/// A small real program. The page prints parts of it, and the harness runs it.
+/// A small client that uses the real library. The page shows excerpts of it, and the harness runs
+/// it.
 #[derive(Debug)]
 pub struct ExampleClient {
-    /// How it is built and run.
+    /// The language, which determines how the client is built and run.
     pub language: Language,
-    /// The name of the file that has the printed parts and the placeholders.
+    /// The name of the file that contains the excerpts and the placeholders.
     pub file: &'static str,
-    /// That file. A printed part is between the comments `region: NAME …` and `endregion`.
+    /// The contents of `file`. Each excerpt is enclosed in the comments `region: NAME …` and
+    /// `endregion`.
     pub template: &'static str,
-    /// The combinations of settings with which it is run. The page prints code only for these.
+    /// The combinations of settings that the harness runs. The page shows code only for these.
     pub variants: &'static [Variant],
 }
 
-/// The language of a program.
+/// The language of an example client.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Language {
     /// `main.go`, with `go.mod`.
@@ -262,10 +269,11 @@ pub enum Language {
 /// One way to use a library.
 #[derive(Debug)]
 pub struct Variant {
-    /// The name of its regions in the program. The harness selects it by that name too.
+    /// The name of the variant's regions in the example client. The harness also selects the
+    /// variant by this name.
     pub name: &'static str,
-    /// What the page of real runs calls it.
+    /// The variant's title on the conformance page.
     pub title: &'static str,
-    /// Its settings as keys of a link, with the short lengths that the harness tries.
+    /// The variant's settings as a query string, with durations short enough for the harness.
     pub query: &'static str,
 }

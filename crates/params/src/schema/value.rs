@@ -1,4 +1,4 @@
-//! The kinds of values in a link: words, switches, numbers, lists.
+//! The values of URL keys: keywords, switches, numbers, durations and lists.
 
 use std::ops::RangeInclusive;
 
@@ -15,137 +15,138 @@ use crate::quiz::{Quiz, QuizSubject};
 use crate::start_times::StartTimes;
 use crate::{Keyword, faults, ranges};
 
-/// The value of a key, once it is read.
+/// The parsed value of a URL key.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-#[expect(clippy::large_enum_variant, reason = "a value is looked at and forgotten")]
+#[expect(clippy::large_enum_variant, reason = "values are short-lived")]
 pub enum Value {
-    /// One of the words of a [`Kind::Choice`].
+    /// A keyword, such as one of the alternatives of a [`ValueKind::Choice`].
     Keyword(&'static str),
-    /// A length of time.
+    /// A duration.
     Duration(Duration),
-    /// A whole number.
+    /// An integer.
     Number(u32),
     /// On or off.
     Switch(bool),
-    /// Some faults.
+    /// A list of faults.
     Faults(FaultList),
-    /// When clients ask for the lock.
+    /// The times at which the clients request the lock.
     Starts(StartTimes),
-    /// Some controls.
+    /// The controls of an embedded figure.
     Controls(Controls),
-    /// A question, or none.
+    /// A quiz, or `None` for the keyword `none`.
     Quiz(Option<Quiz>),
-    /// What is asked about many runs, if anything is.
+    /// An analysis request, or `None` for the keyword `none`.
     Analysis(Option<AnalysisRequest>),
 }
 
 impl Value {
-    /// The word, if it is one.
+    /// Returns the keyword if this is a [`Value::Keyword`].
     pub fn keyword(self) -> Option<&'static str> {
-        if let Value::Keyword(word) = self { Some(word) } else { None }
+        if let Value::Keyword(keyword) = self { Some(keyword) } else { None }
     }
 
-    /// The length, if it is one.
+    /// Returns the duration if this is a [`Value::Duration`].
     pub fn duration(self) -> Option<Duration> {
-        if let Value::Duration(length) = self { Some(length) } else { None }
+        if let Value::Duration(duration) = self { Some(duration) } else { None }
     }
 
-    /// The number, if it is one.
+    /// Returns the number if this is a [`Value::Number`].
     pub fn number(self) -> Option<u32> {
         if let Value::Number(number) = self { Some(number) } else { None }
     }
 
-    /// The faults, if it is a list of them.
+    /// Returns the faults if this is a [`Value::Faults`].
     pub fn faults(self) -> Option<FaultList> {
         if let Value::Faults(faults) = self { Some(faults) } else { None }
     }
 
-    /// When clients ask, if it says so.
+    /// Returns the start times if this is a [`Value::Starts`].
     pub fn starts(self) -> Option<StartTimes> {
         if let Value::Starts(starts) = self { Some(starts) } else { None }
     }
 
-    /// The controls, if it is a list of them.
+    /// Returns the controls if this is a [`Value::Controls`].
     pub fn controls(self) -> Option<Controls> {
         if let Value::Controls(controls) = self { Some(controls) } else { None }
     }
 
-    /// The question, if it is one or none.
+    /// Returns the optional quiz if this is a [`Value::Quiz`].
     pub fn quiz(self) -> Option<Option<Quiz>> {
         if let Value::Quiz(quiz) = self { Some(quiz) } else { None }
     }
 
-    /// What is asked about many runs, if it is that or nothing.
+    /// Returns the optional request if this is a [`Value::Analysis`].
     pub fn analysis(self) -> Option<Option<AnalysisRequest>> {
-        if let Value::Analysis(ask) = self { Some(ask) } else { None }
+        if let Value::Analysis(request) = self { Some(request) } else { None }
     }
 
-    /// Whether it is on, if it is a switch.
+    /// Returns whether the switch is on if this is a [`Value::Switch`].
     pub(crate) fn switch(self) -> Option<bool> {
         if let Value::Switch(on) = self { Some(on) } else { None }
     }
 }
 
-/// The values that a key can have.
+/// The type and range of the values that a key accepts.
 #[derive(Clone, Debug)]
 pub enum ValueKind {
-    /// One of several words.
+    /// One of several keywords.
     Choice(&'static [&'static str]),
-    /// A length of time, written in seconds or with a unit.
+    /// A duration, written in seconds or with a unit.
     Seconds(RangeInclusive<Duration>),
-    /// The same, or this word.
+    /// A duration as in [`ValueKind::Seconds`], or the given keyword.
     SecondsOr(RangeInclusive<Duration>, &'static str),
-    /// A length of time, written in milliseconds.
+    /// A duration, written in milliseconds.
     Millis(RangeInclusive<Duration>),
-    /// A whole number.
+    /// An integer.
     Integer(RangeInclusive<u32>),
-    /// The same, or this word.
+    /// An integer, or the given keyword.
     IntegerOr(RangeInclusive<u32>, &'static str),
-    /// `on` or `off`; `1`, `true`, `0` and `false` are understood too.
+    /// `on` or `off`. `1`, `true`, `0` and `false` are also accepted.
     Switch,
     /// A list of faults.
     Faults,
-    /// When each client asks for the lock, from A on. Clients that are left out have their default
-    /// time.
+    /// The time at which each client requests the lock, starting with A. Omitted clients keep their
+    /// default time.
     Starts,
     /// A list of controls.
     Controls,
-    /// A question about a run. After `~`, a link can name the moment that it is about.
+    /// A quiz subject, optionally followed by `~` and the time that the question refers to.
     Quiz,
-    /// A question about many runs, and its details.
+    /// An analysis kind, optionally followed by a colon and its options.
     Analysis,
 }
 
 impl ValueKind {
-    /// Reads what a reader has typed. Many write a comma for the decimal point.
+    /// Parses text that a user typed into a form field. A decimal comma is accepted.
     ///
     /// # Errors
     ///
-    /// Names the text, and what is allowed.
+    /// Returns a message if the text is invalid, or if its comma could be a thousands separator.
     pub fn parse_user_input(&self, text: &str) -> Result<Value, String> {
         let text = text.trim();
         let decimal = text.replace(',', ".");
         let value = self
             .parse(&decimal)
-            .ok_or_else(|| format!("“{text}” is not possible. It can be {}.", self.range_text()))?;
+            .ok_or_else(|| format!("“{text}” is not valid. Expected {}.", self.range_text()))?;
         match text.split_once(',') {
             Some((whole, rest)) if rest.len() == 3 && !whole.trim_start_matches('0').is_empty() => {
-                Err(format!("“{text}” is ambiguous. Write {} or {whole}{rest}.", self.print(value)))
+                Err(format!("“{text}” is ambiguous. Enter {} or {whole}{rest}.", self.print(value)))
             }
             Some(_) | None => Ok(value),
         }
     }
 
-    /// Reads a value; nothing, if it is not of this kind.
+    /// Parses a value as written in a URL. Returns `None` if it is malformed or out of range.
     pub fn parse(&self, text: &str) -> Option<Value> {
         match self {
-            ValueKind::Choice(words) => {
-                words.iter().find(|word| **word == text).map(|word| Value::Keyword(word))
-            }
-            ValueKind::SecondsOr(_, word) | ValueKind::IntegerOr(_, word)
-                if Scope::Value.canonical(text) == *word =>
+            ValueKind::Choice(keywords) => keywords
+                .iter()
+                .find(|keyword| **keyword == text)
+                .map(|keyword| Value::Keyword(keyword)),
+            ValueKind::SecondsOr(_, keyword) | ValueKind::IntegerOr(_, keyword)
+                if Scope::Value.canonical(text) == *keyword =>
             {
-                Some(Value::Keyword(word))
+                Some(Value::Keyword(keyword))
             }
             ValueKind::Seconds(range) | ValueKind::SecondsOr(range, _) => {
                 parse_duration(text).filter(|it| range.contains(it)).map(Value::Duration)
@@ -160,60 +161,64 @@ impl ValueKind {
             }
             ValueKind::Switch => parse_switch(text).map(Value::Switch),
             ValueKind::Faults => {
-                let (list, wrong) = faults::parse(text);
-                wrong.is_empty().then_some(Value::Faults(list))
+                let (list, invalid) = faults::parse(text);
+                invalid.is_empty().then_some(Value::Faults(list))
             }
             ValueKind::Starts => parse_starts(text).map(Value::Starts),
             ValueKind::Controls => {
-                let (controls, wrong) = Controls::parse(text);
-                wrong.is_empty().then_some(Value::Controls(controls))
+                let (controls, invalid) = Controls::parse(text);
+                invalid.is_empty().then_some(Value::Controls(controls))
             }
             ValueKind::Quiz => parse_quiz(text).map(Value::Quiz),
             ValueKind::Analysis if text == NONE_KEYWORD => Some(Value::Analysis(None)),
             ValueKind::Analysis => {
-                AnalysisRequest::parse(text).map(|ask| Value::Analysis(Some(ask)))
+                AnalysisRequest::parse(text).map(|request| Value::Analysis(Some(request)))
             }
         }
     }
 
-    /// Writes a value in the way [`Kind::parse`] reads it.
+    /// Prints a value in the format that [`ValueKind::parse`] accepts.
     pub fn print(&self, value: Value) -> String {
         match (self, value) {
-            (ValueKind::Millis(_), Value::Duration(length)) => print_millis(length),
-            (_, Value::Duration(length)) => print_duration(length),
-            (_, Value::Keyword(word)) => word.into(),
+            (ValueKind::Millis(_), Value::Duration(duration)) => print_millis(duration),
+            (_, Value::Duration(duration)) => print_duration(duration),
+            (_, Value::Keyword(keyword)) => keyword.into(),
             (_, Value::Number(number)) => number.to_string(),
             (_, Value::Switch(on)) => if on { "on" } else { "off" }.into(),
             (_, Value::Faults(list)) => faults::print(&list),
             (_, Value::Starts(starts)) => print_starts(&starts),
             (_, Value::Controls(controls)) => controls.print(),
             (_, Value::Quiz(quiz)) => print_quiz(quiz),
-            (_, Value::Analysis(ask)) => ask.map_or(NONE_KEYWORD.into(), |ask| ask.text()),
+            (_, Value::Analysis(request)) => {
+                request.map_or(NONE_KEYWORD.into(), |request| request.text())
+            }
         }
     }
 
-    /// A value as a field shows it. A length in minutes has its units in the field.
+    /// Formats a value for a form field. Durations of [`MINUTES_THRESHOLD`] or more include their
+    /// units.
     pub fn display_text(&self, value: Value) -> String {
         match (self, value) {
-            (ValueKind::Seconds(_) | ValueKind::SecondsOr(..), Value::Duration(length))
-                if length >= MINUTES_THRESHOLD =>
+            (ValueKind::Seconds(_) | ValueKind::SecondsOr(..), Value::Duration(duration))
+                if duration >= MINUTES_THRESHOLD =>
             {
-                humanize_duration(length)
+                humanize_duration(duration)
             }
             _ => self.print(value),
         }
     }
 
-    /// The unit after the field, with a space. Empty if the value brings its own.
+    /// Returns the unit to show after a form field, with a leading space. It is empty if the value
+    /// has no unit or already includes one.
     pub fn unit_suffix(&self, value: Value) -> &'static str {
         match (self, value.duration()) {
             (ValueKind::Millis(_), _) => " ms",
-            (_, Some(length)) if length < MINUTES_THRESHOLD => " s",
+            (_, Some(duration)) if duration < MINUTES_THRESHOLD => " s",
             (_, Some(_) | None) => "",
         }
     }
 
-    /// Writes a value with shorter words, which [`Kind::parse`] reads too.
+    /// Prints a value with abbreviated keywords, which [`ValueKind::parse`] also accepts.
     pub(crate) fn print_abbreviated(&self, value: Value) -> String {
         match value {
             Value::Faults(list) => faults::print_abbreviated(&list),
@@ -221,9 +226,9 @@ impl ValueKind {
         }
     }
 
-    /// The least and the greatest value, as a link writes them. `None` if the kind has no range.
+    /// Returns the minimum and maximum as written in a URL, or `None` if this kind has no range.
     pub fn min_max_text(&self) -> Option<(String, String)> {
-        let ends = match self {
+        let bounds = match self {
             ValueKind::Seconds(range)
             | ValueKind::SecondsOr(range, _)
             | ValueKind::Millis(range) => {
@@ -240,42 +245,43 @@ impl ValueKind {
             | ValueKind::Quiz
             | ValueKind::Analysis => return None,
         };
-        Some((self.print(ends.0), self.print(ends.1)))
+        Some((self.print(bounds.0), self.print(bounds.1)))
     }
 
-    /// The range in words, such as "0.5 to 48h"; empty if the kind has none.
+    /// Returns the range as text, such as "0.5 to 48h", or an empty string if this kind has no
+    /// range.
     pub fn range_text(&self) -> String {
-        self.min_max_text().map(|(least, most)| format!("{least} to {most}")).unwrap_or_default()
+        self.min_max_text().map(|(min, max)| format!("{min} to {max}")).unwrap_or_default()
     }
 
-    /// What is allowed, in words that follow "it takes".
+    /// Describes the allowed values, as a phrase that can follow "Expected".
     pub fn describe_allowed(&self) -> String {
         match self {
-            ValueKind::Choice(words) => match words {
-                [most @ .., last] if !most.is_empty() => format!("{} or {last}", most.join(", ")),
-                _ => words.concat(),
+            ValueKind::Choice(keywords) => match keywords {
+                [rest @ .., last] if !rest.is_empty() => format!("{} or {last}", rest.join(", ")),
+                _ => keywords.concat(),
             },
-            ValueKind::Seconds(_) => format!("{}, in seconds or with ms, s, m or h", self.range_text()),
-            ValueKind::IntegerOr(_, word) => format!("{word}, or a whole number from {}", self.range_text()),
-            ValueKind::SecondsOr(range, word) => format!("{word}, or {}", ValueKind::Seconds(range.clone()).describe_allowed()),
+            ValueKind::Seconds(_) => format!("{} (in seconds, or with the unit ms, s, m or h)", self.range_text()),
+            ValueKind::IntegerOr(_, keyword) => format!("{keyword}, or an integer from {}", self.range_text()),
+            ValueKind::SecondsOr(range, keyword) => format!("{keyword}, or {}", ValueKind::Seconds(range.clone()).describe_allowed()),
             ValueKind::Millis(_) => format!("{} milliseconds", self.range_text()),
-            ValueKind::Integer(_) => format!("a whole number from {}", self.range_text()),
+            ValueKind::Integer(_) => format!("an integer from {}", self.range_text()),
             ValueKind::Switch => "on or off".into(),
             ValueKind::Faults => faults::describe_allowed(),
-            ValueKind::Starts => "up to five moments with commas between, from 0 to 48h".into(),
+            ValueKind::Starts => "up to five comma-separated times from 0 to 48h".into(),
             ValueKind::Controls => {
-                "none, or names of controls with commas between, such as service:locked,pause,player".into()
+                "none, or a comma-separated list of controls, such as service:locked,pause,steps".into()
             }
             ValueKind::Analysis => {
-                "none, search or lease, with details after a colon, up to 136 small letters, figures and .~:_- in all".into()
+                "none, search or lease, with any options after a colon (at most 136 characters from a-z, 0-9 and .~:_-)".into()
             }
-            ValueKind::Quiz => "none, stored or holder, and at most a moment in seconds after ~".into(),
+            ValueKind::Quiz => "none, stored or holder, optionally followed by ~ and a time in seconds".into(),
         }
     }
 }
 
-fn print_millis(length: Duration) -> String {
-    (length * 1_000).to_string()
+fn print_millis(duration: Duration) -> String {
+    (duration * 1_000).to_string()
 }
 
 fn parse_starts(text: &str) -> Option<StartTimes> {
@@ -284,22 +290,23 @@ fn parse_starts(text: &str) -> Option<StartTimes> {
         return Some(starts);
     }
     let mut clients = ClientId::first(ClientId::MAX);
-    for moment in text.split(',') {
-        let start = parse_duration(moment).filter(|start| ranges::START.contains(start))?;
+    for entry in text.split(',') {
+        let start = parse_duration(entry).filter(|start| ranges::START.contains(start))?;
         starts = starts.with(clients.next()?, start);
     }
     Some(starts)
 }
 
-/// Writes the moments up to the last one that differs from its default.
+/// Prints the start times up to the last one that differs from its default.
 fn print_starts(starts: &StartTimes) -> String {
-    let usual = StartTimes::default();
-    let differs = starts.iter().zip(usual.iter()).rposition(|(start, usual)| start != usual);
-    let told = starts.iter().take(differs.map_or(0, |last| last + 1));
-    told.copied().map(print_duration).collect::<Vec<String>>().join(",")
+    let defaults = StartTimes::default();
+    let last_changed =
+        starts.iter().zip(defaults.iter()).rposition(|(start, default)| start != default);
+    let printed = starts.iter().take(last_changed.map_or(0, |last| last + 1));
+    printed.copied().map(print_duration).collect::<Vec<String>>().join(",")
 }
 
-/// The word for no question.
+/// The keyword for no quiz or no analysis.
 const NONE_KEYWORD: &str = "none";
 
 fn parse_quiz(text: &str) -> Option<Option<Quiz>> {
@@ -335,26 +342,26 @@ mod tests {
     use crate::durations::{MICROS_PER_SECOND, parse_decimal, parse_duration};
 
     #[test]
-    fn a_length_can_have_several_units_from_large_to_small() {
+    fn duration_accepts_multiple_units_in_descending_order() {
         for (text, seconds) in [("1d", 86_400), ("1h30m", 5_400), ("20\u{a0}min 1\u{a0}s", 1_201)] {
             assert_eq!(parse_duration(text), Some(Duration::from_secs(seconds)), "{text}");
         }
-        for nonsense in ["h", "1h30", "1s1h", "1s1s", "1w", "1e3s", "999999999999d"] {
-            assert_eq!(parse_duration(nonsense), None, "{nonsense}");
+        for invalid in ["h", "1h30", "1s1h", "1s1s", "1w", "1e3s", "999999999999d"] {
+            assert_eq!(parse_duration(invalid), None, "{invalid}");
         }
     }
 
     #[test]
-    fn decimals_are_read_exactly_and_nonsense_is_not() {
-        let read = |text| parse_decimal(text, MICROS_PER_SECOND);
-        assert_eq!(read("0.1"), Some(100_000));
-        assert_eq!(read(".5"), Some(500_000));
-        assert_eq!(read("5."), Some(5_000_000));
-        assert_eq!(read("0.00000099"), Some(0));
-        for nonsense in
+    fn parses_decimals_exactly_and_rejects_malformed_input() {
+        let parse = |text| parse_decimal(text, MICROS_PER_SECOND);
+        assert_eq!(parse("0.1"), Some(100_000));
+        assert_eq!(parse(".5"), Some(500_000));
+        assert_eq!(parse("5."), Some(5_000_000));
+        assert_eq!(parse("0.00000099"), Some(0));
+        for invalid in
             ["", ".", "-1", "+1", "1e3", "1,5", "0x10", "٣", " 1", "99999999999999999999"]
         {
-            assert_eq!(read(nonsense), None, "{nonsense}");
+            assert_eq!(parse(invalid), None, "{invalid}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The old spellings of keys and values mean the same as the current ones.
+//! The old spellings of keys and values are equivalent to the current ones.
 
 use locksim_params::alias::{ALIASES, Scope};
 use locksim_params::search::parse_kinds;
@@ -45,7 +45,7 @@ fn key_given_in_both_spellings_is_reported_as_duplicate() {
 }
 
 #[test]
-fn every_key_alias_replaces_a_key_and_hides_none() {
+fn key_aliases_map_to_existing_keys_and_shadow_none() {
     let is_key = |name| KEYS.iter().any(|key| key.name == name);
     for alias in ALIASES.iter().filter(|alias| alias.scope == Scope::Key) {
         assert!(is_key(alias.current) && !is_key(alias.old), "{alias:?}");

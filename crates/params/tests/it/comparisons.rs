@@ -1,4 +1,4 @@
-//! Comparing a run with another one: how links say it, and which other runs are offered.
+//! Comparisons of two runs: their URL format, and the comparison targets that the UI offers.
 
 use locksim_model::{
     ClientId, Duration, Event, EventKind, FaultList, ServiceKind, StorageCheckKind, Trace,
@@ -11,8 +11,8 @@ use locksim_params::{
 use locksim_test_support::{custom_setups, update_setups};
 use proptest::prelude::*;
 
-/// A query with another run to compare with, unless both runs are the same.
-fn beside(run: &Params, other: &Params) -> Query {
+/// Returns a query that compares `run` with `other`, or has no second run if they are equal.
+fn comparison(run: &Params, other: &Params) -> Query {
     let mut query = Query { params: *run, ..Query::default() };
     query.set_comparison(*other);
     query
@@ -22,76 +22,76 @@ fn any_setup() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
 
-/// The events of a run. If no lease of its service depends on a wall clock, it leaves out how such
-/// clocks are set.
-fn happenings(query: &Query) -> Vec<Event> {
+/// Returns the events of a run, without server clock adjustments if the service's leases do not
+/// depend on a wall clock.
+fn relevant_events(query: &Query) -> Vec<Event> {
     let setup = *query.params.resolve().setup();
     let mut events = Trace::of(setup).events;
-    let is_set = |kind| {
+    let is_clock_adjustment = |kind| {
         matches!(kind, EventKind::ServerClockJumped { .. } | EventKind::ServerClockSlewed { .. })
     };
     if !setup.profile().has_lock_values {
-        events.retain(|event| !is_set(event.kind));
+        events.retain(|event| !is_clock_adjustment(event.kind));
     }
     events
 }
 
-/// The notices about a link, and the link as it is printed again.
-fn read(link: &str) -> (Vec<String>, String) {
-    let (query, notices) = Query::parse(link);
+/// Returns the notices for a query string, and the query printed again.
+fn round_trip(url: &str) -> (Vec<String>, String) {
+    let (query, notices) = Query::parse(url);
     (notices.iter().map(Notice::to_string).collect(), query.print())
 }
 
 proptest! {
     #[test]
-    fn every_pair_of_runs_has_a_link(run in any_setup(), other in any_setup()) {
-        let query = beside(&run, &other);
-        let link = query.print();
-        prop_assert!(link.len() <= MAX_PRINTED_LEN, "{}", link);
-        let (again, notices) = Query::parse(&link);
-        prop_assert_eq!(notices, Vec::new(), "{}", &link);
-        prop_assert_eq!(*again, query, "{}", &link);
-        prop_assert_eq!(again.print(), link);
+    fn every_pair_of_runs_round_trips(run in any_setup(), other in any_setup()) {
+        let query = comparison(&run, &other);
+        let url = query.print();
+        prop_assert!(url.len() <= MAX_PRINTED_LEN, "{}", url);
+        let (reparsed, notices) = Query::parse(&url);
+        prop_assert_eq!(notices, Vec::new(), "{}", &url);
+        prop_assert_eq!(*reparsed, query, "{}", &url);
+        prop_assert_eq!(reparsed.print(), url);
     }
 }
 
 proptest! {
-    // Some runs are long, so there are fewer cases.
+    // Use fewer cases because some runs take long to simulate.
     #![proptest_config(ProptestConfig::with_cases(48))]
 
     #[test]
-    fn a_link_keeps_every_difference_that_matters(run in any_setup(), other in any_setup()) {
-        let query = beside(&run, &other);
-        let found = query.compared_query().unwrap_or(query);
-        let wanted = Query { params: other, ..Query::default() };
-        prop_assert_eq!(happenings(&found), happenings(&wanted), "{}", query.print());
+    fn comparison_preserves_relevant_differences(run in any_setup(), other in any_setup()) {
+        let query = comparison(&run, &other);
+        let actual = query.compared_query().unwrap_or(query);
+        let expected = Query { params: other, ..Query::default() };
+        prop_assert_eq!(relevant_events(&actual), relevant_events(&expected), "{}", query.print());
     }
 
     #[test]
-    fn an_offer_is_another_run_and_two_that_are_swapped_twice_are_the_same(
+    fn target_preserves_first_run_and_double_swap_is_identity(
         run in any_setup(),
         before in any_setup(),
     ) {
         let query = Query { params: run, ..Query::default() };
         let service = ComparisonTarget::Service(alternative_service(run.service));
-        for against in [ComparisonTarget::StorageCheck, service, ComparisonTarget::Previous] {
-            let offered = against.apply(&query, Some(before));
-            // The run before the last change may be the same one.
-            if offered.compared_query().is_none() {
+        for target in [ComparisonTarget::StorageCheck, service, ComparisonTarget::Previous] {
+            let compared = target.apply(&query, Some(before));
+            // The previous run may equal the current one.
+            if compared.compared_query().is_none() {
                 continue;
             }
-            prop_assert_eq!(*offered.params.resolve().params(), run, "{:?}", against);
-            let swapped = locksim_params::swap_runs(&offered).expect("there are two");
-            prop_assert_eq!(*swapped.params.resolve().setup(), *offered.compared_query().expect("there are two").params.resolve().setup());
-            let back = locksim_params::swap_runs(&swapped).expect("there are two");
-            prop_assert_eq!(happenings(&back), happenings(&offered), "{:?}", against);
+            prop_assert_eq!(*compared.params.resolve().params(), run, "{:?}", target);
+            let swapped = locksim_params::swap_runs(&compared).expect("query has two runs");
+            prop_assert_eq!(*swapped.params.resolve().setup(), *compared.compared_query().expect("query has two runs").params.resolve().setup());
+            let back = locksim_params::swap_runs(&swapped).expect("query has two runs");
+            prop_assert_eq!(relevant_events(&back), relevant_events(&compared), "{:?}", target);
         }
     }
 }
 
 #[test]
-fn a_link_says_in_what_another_run_differs() {
-    for link in [
+fn compare_key_round_trips() {
+    for url in [
         "compare=storage:fencing",
         "compare=service:redis;storage:value",
         "storage=fencing&compare=storage:any",
@@ -102,88 +102,92 @@ fn a_link_says_in_what_another_run_differs() {
         "compare=clients:3;starts:0,1",
         "starts=0,1&compare=starts:",
     ] {
-        assert_eq!(read(link), (Vec::new(), link.into()));
+        assert_eq!(round_trip(url), (Vec::new(), url.into()));
     }
 }
 
 #[test]
-fn values_that_make_no_difference_are_left_out() {
-    for (link, left) in [
+fn equal_and_irrelevant_values_are_omitted() {
+    for (url, printed) in [
         ("compare=", ""),
         ("compare=service:etcd", ""),
         ("compare=storage:any;lease:5;pause:9", "compare=pause:9"),
         ("lease=6&compare=lease:6", "lease=6"),
-        // etcd has no ticks.
+        // `tick` does not apply to etcd.
         ("compare=tick:3", ""),
         ("compare=lease:6&lease=7", "lease=7&compare=lease:6"),
     ] {
-        assert_eq!(read(link), (Vec::new(), left.into()), "{link}");
+        assert_eq!(round_trip(url), (Vec::new(), printed.into()), "{url}");
     }
 }
 
 #[test]
-fn bad_entries_are_named_and_the_others_stand() {
-    let (said, left) = read("lease=7&compare=lease:1e9;colour:red;storage:fencing;t:5;nonsense");
-    assert_eq!(left, "lease=7&compare=storage:fencing");
+fn invalid_entries_are_reported_and_valid_entries_kept() {
+    let (messages, printed) =
+        round_trip("lease=7&compare=lease:1e9;color:red;storage:fencing;t:5;nonsense");
+    assert_eq!(printed, "lease=7&compare=storage:fencing");
     assert_eq!(
-        said,
+        messages,
         [
-            "In compare: lease=1e9 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h. 7 is used.",
-            "In compare: There is no key colour. It is left out.",
-            "In compare: There is no key t. It is left out.",
-            "In compare: There is no key nonsense. It is left out.",
+            "In compare: Invalid value for lease: 1e9. Expected none, or 0.5 to 48h (in seconds, or with the unit ms, s, m or h). Using 7.",
+            "In compare: Unknown key: color. Ignoring it.",
+            "In compare: Unknown key: t. Ignoring it.",
+            "In compare: Unknown key: nonsense. Ignoring it.",
         ]
     );
-    let (said, left) = read("compare=scenario:custom;faults:pause:A:1:8,melt:A:1,crash:C:2");
-    assert_eq!(left, "compare=scenario:custom;faults:pause:A:1:8");
-    assert_eq!(said.len(), 2, "{said:?}");
-    assert!(said[0].starts_with("In compare: Entry 2 of faults, melt:A:1, is not possible"));
-    assert!(said[1].starts_with("In compare: crash:C:2 in faults needs a client"));
-    let (said, left) = read("compare=lease:6&compare=lease:7;lease:8");
-    assert_eq!(left, "compare=lease:8");
+    let (messages, printed) =
+        round_trip("compare=scenario:custom;faults:pause:A:1:8,melt:A:1,crash:C:2");
+    assert_eq!(printed, "compare=scenario:custom;faults:pause:A:1:8");
+    assert_eq!(messages.len(), 2, "{messages:?}");
+    assert!(messages[0].starts_with("In compare: Invalid entry 2 in faults: melt:A:1."));
+    assert!(messages[1].starts_with("In compare: The fault crash:C:2 targets a client"));
+    let (messages, printed) = round_trip("compare=lease:6&compare=lease:7;lease:8");
+    assert_eq!(printed, "compare=lease:8");
     assert_eq!(
-        said,
+        messages,
         [
-            "compare is given more than once. The last one counts.",
-            "In compare: lease is given more than once. The last one counts.",
+            "Duplicate key: compare. Using the last value.",
+            "In compare: Duplicate key: lease. Using the last value.",
         ]
     );
 }
 
 #[test]
-fn another_run_that_is_not_possible_is_corrected_as_any_run_is() {
-    let (said, left) = read("compare=service:redlock;storage:fencing");
-    assert_eq!(left, "compare=service:redlock");
+fn second_run_is_validated_like_first() {
+    let (messages, printed) = round_trip("compare=service:redlock;storage:fencing");
+    assert_eq!(printed, "compare=service:redlock");
     assert_eq!(
-        said,
-        ["In compare: storage=fencing is not possible with service=redlock, which hands out no \
-          fencing token. The storage accepts every write."]
+        messages,
+        ["In compare: Cannot use storage=fencing with service=redlock, which issues no fencing \
+          tokens. Storage accepts every write."]
     );
-    let (said, left) = read("storage=fencing&compare=service:redis");
-    assert_eq!(left, "storage=fencing&compare=service:redis;storage:any");
-    assert_eq!(said.len(), 1, "{said:?}");
-    // A mistake in this run is named only once.
-    let (said, left) = read("service=redlock&storage=fencing&compare=service:etcd");
-    assert_eq!(left, "service=redlock&compare=service:etcd");
-    assert_eq!(said.len(), 1, "{said:?}");
+    let (messages, printed) = round_trip("storage=fencing&compare=service:redis");
+    assert_eq!(printed, "storage=fencing&compare=service:redis;storage:any");
+    assert_eq!(messages.len(), 1, "{messages:?}");
+    // An error in the first run is not reported again for the second.
+    let (messages, printed) = round_trip("service=redlock&storage=fencing&compare=service:etcd");
+    assert_eq!(printed, "service=redlock&compare=service:etcd");
+    assert_eq!(messages.len(), 1, "{messages:?}");
 }
 
 #[test]
-fn the_first_mistakes_in_a_comparison_are_named_and_the_rest_is_counted() {
-    let (said, left) = read(&["compare=", &"x:1;".repeat(100), "lease:6"].concat());
-    assert_eq!(left, "compare=lease:6");
-    assert_eq!(said.len(), 9, "{said:?}");
+fn reports_first_errors_in_comparison_and_counts_remainder() {
+    let (messages, printed) = round_trip(&["compare=", &"x:1;".repeat(100), "lease:6"].concat());
+    assert_eq!(printed, "compare=lease:6");
+    assert_eq!(messages.len(), 9, "{messages:?}");
 }
 
-/// The value of a key that takes the most letters. If that one is taken, the next longest.
+/// Returns the value of `key` with the longest text, or the next longest if `taken` already has it.
 fn long_value(key: &Key, taken: Option<Value>) -> Value {
     let step = if taken.is_some() { 2 } else { 1 };
-    let below = |length: &Duration| length.saturating_sub(Duration::from_micros(step));
+    let below = |duration: &Duration| duration.saturating_sub(Duration::from_micros(step));
     match &key.kind {
-        ValueKind::Choice(words) => {
+        ValueKind::Choice(keywords) => {
             let taken = taken.unwrap_or(key.default_value());
-            let free = words.iter().filter(|word| Value::Keyword(word) != taken);
-            Value::Keyword(free.max_by_key(|word| word.len()).expect("there are several words"))
+            let free = keywords.iter().filter(|keyword| Value::Keyword(keyword) != taken);
+            Value::Keyword(
+                free.max_by_key(|keyword| keyword.len()).expect("choice has several keywords"),
+            )
         }
         ValueKind::Switch => {
             Value::Switch(taken.unwrap_or(key.default_value()) == Value::Switch(false))
@@ -202,9 +206,9 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
             )
         }
         ValueKind::Faults => {
-            // No other fault takes more letters.
-            let most = below(ranges::FAULT.end());
-            let fault = format!("delay:A-storage:acquired~{most}:{most}");
+            // This is the fault with the longest text.
+            let max = below(ranges::FAULT.end());
+            let fault = format!("delay:A-storage:acquired~{max}:{max}");
             let faults = vec![fault; FaultList::MAX].join(",");
             key.kind.parse(&faults).expect("the faults are in range")
         }
@@ -221,72 +225,72 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
         }
         ValueKind::Analysis => {
             let text = ["search:", &"a".repeat(AnalysisRequest::MAX_LEN - 7)].concat();
-            key.kind.parse(&text).expect("the question is not too long")
+            key.kind.parse(&text).expect("request fits MAX_LEN")
         }
     }
 }
 
-/// The longest printed link that compares a run with one on this service and storage.
-fn longest(service: ServiceKind, storage: StorageCheckKind) -> String {
+/// Returns the longest query string whose second run uses this service and storage check.
+fn longest_url(service: ServiceKind, storage: StorageCheckKind) -> String {
     let query = longest_query(service, storage);
     Query { view: ViewOptions { controls: Controls::default(), ..query.view }, ..query }.print()
 }
 
 fn longest_query(service: ServiceKind, storage: StorageCheckKind) -> Query {
-    let (mut this, mut that) = (Query::default(), Query::default());
+    let (mut first, mut second) = (Query::default(), Query::default());
     for key in KEYS {
         let value = long_value(key, None);
-        (key.set)(&mut this, value);
+        (key.set)(&mut first, value);
         if key.affects_run() {
-            (key.set)(&mut that, long_value(key, Some(value)));
+            (key.set)(&mut second, long_value(key, Some(value)));
         }
     }
     // The page never prints an exercise together with a second run.
-    (this.view.exercise, this.view.impossible) = (0, false);
-    this.params.service = ServiceKind::Redlock;
-    this.params.scenario = Scenario::Failover;
-    that.params = Params { service, storage, scenario: Scenario::Custom, ..that.params };
-    this.set_comparison(that.params);
-    this
+    (first.view.exercise, first.view.impossible) = (0, false);
+    first.params.service = ServiceKind::Redlock;
+    first.params.scenario = Scenario::Failover;
+    second.params = Params { service, storage, scenario: Scenario::Custom, ..second.params };
+    first.set_comparison(second.params);
+    first
 }
 
 #[test]
-fn no_link_is_longer_than_2_400_characters() {
+fn url_never_exceeds_2_400_characters() {
     let mut lengths = Vec::new();
     for &service in ServiceKind::ALL {
         for &storage in StorageCheckKind::ALL {
-            let link = longest(service, storage);
-            let (again, notices) = Query::parse(&link);
-            assert_eq!(notices, [], "{link}");
-            assert_eq!(again.print(), link);
-            lengths.push(link.len());
+            let url = longest_url(service, storage);
+            let (reparsed, notices) = Query::parse(&url);
+            assert_eq!(notices, [], "{url}");
+            assert_eq!(reparsed.print(), url);
+            lengths.push(url.len());
         }
     }
-    let longest = lengths.into_iter().max().expect("there are services");
-    println!("the longest: {longest}");
+    let longest = lengths.into_iter().max().expect("at least one service exists");
+    println!("longest URL: {longest}");
     assert!((MAX_PRINTED_LEN..=2_400).contains(&longest), "{longest}");
 }
 
 #[test]
-fn the_list_of_controls_of_a_figure_adds_no_more_than_650_characters() {
+fn controls_add_at_most_650_characters() {
     let query = longest_query(ServiceKind::Redlock, StorageCheckKind::Unchecked);
-    let link = query.print();
-    assert_eq!(Query::parse(&link).0.print(), link);
+    let url = query.print();
+    assert_eq!(Query::parse(&url).0.print(), url);
     let list = query.view.controls.print().len();
     assert!((300..=650).contains(&list), "{list}");
 }
 
 #[test]
-fn a_long_list_of_faults_is_shortened_only_where_it_must() {
-    assert!(longest(ServiceKind::Redlock, StorageCheckKind::Unchecked).contains("de:A-st:ac~"));
-    let link = "scenario=custom&faults=pause:A:acquired~1:8&compare=faults:delay:B-storage:write:8";
-    assert_eq!(read(link), (Vec::new(), link.into()));
+fn faults_are_abbreviated_only_in_long_urls() {
+    assert!(longest_url(ServiceKind::Redlock, StorageCheckKind::Unchecked).contains("de:A-st:ac~"));
+    let url = "scenario=custom&faults=pause:A:acquired~1:8&compare=faults:delay:B-storage:write:8";
+    assert_eq!(round_trip(url), (Vec::new(), url.into()));
 }
 
 #[test]
-fn a_control_changes_this_run_only_where_the_two_differ_already() {
-    for (link, key, value, changed) in [
-        // The other one follows.
+fn set_updates_both_runs_unless_key_already_differs() {
+    for (url, key, value, changed) in [
+        // The second run has the same value, so it follows the change.
         (
             "compare=storage:fencing",
             &schema::SERVICE,
@@ -294,7 +298,7 @@ fn a_control_changes_this_run_only_where_the_two_differ_already() {
             "service=zookeeper&compare=storage:fencing",
         ),
         ("compare=storage:fencing", &schema::LEASE, "7", "lease=7&compare=storage:fencing"),
-        // It stays.
+        // The second run has a different value, so it keeps it.
         ("compare=lease:6", &schema::LEASE, "7", "lease=7&compare=lease:6"),
         (
             "compare=storage:fencing",
@@ -302,22 +306,22 @@ fn a_control_changes_this_run_only_where_the_two_differ_already() {
             "conditional",
             "storage=conditional&compare=storage:fencing",
         ),
-        // No difference is left, and so no comparison.
+        // No difference remains, so the comparison is dropped.
         ("compare=storage:fencing", &schema::STORAGE, "fencing", "storage=fencing"),
         ("compare=storage:fencing", &schema::SERVICE, "redlock", "service=redlock"),
-        // How it is shown is the same for both.
+        // Display options apply to both runs.
         ("compare=storage:fencing", &schema::THEME, "dark", "theme=dark&compare=storage:fencing"),
         ("compare=storage:fencing", &schema::TIME, "3", "t=3&compare=storage:fencing"),
         ("", &schema::LEASE, "7", "lease=7"),
     ] {
-        let mut query = *Query::parse(link).0;
-        query.set(key, key.kind.parse(value).expect("the value is possible"));
-        assert_eq!(query.print(), changed, "{link} {}={value}", key.name);
+        let mut query = *Query::parse(url).0;
+        query.set(key, key.kind.parse(value).expect("value is valid"));
+        assert_eq!(query.print(), changed, "{url} {}={value}", key.name);
     }
 }
 
 #[test]
-fn a_change_by_hand_changes_the_other_run_too_where_both_were_the_same() {
+fn set_params_updates_shared_values_in_both_runs() {
     let mut query = *Query::parse("compare=storage:fencing;lease:6").0;
     let (changed, _) = Query::parse("scenario=custom&lease=7&faults=pause:A:work~0.3:9");
     query.set_params(changed.params);
@@ -328,16 +332,16 @@ fn a_change_by_hand_changes_the_other_run_too_where_both_were_the_same() {
 }
 
 #[test]
-fn a_comparison_comes_back_when_the_other_run_is_possible_again() {
+fn comparison_is_restored_when_second_run_becomes_valid() {
     let mut query = *Query::parse("compare=storage:fencing").0;
-    let service = |query: &mut Query, word| query.set(&schema::SERVICE, Value::Keyword(word));
+    let service = |query: &mut Query, keyword| query.set(&schema::SERVICE, Value::Keyword(keyword));
     service(&mut query, "redlock");
     service(&mut query, "chubby");
     assert_eq!(query.print(), "service=chubby&compare=storage:fencing");
 }
 
 #[test]
-fn a_lease_that_an_answer_names_is_set_in_both_runs() {
+fn recommended_lease_is_set_in_both_runs() {
     let mut query = *Query::parse("compare=storage:fencing&ask=lease").0;
     let lease = Duration::from_secs(6);
     query.set_params(Params { lease, ..*query.params.resolve().params() });

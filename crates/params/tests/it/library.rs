@@ -6,12 +6,12 @@ use locksim_params::{KEYS, Keyword, Params, Query, swap_runs};
 use locksim_test_support::parse_query;
 
 #[test]
-fn a_library_sets_defaults_that_other_keys_override_wherever_they_stand() {
+fn keys_override_library_defaults_in_any_order() {
     for library in LibrarySpec::all() {
-        let link = format!("library={}", library.id.keyword());
+        let url = format!("library={}", library.id.keyword());
         assert_eq!(
-            (parse_query(&link).params, parse_query(&link).print()),
-            (library.id.default_params(), link)
+            (parse_query(&url).params, parse_query(&url).print()),
+            (library.id.default_params(), url)
         );
     }
     assert_eq!(parse_query("lease=5&library=redisson").print(), "library=redisson&lease=5");
@@ -19,23 +19,23 @@ fn a_library_sets_defaults_that_other_keys_override_wherever_they_stand() {
 }
 
 #[test]
-fn every_field_reads_what_it_prints_and_explains_nonsense() {
+fn every_field_round_trips_and_reports_invalid_input() {
     for library in LibrarySpec::all() {
         let params = library.id.default_params();
         for field in library.fields.iter().filter(|it| it.applies(&params)) {
-            let again = field.apply_input(&field.print(&params), &params).expect(field.name);
+            let reparsed = field.apply_input(&field.print(&params), &params).expect(field.name);
             assert_eq!(
-                again.resolve().setup().profile(),
+                reparsed.resolve().setup().profile(),
                 params.resolve().setup().profile(),
                 "{}",
                 field.name
             );
-            assert_eq!(field.print(&again), field.print(&params));
-            for nonsense in
+            assert_eq!(field.print(&reparsed), field.print(&params));
+            for invalid in
                 ["", "x", "-1", "PT", "PT5", "P1M", "1h30", "ptä", "30,000", "99999999999999999999"]
             {
-                let error = field.apply_input(nonsense, &params).expect_err(nonsense);
-                assert!(error.starts_with(field.name) && error.contains(nonsense), "{error}");
+                let error = field.apply_input(invalid, &params).expect_err(invalid);
+                assert!(error.starts_with(field.name) && error.contains(invalid), "{error}");
             }
         }
     }
@@ -48,30 +48,33 @@ fn every_field_reads_what_it_prints_and_explains_nonsense() {
 }
 
 #[test]
-fn an_impossible_lease_falls_back_to_that_of_the_library() {
+fn invalid_lease_falls_back_to_library_default() {
     let (query, notices) = Query::parse("library=client-go&lease=none");
     assert_eq!(query.print(), "library=client-go");
-    assert!(notices[0].to_string().ends_with("15 is used."), "{notices:?}");
+    assert!(notices[0].to_string().ends_with("Using 15."), "{notices:?}");
 }
 
 #[test]
-fn a_comparison_keeps_the_library_of_each_run_when_it_is_swapped() {
+fn swapping_runs_preserves_each_library() {
     let both =
         parse_query("library=curator&workload=leader&scenario=failover&compare=service:etcd");
-    let swap = |it: &Query| parse_query(&swap_runs(it).expect("there are two runs").print());
+    let swap = |it: &Query| parse_query(&swap_runs(it).expect("query has two runs").print());
     assert!(both.print().ends_with("compare=service:etcd"), "{}", both.print());
     assert_eq!(swap(&swap(&both)).run().setup(), both.run().setup());
 }
 
-fn with(library: &LibrarySpec, keys: &[&str]) -> Params {
+fn library_params(library: &LibrarySpec, keys: &[&str]) -> Params {
     *parse_query(&format!("library={}&{}", library.id.keyword(), keys.join("&"))).run().params()
 }
 
 #[test]
-fn each_entry_is_in_its_place_and_names_only_keys_of_links() {
+fn each_spec_matches_its_id_and_uses_only_schema_keys() {
     for &id in LibraryId::ALL {
         let library = id.spec();
-        assert_eq!((library.id, with(library, &[])), (id, *id.default_params().resolve().params()));
+        assert_eq!(
+            (library.id, library_params(library, &[])),
+            (id, *id.default_params().resolve().params())
+        );
         for field in library.fields {
             assert!(KEYS.contains(&field.key), "{}", field.name);
         }
@@ -79,18 +82,18 @@ fn each_entry_is_in_its_place_and_names_only_keys_of_links() {
 }
 
 #[test]
-fn each_usage_prints_its_own_code_with_all_values_and_nothing_of_the_harness() {
+fn each_variant_renders_snippet_without_placeholders_or_harness_code() {
     let mut all = Vec::new();
     for library in LibrarySpec::all() {
-        for usage in library.example_client().into_iter().flat_map(|program| program.variants) {
-            let params = with(library, &[usage.query]);
-            let snippet = params.snippet().expect(usage.title);
-            assert_eq!(snippet.variant.query, usage.query);
-            assert!(params.rule_violation().is_none(), "{}", usage.query);
+        for variant in library.example_client().into_iter().flat_map(|example| example.variants) {
+            let params = library_params(library, &[variant.query]);
+            let snippet = params.snippet().expect(variant.title);
+            assert_eq!(snippet.variant.query, variant.query);
+            assert!(params.rule_violation().is_none(), "{}", variant.query);
             for unwanted in ["__", "arness", "LOCK_", "region"] {
                 assert!(!snippet.code.contains(unwanted), "{}", snippet.code);
             }
-            let section = format!("===== {}: {}\n{}", library.name, usage.name, snippet.code);
+            let section = format!("===== {}: {}\n{}", library.name, variant.name, snippet.code);
             all.extend((all.last() != Some(&section)).then_some(section));
         }
     }
@@ -98,7 +101,7 @@ fn each_usage_prints_its_own_code_with_all_values_and_nothing_of_the_harness() {
 }
 
 #[test]
-fn each_remedy_of_an_entry_makes_its_problem_smaller() {
+fn each_remedy_improves_outcome() {
     for library in LibrarySpec::all() {
         for remedy in library.remedies {
             let change = remedy.change_query();
@@ -106,9 +109,14 @@ fn each_remedy_of_an_entry_makes_its_problem_smaller() {
                 .map(|keys| {
                     Outcome::of(*library.id.params_with(&keys.join("&")).resolve().setup())
                 });
-            let does_more = after.downtime < before.downtime || after.accepted > before.accepted;
-            let is_busier = after.class() == before.class() && does_more;
-            assert!(after.class() > before.class() || is_busier, "{}: {after:?}", remedy.name);
+            let makes_more_progress =
+                after.downtime < before.downtime || after.accepted > before.accepted;
+            let is_more_available = after.class() == before.class() && makes_more_progress;
+            assert!(
+                after.class() > before.class() || is_more_available,
+                "{}: {after:?}",
+                remedy.name
+            );
         }
     }
 }

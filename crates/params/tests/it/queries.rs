@@ -1,4 +1,4 @@
-//! Links with any text: reading them never fails, and a printed query is read back as the same.
+//! Parsing never fails on arbitrary input, and printed queries round-trip.
 
 use locksim_model::{Duration, ServiceKind, Trace};
 use locksim_params::library::LibraryId;
@@ -9,26 +9,26 @@ use locksim_params::{
 use locksim_test_support::{custom_setups, update_setups};
 use proptest::prelude::*;
 
-/// Checks what must be true of every text.
+/// Asserts the invariants that hold for any input: bounded notices and a stable round trip.
 fn check(text: &str) -> Result<(), TestCaseError> {
     let (query, notices) = Query::parse(text);
     prop_assert!(notices.len() <= 12, "{} notices", notices.len());
     for notice in &notices {
-        let said = notice.to_string();
-        prop_assert!(said.ends_with('.') && said.chars().count() < 400, "{}", said);
+        let message = notice.to_string();
+        prop_assert!(message.ends_with('.') && message.chars().count() < 400, "{}", message);
     }
     let printed = query.print();
     prop_assert!(needs_no_escaping(&printed), "{}", printed);
-    let (again, notices) = Query::parse(&printed);
+    let (reparsed, notices) = Query::parse(&printed);
     prop_assert_eq!(notices, Vec::new(), "{}", &printed);
-    prop_assert_eq!(again.run(), query.run(), "{}", &printed);
-    prop_assert_eq!(again.view, query.view, "{}", &printed);
-    prop_assert_eq!(again.print(), printed, "a printed query is the shortest");
+    prop_assert_eq!(reparsed.run(), query.run(), "{}", &printed);
+    prop_assert_eq!(reparsed.view, query.view, "{}", &printed);
+    prop_assert_eq!(reparsed.print(), printed, "printing is idempotent");
     Ok(())
 }
 
-/// Whether a text can stand in a link without escapes. RFC 3986 allows the unreserved characters
-/// there, and some others.
+/// Returns whether `text` can appear in a query without percent-encoding. RFC 3986 allows the
+/// unreserved characters and some delimiters.
 fn needs_no_escaping(text: &str) -> bool {
     text.bytes().all(|byte| byte.is_ascii_alphanumeric() || b"-._~=&:,;".contains(&byte))
 }
@@ -44,16 +44,16 @@ fn names() -> impl Strategy<Value = String> {
     ]
 }
 
-fn words() -> impl Strategy<Value = String> {
-    let words = KEYS.iter().map(|key| key.kind.print(key.default_value()));
+fn keywords() -> impl Strategy<Value = String> {
+    let keywords = KEYS.iter().map(|key| key.kind.print(key.default_value()));
     let others = ["on", "off", "true", "0", "zookeeper", "redis", "redlock", "clock-jump", "any"];
-    let words: Vec<String> = words.chain(others.map(String::from)).collect();
-    proptest::sample::select(words)
+    let keywords: Vec<String> = keywords.chain(others.map(String::from)).collect();
+    proptest::sample::select(keywords)
 }
 
 fn values() -> impl Strategy<Value = String> {
     prop_oneof![
-        4 => words(),
+        4 => keywords(),
         2 => any::<u32>().prop_map(|number| number.to_string()),
         2 => (0_u32..400, 0_u32..10_000_000).prop_map(|(whole, part)| format!("{whole}.{part:07}")),
         1 => any::<f64>().prop_map(|number| number.to_string()),
@@ -67,21 +67,21 @@ fn values() -> impl Strategy<Value = String> {
     ]
 }
 
-/// Texts that look like the differences of another run.
+/// Generates plausible values for the key `compare`.
 fn differences() -> impl Strategy<Value = String> {
     let entry = prop_oneof![
-        4 => (names(), words()).prop_map(|(name, value)| [name, value].join(":")),
+        4 => (names(), keywords()).prop_map(|(name, value)| [name, value].join(":")),
         1 => fault_texts().prop_map(|faults| ["faults:", &faults].concat()),
         1 => "[a-z:;]{0,8}",
     ];
     proptest::collection::vec(entry, 0..8).prop_map(|entries| entries.join(";"))
 }
 
-/// Texts that look like lists of faults.
+/// Generates plausible fault lists.
 fn fault_texts() -> impl Strategy<Value = String> {
-    let part = |words: &'static [&'static str]| proptest::sample::select(words);
+    let part = |options: &'static [&'static str]| proptest::sample::select(options);
     let kind = part(&["pause", "crash", "delay", "partition", "jump", "failover", "", "drift"]);
-    let place = part(&[
+    let target = part(&[
         "A",
         "B",
         "E",
@@ -97,9 +97,9 @@ fn fault_texts() -> impl Strategy<Value = String> {
         "",
     ]);
     let start = part(&["0", "0.5", "work~0.25", "acquired", "write~", "checked~x", "~", "1e9"]);
-    let length = part(&["", ":8", ":0.25", ":601", ":-1", ":1:2", ":"]);
-    let fault = (kind, place, start, length)
-        .prop_map(|(kind, place, start, length)| format!("{kind}:{place}:{start}{length}"));
+    let duration = part(&["", ":8", ":0.25", ":601", ":-1", ":1:2", ":"]);
+    let fault = (kind, target, start, duration)
+        .prop_map(|(kind, target, start, duration)| format!("{kind}:{target}:{start}{duration}"));
     proptest::collection::vec(fault, 0..20).prop_map(|faults| faults.join(","))
 }
 
@@ -119,41 +119,41 @@ fn quizzes() -> impl Strategy<Value = Quiz> {
         .prop_map(|(subject, at)| Quiz { subject, at })
 }
 
-fn questions() -> impl Strategy<Value = AnalysisRequest> {
+fn analysis_requests() -> impl Strategy<Value = AnalysisRequest> {
     "(search|lease)(:[a-z0-9.~:_-]{0,100})?"
-        .prop_map(|text| AnalysisRequest::parse(&text).expect("a question and its details"))
+        .prop_map(|text| AnalysisRequest::parse(&text).expect("request is valid"))
 }
 
-/// Texts that look like links.
-fn links() -> impl Strategy<Value = String> {
+/// Generates plausible query strings.
+fn query_strings() -> impl Strategy<Value = String> {
     let pair = (names(), prop_oneof![9 => Just("="), 1 => Just(""), 1 => Just("==")], values());
     let pair = pair.prop_map(|(name, equals, value)| name + equals + &value);
-    let link = |pairs: Vec<String>| pairs.join("&");
+    let join = |pairs: Vec<String>| pairs.join("&");
     (prop_oneof![Just(""), Just("?")], proptest::collection::vec(pair, 0..30))
-        .prop_map(move |(mark, pairs)| mark.to_string() + &link(pairs))
+        .prop_map(move |(prefix, pairs)| prefix.to_string() + &join(pairs))
 }
 
 proptest! {
     #[test]
-    fn a_text_like_a_link_is_printed_so_that_it_is_read_back_as_the_same(
-        link in links(),
+    fn plausible_query_round_trips(
+        url in query_strings(),
     ) {
-        check(&link)?;
+        check(&url)?;
     }
 
     #[test]
-    fn any_text_is_read(text in ".{0,2000}") {
+    fn parses_arbitrary_text(text in ".{0,2000}") {
         check(&text)?;
     }
 
     #[test]
-    fn any_bytes_are_read(bytes in proptest::collection::vec(any::<u8>(), 0..3_000)) {
+    fn parses_arbitrary_bytes(bytes in proptest::collection::vec(any::<u8>(), 0..3_000)) {
         check(&String::from_utf8_lossy(&bytes))?;
     }
 
     #[test]
-    fn any_short_piece_can_be_repeated_up_to_the_longest_link(piece in ".{1,12}", link in links()) {
-        for piece in [piece, link + "&"] {
+    fn parses_fragment_repeated_to_max_length(piece in ".{1,12}", url in query_strings()) {
+        for piece in [piece, url + "&"] {
             if !piece.is_empty() {
                 check(&piece.repeat(MAX_QUERY_LEN / piece.len()))?;
             }
@@ -161,30 +161,30 @@ proptest! {
     }
 
     #[test]
-    fn every_setup_and_view_has_a_link(
+    fn params_and_view_options_round_trip(
         given in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
         embed in any::<bool>(),
         theme in proptest::sample::select(ThemeChoice::ALL),
         time in (0_u64..3_600_000).prop_map(Duration::from_millis),
         controls in controls(),
         quiz in proptest::option::of(quizzes()),
-        analysis in proptest::option::of(questions()),
+        analysis in proptest::option::of(analysis_requests()),
     ) {
         let (present, impossible, exercise) = (quiz.is_some(), analysis.is_some(), (time.as_micros() % 100) as u8);
         let library = LibraryId::ALL.iter().copied().find(|it| embed && it.spec().service == given.service);
         let view = ViewOptions { embed, theme, time, controls, quiz, analysis, compare: None, client_view: embed, present, exercise, impossible };
         let given = Params { library, ..given };
         let query = Query { params: given, view };
-        let (again, notices) = Query::parse(&query.print());
+        let (reparsed, notices) = Query::parse(&query.print());
         prop_assert_eq!(notices, Vec::new());
-        prop_assert_eq!(*again.run().params(), given);
-        prop_assert_eq!(again.view, query.view);
+        prop_assert_eq!(*reparsed.run().params(), given);
+        prop_assert_eq!(reparsed.view, query.view);
         check(&query.print())?;
     }
 }
 
 #[test]
-fn the_longest_text_that_is_read_has_64_kib_and_one_byte_more_is_too_long() {
+fn accepts_64_kib_and_rejects_one_more_byte() {
     for piece in [
         "a",
         "&",
@@ -215,16 +215,16 @@ fn the_longest_text_that_is_read_has_64_kib_and_one_byte_more_is_too_long() {
 }
 
 #[test]
-fn the_first_mistakes_in_a_link_are_named_and_the_rest_is_counted() {
+fn reports_first_errors_and_counts_remainder() {
     let (query, notices) = Query::parse(&("pause=3&".to_string() + &"x=1&".repeat(100)));
     assert_eq!(query.print(), "pause=3");
     assert_eq!(notices.len(), 9);
     let last = notices.last().map(Notice::to_string);
-    assert_eq!(last.as_deref(), Some("92 more parts of the link were not taken as they are."));
+    assert_eq!(last.as_deref(), Some("The URL has 92 more problems."));
 }
 
 #[test]
-fn every_key_reads_what_it_prints_and_says_what_it_takes() {
+fn every_key_round_trips_default_and_describes_allowed_values() {
     for key in KEYS {
         let default = key.default_value();
         assert_eq!(key.kind.parse(&key.kind.print(default)), Some(default), "{}", key.name);
@@ -234,37 +234,37 @@ fn every_key_reads_what_it_prints_and_says_what_it_takes() {
     }
 }
 
-/// The notices about the faults of a link.
-fn said(faults: &str) -> Vec<String> {
-    let link = format!("service=redlock&scenario=custom&faults={faults}");
-    Query::parse(&link).1.iter().map(Notice::to_string).collect()
+/// Returns the notices for a Redlock query with this fault list.
+fn fault_notices(faults: &str) -> Vec<String> {
+    let url = format!("service=redlock&scenario=custom&faults={faults}");
+    Query::parse(&url).1.iter().map(Notice::to_string).collect()
 }
 
 #[test]
-fn every_value_of_every_choice_and_switch_is_read_printed_and_read_again() {
+fn every_choice_and_switch_value_round_trips() {
     for key in KEYS {
-        let words: Vec<&str> = match &key.kind {
-            ValueKind::Choice(words) => words.to_vec(),
+        let keywords: Vec<&str> = match &key.kind {
+            ValueKind::Choice(keywords) => keywords.to_vec(),
             ValueKind::Switch => vec!["on", "off"],
             _ => continue,
         };
         for service in ServiceKind::KEYWORDS {
-            for word in &words {
-                let link = match key.name {
-                    "service" => format!("service={word}"),
-                    name => format!("service={service}&{name}={word}"),
+            for keyword in &keywords {
+                let url = match key.name {
+                    "service" => format!("service={keyword}"),
+                    name => format!("service={service}&{name}={keyword}"),
                 };
-                check(&link).expect(&link);
-                let value = key.kind.parse(word).expect(&link);
-                assert_eq!(key.kind.print(value), *word, "{link}");
+                check(&url).expect(&url);
+                let value = key.kind.parse(keyword).expect(&url);
+                assert_eq!(key.kind.print(value), *keyword, "{url}");
             }
         }
     }
 }
 
 #[test]
-fn the_shortest_link_of_a_run_is_printed_as_it_was_read() {
-    for link in [
+fn canonical_query_prints_unchanged() {
+    for url in [
         "scenario=custom&faults=pause:A:work~0.5:9,partition:A-service:2:7",
         "service=redlock&scenario=custom&faults=jump:redis2:1.5:10,crash:redis3:4:2",
         "scenario=custom&faults=delay:A-storage:write:8,failover:service:acquired",
@@ -280,41 +280,41 @@ fn the_shortest_link_of_a_run_is_printed_as_it_was_read() {
         "service=redlock&scenario=failover&restart=delayed",
         "scenario=partition",
     ] {
-        let (query, notices) = Query::parse(link);
-        assert_eq!(notices, [], "{link}");
-        assert_eq!(query.print(), link);
+        let (query, notices) = Query::parse(url);
+        assert_eq!(notices, [], "{url}");
+        assert_eq!(query.print(), url);
     }
 }
 
 #[test]
-fn a_bad_fault_is_named_with_its_place_and_the_others_stand() {
-    let link = "scenario=custom&faults=pause:A:1:2,pause:Q:1:2,crash:B:3,melt:A:1,failover:A:1";
-    let (query, notices) = Query::parse(link);
+fn invalid_faults_are_reported_by_position_and_valid_faults_kept() {
+    let url = "scenario=custom&faults=pause:A:1:2,pause:Q:1:2,crash:B:3,melt:A:1,failover:A:1";
+    let (query, notices) = Query::parse(url);
     assert_eq!(query.print(), "scenario=custom&faults=pause:A:1:2,crash:B:3");
-    let said: Vec<String> = notices.iter().map(Notice::to_string).collect();
-    assert_eq!(said.len(), 3, "{said:?}");
-    for (said, named) in
-        said.iter().zip(["2 of faults, pause:Q", "4 of faults, melt", "5 of faults"])
+    let messages: Vec<String> = notices.iter().map(Notice::to_string).collect();
+    assert_eq!(messages.len(), 3, "{messages:?}");
+    for (message, expected) in
+        messages.iter().zip(["2 in faults: pause:Q", "4 in faults: melt", "5 in faults"])
     {
-        assert!(said.contains(named), "{said}");
+        assert!(message.contains(expected), "{message}");
     }
 }
 
 #[test]
-fn faults_after_the_sixteenth_are_named_and_left_out() {
+fn faults_beyond_sixteen_are_reported_and_dropped() {
     let sixteen = vec!["crash:A:1"; 16].join(",");
-    assert_eq!(said(&sixteen), Vec::<String>::new());
+    assert_eq!(fault_notices(&sixteen), Vec::<String>::new());
     let more = vec!["crash:A:1"; 18].join(",");
-    let told = said(&more);
-    assert_eq!(told.len(), 2, "{told:?}");
-    assert!(told[0].contains("Entry 17 of faults"), "{told:?}");
+    let messages = fault_notices(&more);
+    assert_eq!(messages.len(), 2, "{messages:?}");
+    assert!(messages[0].contains("Invalid entry 17 in faults"), "{messages:?}");
     let (query, _) = Query::parse(&format!("scenario=custom&faults={more}"));
     assert_eq!(query.params.faults.len(), 16);
 }
 
 #[test]
-fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() {
-    for (link, left) in [
+fn faults_with_missing_target_are_reported_and_dropped() {
+    for (url, remaining) in [
         ("scenario=custom&faults=pause:C:1:2,pause:A:1:2", "faults=pause:A:1:2"),
         ("scenario=custom&faults=crash:redis1:1:2,crash:B:2", "faults=crash:B:2"),
         ("service=redis&scenario=custom&faults=jump:redis2:1:2,crash:B:2", "faults=crash:B:2"),
@@ -324,20 +324,20 @@ fn faults_of_clients_and_servers_that_do_not_take_part_are_named_and_left_out() 
             "faults=crash:B:2",
         ),
     ] {
-        let (query, notices) = Query::parse(link);
-        assert_eq!(notices.len(), 1, "{link}: {notices:?}");
-        let said = notices[0].to_string();
+        let (query, notices) = Query::parse(url);
+        assert_eq!(notices.len(), 1, "{url}: {notices:?}");
+        let message = notices[0].to_string();
         assert!(
-            said.contains("in faults needs a client or a server that does not take part"),
-            "{said}"
+            message.contains("targets a client or server that is not in this run"),
+            "{message}"
         );
-        assert!(query.print().contains(&["&", left].concat()), "{link}: {}", query.print());
+        assert!(query.print().contains(&["&", remaining].concat()), "{url}: {}", query.print());
         Trace::of(*query.run().setup());
     }
 }
 
 #[test]
-fn many_mistakes_in_faults_give_only_a_few_notices() {
+fn notices_for_invalid_faults_are_capped() {
     for piece in
         [",", ":", "pause:A:1:1,", "x,", "~", "partition:A-:1,", "ä,", "pause:A:work~~1:1,"]
     {
@@ -352,22 +352,22 @@ fn many_mistakes_in_faults_give_only_a_few_notices() {
 }
 
 #[test]
-fn an_old_link_to_the_map_opens_its_run_with_a_notice() {
-    for link in ["pause=3&ask=map", "ask=map:lease.work&pause=3"] {
-        assert_eq!(Query::parse(link), (Query::parse("pause=3").0, vec![Notice::MapRemoved]));
+fn legacy_map_url_opens_run_with_notice() {
+    for url in ["pause=3&ask=map", "ask=map:lease.work&pause=3"] {
+        assert_eq!(Query::parse(url), (Query::parse("pause=3").0, vec![Notice::MapRemoved]));
     }
 }
 
 #[test]
-fn the_documents_name_every_kind_of_fault() {
-    let (links, commands) = (
+fn docs_mention_every_fault_kind() {
+    let (url_docs, cli_docs) = (
         include_str!("../../../../docs/links.md"),
         include_str!("../../../../docs/command-line.md"),
     );
     for kind in locksim_model::FaultKind::ALL {
-        let (word, _) =
-            locksim_params::faults::example(*kind).split_once(':').expect("it has a target");
-        assert!(links.contains(&format!("`{word}:")), "docs/links.md lacks {word}");
-        assert!(commands.contains(kind.keyword()), "docs/command-line.md lacks {}", kind.keyword());
+        let (keyword, _) =
+            locksim_params::faults::example(*kind).split_once(':').expect("example has a target");
+        assert!(url_docs.contains(&format!("`{keyword}:")), "docs/links.md lacks {keyword}");
+        assert!(cli_docs.contains(kind.keyword()), "docs/command-line.md lacks {}", kind.keyword());
     }
 }

@@ -1,4 +1,4 @@
-//! Checks what links below `v1/` mean, since other pages rely on them.
+//! Pins the meaning of `v1/` URLs, because external pages rely on them.
 
 use std::fmt::Write as _;
 
@@ -6,8 +6,9 @@ use locksim_model::Outcome;
 use locksim_params::alias::Scope;
 use locksim_params::{KEYS, Key, Keyword, Query};
 
-/// Links of every kind, as they may stand in pages that nobody will ever change.
-const LINKS: &[&str] = &[
+/// Representative URLs, as they may appear in external pages that will never be updated. Old
+/// spellings are intentional.
+const V1_URLS: &[&str] = &[
     "",
     "service=zookeeper",
     "service=redis&scenario=check-pause",
@@ -62,43 +63,43 @@ const LINKS: &[&str] = &[
     "service=redlock&nodes=1&tries=3",
 ];
 
-/// What a link means: each key that is not at its default, and how the run ends. For the empty
-/// link, all keys.
-fn meaning(link: &str) -> String {
-    let (query, notices) = Query::parse(link);
-    assert!(notices.is_empty(), "{link}: {notices:?}");
-    let mut text = format!("?{link}\n");
-    let told = |key: &&&Key| link.is_empty() || (key.get)(&query) != key.default_value();
-    for key in KEYS.iter().filter(told) {
+/// Describes what a URL means: each non-default key (every key for the empty URL) and the outcome
+/// of the run.
+fn meaning(url: &str) -> String {
+    let (query, notices) = Query::parse(url);
+    assert!(notices.is_empty(), "{url}: {notices:?}");
+    let mut text = format!("?{url}\n");
+    let is_listed = |key: &&&Key| url.is_empty() || (key.get)(&query) != key.default_value();
+    for key in KEYS.iter().filter(is_listed) {
         let value = key.kind.print((key.get)(&query));
-        writeln!(text, "  {} = {value}", key.name).expect("a string takes everything");
+        writeln!(text, "  {} = {value}", key.name).expect("writing to a String cannot fail");
     }
     let compared = query.compared_query().map(|other| other.print()).unwrap_or_default();
-    writeln!(text, "  compare = {compared}").expect("a string takes everything");
+    writeln!(text, "  compare = {compared}").expect("writing to a String cannot fail");
     let outcome = Outcome::of(*query.run().setup());
-    let ended = outcome.class().keyword();
+    let class = outcome.class().keyword();
     let stored = outcome.stored.map(|client| client.to_string()).unwrap_or_default();
-    writeln!(text, "  ends {ended}, stored {stored}").expect("a string takes everything");
+    writeln!(text, "  ends {class}, stored {stored}").expect("writing to a String cannot fail");
     text
 }
 
-/// Version 1.0.0 will freeze these links, and is not out yet. Until then, a wrong meaning may be
-/// corrected here. After that, a change of meaning needs a `v2/`.
+/// Version 1.0.0, which is not released yet, will freeze these URLs. Until then, an incorrect
+/// meaning may be fixed here. After that, any change in meaning requires a `v2/`.
 #[test]
-fn links_of_the_first_version_mean_what_they_have_always_meant() {
-    let meanings: Vec<String> = LINKS.iter().map(|link| meaning(link)).collect();
+fn v1_urls_keep_their_meaning() {
+    let meanings: Vec<String> = V1_URLS.iter().map(|url| meaning(url)).collect();
     insta::assert_snapshot!("links_of_v1", meanings.join("\n"));
 }
 
-/// A new key needs a link in [`LINKS`].
+/// Every new key needs a URL in [`V1_URLS`].
 #[test]
-fn every_key_is_in_a_link_of_the_first_version() {
+fn every_key_appears_in_v1_urls() {
     let view_only = ["embed"];
     for key in KEYS.iter().filter(|key| !view_only.contains(&key.name)) {
-        let is_in = |url: &&str| {
+        let has_key = |url: &&str| {
             let mut pairs = url.split('&').filter_map(|pair| pair.split_once('='));
             pairs.any(|(name, _)| Scope::Key.canonical(name) == key.name)
         };
-        assert!(LINKS.iter().any(is_in), "{}", key.name);
+        assert!(V1_URLS.iter().any(has_key), "{}", key.name);
     }
 }

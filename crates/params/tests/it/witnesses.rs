@@ -1,4 +1,4 @@
-//! The witnesses of the limits and the counterexamples of the search, converted back to URLs.
+//! Conversion of limit witnesses and search counterexamples back to URLs.
 
 use locksim_model::limits::Limits;
 use locksim_model::search::{Bounds, FaultKinds};
@@ -7,7 +7,7 @@ use locksim_params::library::LibraryId;
 use locksim_params::{Query, Resolved, ranges};
 use locksim_test_support::{any_setups, long_setups, sample, start_search, sweep};
 
-/// Returns the default run of every library, followed by random runs with every key.
+/// Returns the default run of every library, followed by random runs that vary every key.
 fn runs(count: usize) -> impl Iterator<Item = Resolved> {
     let libraries = LibraryId::ALL.iter().map(|library| library.default_params());
     libraries
@@ -35,7 +35,7 @@ fn exceeds_a_range(witness: &Setup) -> bool {
 /// Asserts that `witness` either has an exact and minimal URL or exceeds a range, and returns whether
 /// it has a URL.
 fn assert_reproduced(run: &Resolved, witness: &Setup) -> bool {
-    let Some(link) = run.query_for(witness) else {
+    let Some(url) = run.query_for(witness) else {
         assert!(
             exceeds_a_range(witness),
             "{} has a witness without a URL: {witness:?}",
@@ -43,24 +43,24 @@ fn assert_reproduced(run: &Resolved, witness: &Setup) -> bool {
         );
         return false;
     };
-    let (query, notices) = Query::parse(&link);
-    assert_eq!(notices, [], "{link}");
-    assert_eq!(query.run().setup(), witness, "{link}");
+    let (query, notices) = Query::parse(&url);
+    assert_eq!(notices, [], "{url}");
+    assert_eq!(query.run().setup(), witness, "{url}");
 
-    let pairs: Vec<&str> = link.split('&').collect();
+    let pairs: Vec<&str> = url.split('&').collect();
     for (index, pair) in pairs.iter().enumerate() {
         if ["service=", "scenario=", "library="].iter().any(|key| pair.starts_with(key)) {
             continue;
         }
         let shorter = [&pairs[..index], &pairs[index + 1..]].concat().join("&");
-        assert_ne!(Query::parse(&shorter).0.run().setup(), witness, "{link} does not need {pair}");
+        assert_ne!(Query::parse(&shorter).0.run().setup(), witness, "{url} does not need {pair}");
     }
     true
 }
 
 #[test]
-fn every_witness_of_the_limits_has_an_exact_and_minimal_url_unless_it_exceeds_a_range() {
-    // With a lease of hours and several servers, the limits of a leader can take a minute to compute.
+fn limit_witness_in_range_has_exact_minimal_url() {
+    // With an hours-long lease and several servers, a leader's limits can take a minute to compute.
     let long = sample(long_setups()).take(30).map(|params| params.resolve());
     let long = long.filter(|run| run.setup().servers() == 1);
     let (mut total, mut reproduced) = (0, 0);
@@ -76,7 +76,7 @@ fn every_witness_of_the_limits_has_an_exact_and_minimal_url_unless_it_exceeds_a_
 }
 
 #[test]
-fn every_counterexample_of_the_search_has_an_exact_and_minimal_url() {
+fn search_counterexample_has_exact_minimal_url() {
     let mut found = 0;
     for (run, &property) in runs(1_000).zip(Property::SEARCHABLE.iter().cycle()) {
         let bounds = Bounds { property, max_faults: 2, kinds: FaultKinds::ALL };

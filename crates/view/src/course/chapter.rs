@@ -1,43 +1,45 @@
-//! A chapter of the lesson, and its steps.
+//! Lesson chapters and their steps.
 
 use locksim_analysis::Run;
 use locksim_params::{Query, ResolvedQuery};
 
-/// One idea, with the runs that show it. The next button, the slides, the article and the notes for
-/// a lecture all follow the list of chapters.
+/// A lesson chapter: one idea and the runs that demonstrate it. The Next button, the slides, the
+/// article and the lecture notes are all derived from the chapter list.
 pub struct Chapter {
-    /// The anchor of its section in the article.
+    /// The anchor of the chapter's section in the article.
     pub id: &'static str,
-    /// Its idea, as a sentence without a full stop.
+    /// The chapter's main idea, as a sentence without a final period.
     pub title: &'static str,
-    /// Its runs, in order. There is at least one, and no two stops of the lesson have the same.
+    /// The steps, in order. There is at least one, and no two steps in the lesson share a query.
     pub steps: &'static [Step],
-    /// Which of them stands beside its section, from 0.
+    /// The zero-based index of the step that is shown as a figure beside the article section.
     pub figure_step: usize,
-    /// The text of its section, as HTML. It is empty in the browser, where the page has it already.
+    /// The HTML of the article section. Empty in the WebAssembly build, because the page already
+    /// contains it.
     pub section_html: &'static str,
 }
 
-/// One run of a chapter.
+/// A lesson step, which shows one run.
 pub struct Step {
-    /// The words on the button that leads here: a question or a result, and what changes.
+    /// The title and subtitle of the button that leads to this step. The title is a question or a
+    /// goal, and the subtitle says what changes.
     pub button_label: [&'static str; 2],
-    /// Its query.
+    /// The query string of the step's run.
     pub query_string: &'static str,
-    /// What it teaches, in a sentence or two.
+    /// What the step teaches, in one or two sentences.
     pub takeaway: &'static str,
 }
 
 impl Step {
-    /// What its link says.
+    /// Returns the step's parsed query.
     pub fn query(&self) -> ResolvedQuery {
         Query::parse(self.query_string).0
     }
 }
 
 impl Chapter {
-    /// The runs of its stops. Their pictures share one scale.
+    /// Simulates every step. The diagrams of these runs share one time scale.
     pub fn runs(&self) -> Vec<Run> {
-        self.steps.iter().map(|stop| Run::of(stop.query().run())).collect()
+        self.steps.iter().map(|step| Run::of(step.query().run())).collect()
     }
 }

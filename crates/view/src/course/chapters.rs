@@ -1,24 +1,24 @@
-//! The chapters of the lesson. Their sections of the article are in the folder `chapters`.
+//! The lesson chapters. Their article sections are in the `chapters` directory.
 
 use super::chapter::{Chapter, Step};
 
-/// How many chapters come before the summary. Each of the others is a way on from there.
+/// The number of chapters before the summary. The rest are optional, and the summary links to them.
 pub const NUMBERED_CHAPTERS: usize = 8;
 
-/// What to remember after the last numbered chapter: a claim, and its reason.
+/// The points of the summary, each as a claim and its explanation.
 pub const TAKEAWAYS: [(&str, &str); 3] = [
     (
-        "A lease can end without its holder knowing.",
-        "Neither renewal nor a check in the client prevents that.",
+        "A lease can expire without its holder knowing.",
+        "Neither renewal nor a client-side check prevents this.",
     ),
     (
         "The lock service can lose a lock.",
-        "Redis can forget one in a failover. etcd does not, but its clients can still freeze.",
+        "Redis can lose one in a failover. etcd does not, but its clients can still pause.",
     ),
     (
-        "So the storage has to check.",
-        "Prefer versions if you read one file and write it back: the lock then only makes retries rare. \
-         Prefer fencing tokens if a holder writes many times, or to several places.",
+        "So storage has to check writes.",
+        "Prefer versions if you read one file and write it back; the lock then only reduces retries. \
+         Prefer fencing tokens if a holder writes many times or to several places.",
     ),
 ];
 
@@ -35,76 +35,76 @@ macro_rules! section {
 /// All chapters, in order.
 pub static CHAPTERS: &[Chapter] = &[
     Chapter {
-        id: "freeze",
-        title: "A frozen client overwrites newer data",
+        id: "pause",
+        title: "A paused client overwrites newer data",
         steps: &[Step {
-            button_label: ["Begin again", "with etcd, A freezes"],
+            button_label: ["Start over", "with etcd, A pauses"],
             query_string: "",
-            takeaway: "A and B get the lock from etcd. Any client can freeze, as in a long garbage collection.",
+            takeaway: "Clients A and B share an etcd lock. Any client can pause, for example for garbage collection.",
         }],
         figure_step: 0,
-        section_html: section!("freeze"),
+        section_html: section!("pause"),
     },
     Chapter {
         id: "tokens",
         title: "A fencing token stops the late write",
         steps: &[Step {
-            button_label: ["Save B’s data", "turn on fencing tokens"],
+            button_label: ["Protect B’s write", "turn on fencing tokens"],
             query_string: "storage=fencing",
-            takeaway: "A got 33 with the lock, and B got 34. Once the storage has seen 34, it refuses 33.",
+            takeaway: "Client A’s token is 33 and B’s is 34. Once storage has seen 34, it rejects 33.",
         }],
         figure_step: 0,
         section_html: section!("tokens"),
     },
     Chapter {
         id: "expiry",
-        title: "A lock has to expire, because its holder can die",
+        title: "A lock must expire because its holder can crash",
         steps: &[
             Step {
-                button_label: ["Why does a lock expire?", "try Redis, without expiry"],
+                button_label: ["Why does a lock expire?", "try Redis without expiry"],
                 query_string: "service=redis&scenario=crash&lease=none",
-                takeaway: "A dead client releases nothing. The lock service hears only silence, as it does from a slow one.",
+                takeaway: "A crashed client never releases its lock, and the lock service cannot tell it from a slow client.",
             },
             Step {
-                button_label: ["Let the lock expire", "use a lease of 5\u{a0}s"],
+                button_label: ["Let the lock expire", "use a 5\u{a0}s lease"],
                 query_string: "service=redis&scenario=crash",
-                takeaway: "A lease frees the lock of a dead client. The price: it also ends for a client that is only frozen.",
+                takeaway: "A lease frees a crashed client’s lock. The trade-off is that it also expires if a client is only paused.",
             },
         ],
         figure_step: 1,
         section_html: section!("expiry"),
     },
     Chapter {
-        id: "veil",
-        title: "A client cannot know that it was frozen",
+        id: "client-view",
+        title: "A client cannot detect a pause in time",
         steps: &[
             Step {
-                button_label: ["Can A check for itself?", "back with etcd, seen as A"],
+                button_label: ["Can A check its lease?", "etcd again, in client view"],
                 query_string: "scenario=check-pause&client-view=on",
-                takeaway: "Right before it writes, A checks by its clock that the lease is good. For A, the write follows at once.",
+                takeaway: "Just before writing, A checks that its lease is still valid. As far as A can tell, the write follows immediately.",
             },
             Step {
-                button_label: ["Lift the veil", "see what really happened"],
+                button_label: ["Show what really happened", "leave the client view"],
                 query_string: "scenario=check-pause",
-                takeaway: "A froze right after its check, and wrote before it could look again. Every check leaves such a gap.",
+                takeaway: "Client A paused between the check and the write. Every client-side check leaves a gap like this.",
             },
         ],
         figure_step: 1,
-        section_html: section!("veil"),
+        section_html: section!("client-view"),
     },
     Chapter {
         id: "renewal",
-        title: "Renewal covers long work, but not a freeze",
+        title: "Renewal covers long work, but not a pause",
         steps: &[
             Step {
-                button_label: ["Does renewal help?", "A works for longer than its lease"],
+                button_label: ["Does renewal help?", "A’s work outlasts its lease"],
                 query_string: "scenario=overrun",
-                takeaway: "A’s library renews the lease in the background. Each notch in the top bar is a renewal.",
+                takeaway: "Client A’s library renews the lease in the background. Each notch in the top bar is a renewal.",
             },
             Step {
-                button_label: ["And if A freezes?", "in the middle of its work"],
+                button_label: ["What if A pauses?", "in the middle of its work"],
                 query_string: "scenario=custom&faults=pause:A:work~4:8&client-a=works",
-                takeaway: "A freeze also stops the thread that renews, so the lease ends. A’s work then goes on, and asks nobody.",
+                takeaway: "A pause also stops the renewal thread, so the lease expires. Client A then resumes without checking it.",
             },
         ],
         figure_step: 0,
@@ -112,17 +112,17 @@ pub static CHAPTERS: &[Chapter] = &[
     },
     Chapter {
         id: "gap",
-        title: "A token protects only once the storage has seen it",
+        title: "A token protects only after storage has seen it",
         steps: &[
             Step {
-                button_label: ["Are tokens enough?", "A freezes for only 5.2\u{a0}s"],
+                button_label: ["Are tokens enough?", "A pauses for only 5.2\u{a0}s"],
                 query_string: "storage=fencing&pause=5.2",
-                takeaway: "A writes first this time, so the storage has not seen 34 and takes 33. Then B’s old copy replaces A’s line.",
+                takeaway: "This time A writes first, so storage has not seen 34 and accepts 33. B’s stale copy then overwrites A’s line.",
             },
             Step {
                 button_label: ["Close this gap", "send the token with reads too"],
                 query_string: "storage=fencing&fence-reads=on&pause=5.2&retry-work=on",
-                takeaway: "Now the storage sees 34 when B reads. A is refused, begins again, and both lines are saved.",
+                takeaway: "Now storage sees 34 when B reads. It rejects A’s write, A retries, and both lines are stored.",
             },
         ],
         figure_step: 0,
@@ -133,14 +133,14 @@ pub static CHAPTERS: &[Chapter] = &[
         title: "Without tokens, check a version",
         steps: &[
             Step {
-                button_label: ["What if a lock has no tokens?", "Redlock, A freezes"],
+                button_label: ["What if a lock has no tokens?", "Redlock, A pauses"],
                 query_string: "service=redlock",
-                takeaway: "Redlock is another kind of lock. Its servers share no counter, so it has no tokens.",
+                takeaway: "Redlock is a different kind of lock. Its servers do not share a counter, so it has no tokens.",
             },
             Step {
-                button_label: ["Save B’s data", "check versions"],
+                button_label: ["Protect B’s write", "check versions"],
                 query_string: "service=redlock&storage=conditional",
-                takeaway: "Each save raises the file’s version. The storage refuses a write that is based on an older one.",
+                takeaway: "Each write increments the file’s version. Storage rejects a write that is based on an older version.",
             },
         ],
         figure_step: 1,
@@ -151,14 +151,14 @@ pub static CHAPTERS: &[Chapter] = &[
         title: "The lock service can fail too",
         steps: &[
             Step {
-                button_label: ["Can the lock service fail?", "Redis, and nobody freezes"],
+                button_label: ["Can the lock service fail?", "Redis, with no pause"],
                 query_string: "service=redis&scenario=failover",
-                takeaway: "Redis copies each lock to a spare server, a little later. Here the spare takes over before that: a failover.",
+                takeaway: "Redis copies each lock to a replica after a short delay. In this failover, the replica takes over before that.",
             },
             Step {
-                button_label: ["And with etcd?", "the same failover"],
+                button_label: ["What about etcd?", "the same failover"],
                 query_string: "scenario=failover",
-                takeaway: "etcd answers only once most of its servers have a copy. So the next server knows A’s lock, and B waits for its release.",
+                takeaway: "etcd replies only after a majority of its servers store the lock. The new leader knows about A’s lock, so B waits.",
             },
         ],
         figure_step: 0,
@@ -166,22 +166,22 @@ pub static CHAPTERS: &[Chapter] = &[
     },
     Chapter {
         id: "redlock",
-        title: "Redlock trusts the clocks of its servers",
+        title: "Redlock depends on its servers’ clocks",
         steps: &[
             Step {
                 button_label: ["Redlock’s clocks", "a lock on five servers"],
                 query_string: "service=redlock&scenario=normal",
-                takeaway: "A asks five servers for a key each. With three of them, a majority, it has the lock.",
+                takeaway: "Client A tries to set a key on five servers. It holds the lock once a majority (three) succeed.",
             },
             Step {
-                button_label: ["What if two are out of reach?", "A reaches only three"],
+                button_label: ["What if two are unreachable?", "A reaches only three"],
                 query_string: "service=redlock&scenario=custom&faults=partition:A-redis4:0,partition:A-redis5:0",
-                takeaway: "Three keys are enough. B can get only the other two, so it waits.",
+                takeaway: "Three keys are enough. Client B can set only the other two, so it waits.",
             },
             Step {
                 button_label: ["What if one clock jumps?", "on one of A’s three servers"],
                 query_string: "service=redlock&scenario=clock-jump",
-                takeaway: "The jump ends A’s key on server 3 early. Now B gets three keys, and nobody tells A.",
+                takeaway: "The jump expires A’s key on server 3 early. Client B now sets three keys, and A is not notified.",
             },
         ],
         figure_step: 2,
@@ -189,22 +189,22 @@ pub static CHAPTERS: &[Chapter] = &[
     },
     Chapter {
         id: "jobs",
-        title: "A lock does not remember that a job is done",
+        title: "A lock does not record that a job has run",
         steps: &[
             Step {
-                button_label: ["Scheduled jobs", "an e-mail is sent twice"],
+                button_label: ["Scheduled jobs", "an email is sent twice"],
                 query_string: "workload=cron&scenario=late&lease=30&pause=2",
-                takeaway: "A is done before B’s timer fires. The lock worked, and the job still ran twice.",
+                takeaway: "Client A finishes before B’s timer fires. The lock worked, but the job still ran twice.",
             },
             Step {
-                button_label: ["Keep the lock longer", "for at least 5\u{a0}s"],
+                button_label: ["Hold the lock longer", "for at least 5\u{a0}s"],
                 query_string: "workload=cron&scenario=late&lease=30&pause=2&hold=5",
-                takeaway: "A minimum hold covers a timer that is a little late. A later one gets through again.",
+                takeaway: "A minimum hold time covers a small scheduler skew. With a larger skew, the job still runs twice.",
             },
             Step {
                 button_label: ["Cover longer delays", "use an idempotency key instead"],
                 query_string: "workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
-                takeaway: "Each e-mail names its job: that is its idempotency key. The receiver drops a key that it has seen.",
+                takeaway: "Each email carries a job ID as its idempotency key. The receiver discards emails with a key it has seen.",
             },
         ],
         figure_step: 0,
@@ -212,22 +212,22 @@ pub static CHAPTERS: &[Chapter] = &[
     },
     Chapter {
         id: "leaders",
-        title: "A leader gives up to stay safe",
+        title: "A leader steps down to stay safe",
         steps: &[
             Step {
-                button_label: ["Leaders", "a healthy one gives up"],
+                button_label: ["Leaders", "a healthy one steps down"],
                 query_string: "workload=leader&scenario=outage&lease=15&deadline=2",
-                takeaway: "A cannot tell an outage from being cut off alone. So it must stop before anybody else could lead.",
+                takeaway: "Client A cannot tell an outage from a partition, so it must step down before another client could take over.",
             },
             Step {
-                button_label: ["Ride out this outage", "keep trying for 10\u{a0}s"],
+                button_label: ["Ride out this outage", "retry for 10\u{a0}s"],
                 query_string: "workload=leader&scenario=outage&lease=15&deadline=10",
-                takeaway: "A longer deadline rides out the outage. But it has to end before the lease does.",
+                takeaway: "A longer renewal deadline rides out the outage, but it must be shorter than the lease.",
             },
             Step {
                 button_label: ["Why not a very long lease?", "A crashes"],
                 query_string: "workload=leader&scenario=crash&lease=15",
-                takeaway: "After a crash, nobody leads until the lease is over. A longer lease makes that wait longer.",
+                takeaway: "After a crash, there is no leader until the lease expires. A longer lease means a longer failover time.",
             },
         ],
         figure_step: 0,

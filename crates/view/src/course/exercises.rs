@@ -1,4 +1,4 @@
-//! The exercises. `docs/teaching.md` has a solution for each, and the tests grade those.
+//! The exercise definitions. `docs/teaching.md` lists a solution for each, which the tests grade.
 
 use locksim_model::FaultKind::{
     ClockJump, ClockRollback, Crash, Delay, Failover, Hang, MessageLoss, Outage, Partition, Pause,
@@ -12,42 +12,42 @@ use locksim_params::schema::{FENCE_READS, LEASE, STORAGE};
 use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
 
-/// Listed here, so that a new default of the search does not change anybody's homework.
+/// Listed explicitly so that changing the search defaults does not change existing homework.
 const COMMON_FAULTS: &[FaultKind] = &[Pause, Crash, Delay, Partition, ClockJump, Restart, Failover];
 
 const fn bounds(property: Property, max_faults: u8, kinds: &[FaultKind]) -> Bounds {
     Bounds { property, max_faults, kinds: FaultKinds::of(kinds) }
 }
 
-/// All exercises. Links name them by their place, from 1, so new ones go at the end.
+/// All exercises. URLs refer to them by one-based position, so add new ones at the end.
 pub static EXERCISES: &[Exercise] = &[
     Exercise {
         title: "Lose data",
-        task: "A and B each add a line to a file, under a lease of 5\u{a0}s. Change A’s freeze so that a line gets lost.",
+        task: "Clients A and B each add a line to a file under a 5\u{a0}s lease. Change A’s pause so that a line is lost.",
         start_query: "scenario=custom&faults=pause:A:work~0.25:1",
         editable_keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
-            "B waits as long as A has the lock. What ends A’s lock while A is frozen?",
-            "Let A stay frozen until well after its lease has ended.",
+            "Client B waits as long as A holds the lock. What frees the lock while A is paused?",
+            "Keep A paused until well after its lease has expired.",
         ],
-        takeaway: "A lease ends whether or not its holder notices. Then two clients can read the same old file.",
+        takeaway: "A lease expires whether or not its holder notices. Two clients can then read the same version of the file.",
     },
     Exercise {
         title: "Beat the check",
-        task: "Now each client checks its lease before it writes, and stops if the lease is over. Lose data anyway, with one freeze.",
+        task: "Now each client checks its lease before it writes and aborts if the lease has expired. Lose data anyway, with one pause.",
         start_query: "check=on&abort=on&scenario=custom&faults=pause:A:work~0.25:2",
         editable_keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
-            "The check and the write are two steps.",
-            "Change when the freeze begins. Open the list that says “at”, and look for a moment after the check. The freeze must also outlast the lease.",
+            "The check and the write are separate steps.",
+            "Change when the pause starts: open the list labeled “at” and choose a point after the check. The pause must also outlast the lease.",
         ],
-        takeaway: "A client can freeze right after any check. No check in the client closes that gap.",
+        takeaway: "A client can pause right after any check, so no client-side check can close this gap.",
     },
     Exercise {
-        title: "Nobody freezes",
-        task: "The lock is a key in Redis, with a lease of 5\u{a0}s. Lose data with one fault that is not a freeze.",
+        title: "No pauses",
+        task: "The lock is a Redis key with a 5\u{a0}s lease. Lose data with one fault other than a pause.",
         start_query: "service=redis&scenario=normal",
         editable_keys: &[],
         goal: Break(bounds(
@@ -66,50 +66,50 @@ pub static EXERCISES: &[Exercise] = &[
             ],
         )),
         hints: &[
-            "A can do everything in time, and its write can still arrive late.",
-            "Hold up A’s data on its way, for longer than the lease.",
+            "Even if A does everything on time, its write can still arrive late.",
+            "Delay A’s write in flight for longer than the lease.",
         ],
         takeaway: "Healthy clients are not enough. The network and the lock service can break the lock too.",
     },
     Exercise {
         title: "The shortest lease",
-        task: "A works for 40\u{a0}s, and renews its etcd lease whenever a third of the lease is over. Find the shortest lease, in whole seconds, that keeps the lock through any freeze of 12\u{a0}s.",
+        task: "Client A works for 40\u{a0}s and renews its etcd lease each time a third of it has elapsed. Find the shortest lease, in whole seconds, that keeps the lock through any 12\u{a0}s pause.",
         start_query: "scenario=normal&pause=12&work=40",
         editable_keys: &[&LEASE],
         goal: ShortestLease,
         hints: &[
-            "The worst freeze begins just before a renewal. How much of the lease is left then?",
-            "Two thirds of the lease must be more than 12\u{a0}s. etcd grants whole seconds.",
+            "In the worst case, the pause starts just before a renewal. How much of the lease is left then?",
+            "Two thirds of the lease must be more than 12\u{a0}s. etcd grants leases in whole seconds.",
         ],
-        takeaway: "With renewal after each third, a little less than two thirds of a lease is certain: a renewal takes time to arrive. A longer lease also means a longer wait after a crash.",
+        takeaway: "If a client renews every third of the lease, it can count on slightly less than two thirds, because a renewal takes time to arrive. A longer lease also means a longer failover time.",
     },
     Exercise {
         title: "Break the fence",
-        task: "The storage checks fencing tokens. Make it lose data with one freeze.",
+        task: "Storage checks fencing tokens. Make it lose data with one pause.",
         start_query: "storage=fencing&scenario=custom&faults=pause:A:work~0.25:8",
         editable_keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
         hints: &[
-            "The storage refuses 33 only after it has seen 34. When does it first see 34?",
-            "A must save after B has read, but before B saves. Try a freeze a little longer than the lease.",
+            "Storage rejects token 33 only after it has seen 34. When does it first see 34?",
+            "Client A must write after B reads but before B writes. Try a pause slightly longer than the lease.",
         ],
-        takeaway: "A token on writes keeps the writes in order. It does not stop an old holder from writing after the new one has read.",
+        takeaway: "Tokens on writes keep the writes in order, but they do not stop a stale holder from writing after the new holder has read.",
     },
     Exercise {
-        title: "Mend the fence",
-        task: "Now you defend. A search attacks your lock with up to two faults. Set up the storage so that no data is lost.",
+        title: "Fix the fence",
+        task: "Now you defend. A search attacks your lock with up to two faults. Configure storage so that no data is lost.",
         start_query: "scenario=normal&storage=fencing",
         editable_keys: &[&STORAGE, &FENCE_READS],
         goal: Defend(bounds(LostUpdate, 2, COMMON_FAULTS)),
         hints: &[
-            "In the attack, one client saves between the other’s read and write.",
-            "The storage could learn the new token sooner. Or it could notice that the file has changed since the read.",
+            "In the attack, one client writes between the other client’s read and write.",
+            "Storage could learn the new token sooner, or it could detect that the file has changed since the read.",
         ],
-        takeaway: "The check must cover the whole time from read to write. Tokens on reads do that, and so do versions.",
+        takeaway: "The check must cover the whole interval from read to write. Tokens on reads do this, and so do versions.",
     },
     Exercise {
         title: "Two holders with Redis",
-        task: "Redis has a replica that lags 0.1\u{a0}s behind. A lease is valid for the 5\u{a0}s that were promised, or until its release. With one fault, give A and B a valid lease at the same time.",
+        task: "Redis has a replica that lags by 0.1\u{a0}s. A lease is valid for the 5\u{a0}s that were granted, or until it is released. With one fault, give A and B valid leases at the same time.",
         start_query: "service=redis&scenario=normal",
         editable_keys: &[],
         goal: Break(bounds(
@@ -118,39 +118,39 @@ pub static EXERCISES: &[Exercise] = &[
             &[Pause, Crash, Delay, Partition, ClockJump, Restart, Failover, SplitBrain],
         )),
         hints: &[
-            "A freeze does not help: it lets A’s lease run out. Redis has to lose the key early.",
-            "Let the lock service fail as soon as A has the lock, before the replica knows of it.",
+            "A pause does not help, because it only lets A’s lease expire. Redis has to lose the key early.",
+            "Make the lock service fail as soon as A acquires the lock, before the key is replicated.",
         ],
-        takeaway: "A lock is only as reliable as its server’s memory and clock. If the key goes early, nobody tells the holder.",
+        takeaway: "A lock is only as reliable as its server’s memory and clock. If the key disappears early, the holder is not notified.",
     },
     Exercise {
         title: "Two holders with Redlock",
-        task: "Redlock has three servers here, and a client needs two of them for a lease of 5\u{a0}s. With up to two faults, give A and B a valid lease at the same time.",
+        task: "Redlock has three servers here, and a client needs two of them to acquire a 5\u{a0}s lease. With up to two faults, give A and B valid leases at the same time.",
         start_query: "service=redlock&scenario=normal&nodes=3",
         editable_keys: &[],
         goal: Break(bounds(LeaseOverlap, 2, COMMON_FAULTS)),
         hints: &[
-            "B needs two servers without A’s key, while A still works. A is done after 0.6\u{a0}s.",
-            "One server may never get A’s key. Another one may forget it.",
-            "Cut A off from server 1 at 0\u{a0}s. Let server 2 die at 0.1\u{a0}s, for only 0.1\u{a0}s.",
+            "Client B needs two servers without A’s key while A is still working. Client A finishes after 0.6\u{a0}s.",
+            "One server might never receive A’s key, and another might lose it.",
+            "Partition A from server 1 at 0\u{a0}s. Crash server 2 at 0.1\u{a0}s, for only 0.1\u{a0}s.",
         ],
-        takeaway: "Two majorities always share a server. This helps only if that server still has the first key.",
+        takeaway: "Any two majorities have a server in common, but that helps only if the server still has the first key.",
     },
     Exercise {
         title: "Two holders with etcd",
-        task: "Now the lock is in etcd. With up to two faults, give A and B a valid lease at the same time. Begin with an attack that works on Redis.",
+        task: "Now the lock is in etcd. With up to two faults, give A and B valid leases at the same time. Start with an attack that works on Redis.",
         start_query: "scenario=normal",
         editable_keys: &[],
         goal: Break(bounds(LeaseOverlap, 2, COMMON_FAULTS)),
         hints: &[
             "Try what worked with Redis. What does etcd’s new leader know?",
-            "A majority stores each grant on disk, and leases use a clock that cannot jump. Not every task has a solution.",
+            "A majority stores each grant on disk, and leases use a clock that cannot jump. Not every exercise has a solution.",
         ],
-        takeaway: "A majority of etcd’s servers stores each grant, and its leases ignore clock jumps. A client can still work on after its lease, so the storage must still check.",
+        takeaway: "A majority of etcd’s servers stores each grant, and clock jumps do not affect leases. A client can still keep working after its lease expires, so storage must still check writes.",
     },
     Exercise {
         title: "A counter as the token",
-        task: "A counter in Redis gives out fencing tokens, and the replica lags 0.1\u{a0}s behind. The storage checks them on reads and writes. Lose data with one fault.",
+        task: "A Redis counter issues fencing tokens, and the replica lags by 0.1\u{a0}s. Storage checks tokens on both reads and writes. Lose data with one fault.",
         start_query: "service=redis&scenario=normal&storage=fencing&fence-reads=on&token=incr",
         editable_keys: &[],
         goal: Break(bounds(
@@ -159,45 +159,45 @@ pub static EXERCISES: &[Exercise] = &[
             &[Pause, Crash, Delay, Partition, ClockJump, Restart, Failover, SplitBrain],
         )),
         hints: &[
-            "The storage accepts the same token twice. Can two clients get the same one?",
-            "The counter is kept with the lock. Let the lock service fail as soon as A has the lock.",
+            "Storage accepts the same token twice. Can two clients get the same token?",
+            "The counter is on the same server as the lock. Make the lock service fail as soon as A acquires the lock.",
         ],
-        takeaway: "Fencing needs tokens that never repeat. A counter that can forget does not give such tokens.",
+        takeaway: "Fencing requires tokens that never repeat. A counter that can lose increments cannot guarantee that.",
     },
     Exercise {
         title: "Send it twice",
-        task: "Once a minute, A and B both try the lock. The winner sends that minute’s e-mail, and keeps the lock for at least 10\u{a0}s. With one freeze, make both send the same e-mail.",
+        task: "Once a minute, A and B both request the lock. The winner sends that minute’s email and holds the lock for at least 10\u{a0}s. With one pause, make both send the same email.",
         start_query: "service=redis&workload=cron&lease=30&hold=10&scenario=custom&faults=pause:A:work~0.25:8",
         editable_keys: &[],
         goal: Break(bounds(Duplicate, 1, &[Pause])),
         hints: &[
-            "B tries only once, at 0.25\u{a0}s. What if it tried later?",
-            "Freeze B at 0\u{a0}s, until A has released the lock.",
+            "Client B requests the lock only once, at 0.25\u{a0}s. What if that request came later?",
+            "Pause B from 0\u{a0}s until A has released the lock.",
         ],
-        takeaway: "A lock does not remember that a job is done. The receiver can, if each job has its own id: an idempotency key.",
+        takeaway: "A lock does not record that a job has run. The receiver can, if each job has a unique ID, called an idempotency key.",
     },
     Exercise {
-        title: "Stop everybody",
-        task: "The lock has a lease of 5\u{a0}s, and a background thread renews it: the watchdog. With one fault, make a client wait for ever.",
+        title: "Block everyone",
+        task: "The lock has a 5\u{a0}s lease, which a background thread (the watchdog) renews. With one fault, make a client wait forever.",
         start_query: "service=redis&renew=on&scenario=custom&faults=crash:A:work~0.25",
         editable_keys: &[],
         goal: Break(bounds(Stuck, 1, &[Pause, Crash, Hang, Shutdown])),
         hints: &[
-            "A crash or a freeze stops the watchdog too. Then the lease ends.",
-            "Let A hang, and never recover.",
+            "A crash or a pause also stops the watchdog, so the lease expires.",
+            "Make A hang and never recover.",
         ],
-        takeaway: "A renewal shows that a process lives, not that its work goes on. Give the work a time limit.",
+        takeaway: "A renewal shows that a process is alive, not that it is making progress. Put a timeout on the work.",
     },
     Exercise {
         title: "Unseat a healthy leader",
-        task: "A is the leader: it keeps the lock, and renews it every 10\u{a0}s. It gives up if a renewal fails for 4\u{a0}s. Make it give up, with one outage of etcd.",
+        task: "Client A is the leader: it holds the lock and renews it every 10\u{a0}s. It steps down if renewal keeps failing for 4\u{a0}s. Make it step down with one etcd outage.",
         start_query: "workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:6",
         editable_keys: &[],
         goal: Break(bounds(Stepdown, 1, &[Outage])),
         hints: &[
-            "A does not notice an outage between two renewals.",
-            "Let the outage begin just before 10\u{a0}s.",
+            "Client A does not notice an outage that falls between two renewals.",
+            "Start the outage just before 10\u{a0}s.",
         ],
-        takeaway: "The deadline decides which outage a leader survives. It must end before the lease does, so more patience needs a longer lease.",
+        takeaway: "The renewal deadline determines a leader’s outage tolerance. It must be shorter than the lease, so tolerating longer outages requires a longer lease.",
     },
 ];

@@ -1,4 +1,4 @@
-//! Judges an answer to an exercise.
+//! Grades answers to exercises.
 
 use locksim_analysis::{Run, explain};
 use locksim_model::limits::{Disruption, Limits, ToleranceSearch};
@@ -11,18 +11,18 @@ use crate::text::limits::{ASSUMPTIONS, limit_rows};
 use crate::text::search::{SearchSummary, format_run_count};
 use crate::text::{Verdict, capitalize, format_duration, property_clause, verdict};
 
-/// The result of an answer.
+/// The result of grading an answer.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct Grade {
-    /// Whether the answer is right.
+    /// Whether the answer is correct.
     pub is_solved: bool,
-    /// The result in a few words.
+    /// A short summary of the result.
     pub title: String,
     /// The reason for the grade.
     pub reason: String,
-    /// How far the search went, if the result rests on its finding nothing.
+    /// The search bounds or assumptions, if the result depends on finding no counterexample.
     pub bounds: Option<String>,
-    /// The strongest attack on a defence, to show in place of the answer's own run.
+    /// The strongest attack on the student's defense, which is shown instead of their own run.
     pub counterexample: Option<Resolved>,
 }
 
@@ -33,43 +33,44 @@ impl Grade {
     }
 }
 
-/// A student's run that has to do a certain harm.
+/// A student's run and the property that it must violate.
 pub struct Attack {
     run: Resolved,
     property: Property,
 }
 
 impl Attack {
-    /// Grades by a run and its verdict, so that a page that shows them need not simulate twice.
-    /// `None` if that is another run.
+    /// Grades the attack from an existing run and verdict, so that a page that already shows them
+    /// does not simulate twice. Returns `None` if `run` is not the attack's run.
     pub fn grade_from_run(&self, run: &Run, verdict: &Verdict) -> Option<Grade> {
         (run.resolved == self.run).then(|| grade_attack(self.property, run, verdict))
     }
 }
 
-/// A grade in the making. Some need a search of a million runs, so it advances in steps.
+/// The state of grading an answer. Grading is incremental because it can require searching a
+/// million runs.
 pub enum Grading {
-    /// It is over.
+    /// Grading has finished.
     Done(Box<Grade>),
-    /// The answer is right if its own run does the harm.
+    /// The answer is correct if its own run violates the property.
     Attacking(Box<Attack>),
-    /// The answer is right if this search finds nothing.
+    /// The answer is correct if the search finds no violation.
     Searching {
         /// The goal of the exercise.
         goal: Goal,
         /// The student's run.
         answer: Box<Resolved>,
-        /// The search.
+        /// The search in progress.
         search: Box<Search>,
     },
 }
 
 impl Grading {
-    /// Begins to grade a link.
-    pub fn new(exercise: &Exercise, link: &Query) -> Grading {
-        let (answer, goal) = (exercise.resolve_query(link), exercise.goal);
+    /// Starts grading the answer in `query`.
+    pub fn new(exercise: &Exercise, query: &Query) -> Grading {
+        let (answer, goal) = (exercise.resolve_query(query), exercise.goal);
         if let Some(rule) = exercise.rule_violation(answer.run()) {
-            return Grading::Done(Grade::new(false, "This link breaks a rule.", rule).into());
+            return Grading::Done(Grade::new(false, "This answer breaks a rule.", rule).into());
         }
         let run = *answer.run();
         let search = |base: Resolved, bounds| Grading::Searching {
@@ -87,8 +88,8 @@ impl Grading {
         }
     }
 
-    /// Goes on for about so many steps of a search, or through the whole run of an attack. Returns
-    /// whether there is more to do.
+    /// Advances a search by about `steps` steps, or simulates an attack to completion. Returns
+    /// whether any work remains.
     pub fn advance(&mut self, steps: u64) -> bool {
         match self {
             Grading::Done(_) => false,
@@ -108,7 +109,7 @@ impl Grading {
         }
     }
 
-    /// How much is done, from 0 to 1.
+    /// Returns the completed fraction of the work, from 0 to 1.
     pub fn progress(&self) -> f64 {
         match self {
             Grading::Done(_) => 1.0,
@@ -117,7 +118,7 @@ impl Grading {
         }
     }
 
-    /// The grade, once there is nothing more to do.
+    /// Returns the grade, or `None` if grading has not finished.
     pub fn grade(&self) -> Option<Grade> {
         match self {
             Grading::Done(grade) => Some(grade.as_ref().clone()),
@@ -125,21 +126,20 @@ impl Grading {
         }
     }
 
-    /// Goes on to the end.
+    /// Runs grading to completion and returns the grade.
     pub fn finish(mut self) -> Grade {
         while self.advance(100_000) {}
         self.grade().unwrap_or_default()
     }
 }
 
-fn grade_attack(harm: Property, run: &Run, verdict: &Verdict) -> Grade {
-    let is_solved = harm.occurred_in(&run.trace.outcome);
-    if harm != Property::LeaseOverlap {
+fn grade_attack(property: Property, run: &Run, verdict: &Verdict) -> Grade {
+    let is_solved = property.occurred_in(&run.trace.outcome);
+    if property != Property::LeaseOverlap {
         return Grade::new(is_solved, &verdict.title, verdict.reason.clone());
     }
-    // Lost data would head the verdict, and is not what was asked for.
-    let title =
-        if is_solved { "Two leases are valid at once." } else { "No two valid leases overlap." };
+    // The verdict's title would report a lost update, but this exercise asks about lease overlap.
+    let title = if is_solved { "Two valid leases overlap." } else { "No valid leases overlap." };
     Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
 }
 
@@ -147,9 +147,10 @@ fn without_faults(run: &Resolved) -> Resolved {
     run.to_custom().edit(|params| params.faults = FaultList::default())
 }
 
-/// Whether the faults of a run would do a harm if the lock were a key in a single Redis.
-fn violates_with_redis(run: &Resolved, harm: Property) -> bool {
-    harm.occurred_in(&Outcome::of(*run.edit(|params| params.service = ServiceKind::Redis).setup()))
+/// Returns whether the faults in `run` would violate `property` on a single Redis server.
+fn violates_with_redis(run: &Resolved, property: Property) -> bool {
+    property
+        .occurred_in(&Outcome::of(*run.edit(|params| params.service = ServiceKind::Redis).setup()))
 }
 
 fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
@@ -159,17 +160,17 @@ fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
     let summary = SearchSummary::new(&base, search.bounds(), &found);
     if found.answer() == SearchAnswer::No {
         if is_claim && !violates_with_redis(answer, search.bounds().property) {
-            let reason = "A guess does not count. Set up faults that would do it with Redis, and say it again.";
+            let reason = "A guess does not count. Set up faults that would break a Redis lock, then make the claim again.";
             return Grade::new(false, "Show your best attempt.", reason.into());
         }
-        let title = if is_claim { "It cannot be done." } else { "Your defence holds." };
+        let title = if is_claim { "It cannot be done." } else { "Your defense holds." };
         let (tried, property) =
             (format_run_count(found.runs), property_clause(search.bounds().property));
-        let reason = format!("The search tried {tried}. It found none in which {property}.");
+        let reason = format!("The search tried {tried} and found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
     match summary.counterexample {
-        // The run would give the solution away.
+        // Omit the counterexample, because it would reveal the solution.
         Some(_) if is_claim => {
             Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())
         }
@@ -179,32 +180,33 @@ fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
             let reason = format!("{} {}", verdict.title, verdict.reason);
             Grade {
                 counterexample: Some(attack),
-                ..Grade::new(false, "This run beats your defence.", reason)
+                ..Grade::new(false, "This run beats your defense.", reason)
             }
         }
-        None => Grade::new(false, "The search has no answer.", capitalize(&summary.description)),
+        None => Grade::new(false, "The search was inconclusive.", capitalize(&summary.description)),
     }
 }
 
 fn grade_lease(answer: &Resolved) -> Grade {
     let (lock, pause) = (answer.setup(), answer.params().pause);
     let limits = Limits::of(lock);
-    let (lease, freeze) = (format_duration(limits.lease), format_duration(pause));
-    let holds =
-        format!("With a lease of {lease}, A keeps the lock through {freeze} at the worst moment.");
+    let (lease, pause_text) = (format_duration(limits.lease), format_duration(pause));
+    let holds = format!(
+        "With a lease of {lease}, A keeps the lock even if it pauses for {pause_text} at the worst time."
+    );
     let shorter = lock.service.with_lease(limits.lease.saturating_sub(Duration::from_secs(1)));
     let grade = if !limits.tolerates_pause(pause) {
         let [longest, ..] = limit_rows(&limits, lock).map(|row| row.answer);
         let reason = format!(
-            "With a lease of {lease}, a freeze of {freeze} at this moment costs A the lock. The limit is {longest}. That is a little less than two thirds of the lease, since the next renewal still has to reach etcd."
+            "With a lease of {lease}, A loses the lock if it pauses for {pause_text} at this point. The pause tolerance is {longest}, slightly less than two thirds of the lease, because the next renewal still has to reach etcd."
         );
         Grade::new(false, "This run beats your lease.", reason)
     } else if Limits::of(&Setup { service: shorter, ..*lock }).tolerates_pause(pause) {
-        Grade::new(false, "A shorter lease holds too.", holds)
+        Grade::new(false, "A shorter lease also works.", holds)
     } else {
         Grade {
             bounds: Some(ASSUMPTIONS.into()),
-            ..Grade::new(true, "No shorter lease holds.", holds)
+            ..Grade::new(true, "No shorter lease works.", holds)
         }
     };
     let worst = ToleranceSearch::new(lock, Disruption::Pause).worst_injection().to_setup(pause);

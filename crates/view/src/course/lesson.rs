@@ -1,11 +1,11 @@
-//! The lesson: where a run stands in the [`CHAPTERS`], and what comes before and after it.
+//! Lesson navigation: finds a run in [`CHAPTERS`], and the steps before and after it.
 
 use locksim_params::ResolvedQuery;
 
 use super::chapter::{Chapter, Step};
 use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
 
-/// A stop of the lesson. The default is the first.
+/// The position of a step in the lesson. Defaults to the first step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct LessonPosition {
     chapter: usize,
@@ -13,48 +13,49 @@ pub struct LessonPosition {
 }
 
 impl LessonPosition {
-    /// All stops, in order.
+    /// Returns the positions of all steps, in order.
     pub fn all() -> impl Iterator<Item = LessonPosition> {
-        let stops = |(chapter, it): (usize, &Chapter)| {
+        let positions = |(chapter, it): (usize, &Chapter)| {
             (0..it.steps.len()).map(move |step| LessonPosition { chapter, step })
         };
-        CHAPTERS.iter().enumerate().flat_map(stops)
+        CHAPTERS.iter().enumerate().flat_map(positions)
     }
 
-    /// The first stop of each chapter.
+    /// Returns the position of each chapter's first step.
     pub fn chapter_starts() -> impl Iterator<Item = LessonPosition> {
         LessonPosition::all().filter(|it| it.step == 0)
     }
 
-    /// The stop that a link shows, if it shows one.
+    /// Returns the position of the step that shows the same run and view as `query`, if any.
     pub fn of(query: &ResolvedQuery) -> Option<LessonPosition> {
         let shown = |query: &ResolvedQuery| (*query.run(), query.view.is_client_view());
         let wanted = shown(query);
         LessonPosition::all().find(|it| shown(&it.step().query()) == wanted)
     }
 
-    /// The chapter that it is in.
+    /// Returns the chapter that contains this position.
     pub fn chapter(self) -> &'static Chapter {
         &CHAPTERS[self.chapter]
     }
 
-    /// Its run and its words.
+    /// Returns the step at this position.
     pub fn step(self) -> &'static Step {
         &self.chapter().steps[self.step]
     }
 
-    /// The number of its chapter, from 1. The chapters after the summary have none.
+    /// Returns the one-based chapter number, or `None` for the optional chapters after the summary.
     pub fn chapter_number(self) -> Option<usize> {
         (self.chapter < NUMBERED_CHAPTERS).then_some(self.chapter + 1)
     }
 
-    /// The stop after it. `None`: the summary comes next.
+    /// Returns the next position, or `None` if the summary comes next.
     pub fn next(self) -> Option<LessonPosition> {
         let next = LessonPosition::all().skip_while(|it| *it != self).nth(1)?;
         (next.chapter == self.chapter || next.chapter_number().is_some()).then_some(next)
     }
 
-    /// The stop before it. A chapter after the summary comes after the last one with a number.
+    /// Returns the previous position. Going back from the start of an optional chapter leads to the
+    /// end of the last numbered chapter.
     pub fn previous(self) -> Option<LessonPosition> {
         let before = LessonPosition::all().take_while(|it| *it != self);
         before.filter(|it| it.chapter == self.chapter || it.chapter_number().is_some()).last()

@@ -1,26 +1,26 @@
-//! Turns a moment into a place in the picture. Long stretches in which nothing happens are cut out.
+//! Maps simulation time to x coordinates, compressing long idle periods with axis breaks.
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
 use locksim_model::Time;
 
-/// The width of a tear, in pixels. This is a place where time is cut out.
+/// The width of an axis break, in pixels.
 const BREAK_WIDTH: f64 = 14.0;
-/// How much of a shortened stretch stands after its tear, in pixels.
+/// The width of the part of a compressed gap that follows its axis break, in pixels.
 const WIDTH_AFTER_BREAK: f64 = 14.0;
-/// How much longer than its shortened length a stretch must be to be torn.
+/// A gap gets an axis break only if it exceeds its compressed duration by this factor.
 const MIN_BREAK_RATIO: f64 = 1.6;
 
-/// Time from left to right, from the beginning of a run to a little after its end.
+/// A horizontal time axis that spans from the start of a run to shortly after its end.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeAxis {
     segments: Vec<Segment>,
     width: f64,
-    /// How many pixels a second takes where time is not torn.
+    /// Pixels per second, outside axis breaks.
     scale: f64,
 }
 
-/// A part of the axis. Times are in seconds, places in pixels.
+/// A linear section of the axis. Times are in seconds, and positions are in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
 struct Segment {
     from: f64,
@@ -35,12 +35,12 @@ fn seconds(at: Time) -> f64 {
 }
 
 impl TimeAxis {
-    /// An axis for one run or several, on which the shortest turn with the lock can still be seen. It
-    /// reaches the end of the first lease too, unless that would take a tear.
+    /// Creates an axis for one or more runs, scaled so that the shortest tenure is visible. The
+    /// axis extends to the end of the first lease unless that would require an axis break.
     pub fn new(runs: &[&Run], width: f64) -> TimeAxis {
         let end = runs.iter().map(|run| seconds(run.end)).fold(0.0, f64::max);
         let leases = runs.iter().filter_map(|run| run.unused_lease());
-        // The room for a last speech bubble is not needed after a lease.
+        // No space is needed for a final speech bubble after the end of a lease.
         let lease = leases.map(|(_, until)| seconds(until) * 0.9).fold(end, f64::max);
         let scale = usable_width(width) / lease;
         match scale >= min_scale(runs, width) {
@@ -49,43 +49,46 @@ impl TimeAxis {
         }
     }
 
-    /// An axis up to `end` seconds, with as few tears as it takes.
+    /// Creates an axis that covers `end` seconds with as few breaks as possible.
     fn fit_to_width(runs: &[&Run], end: f64, width: f64) -> TimeAxis {
-        let (room, needed) = (usable_width(width), min_scale(runs, width));
-        if room / end >= needed {
-            return TimeAxis::with_breaks(&[], room / end, width);
+        let (available, needed) = (usable_width(width), min_scale(runs, width));
+        if available / end >= needed {
+            return TimeAxis::with_breaks(&[], available / end, width);
         }
-        let for_turns = min_scale_for_tenures(runs, width);
-        let mut moments: Vec<Time> = runs.iter().flat_map(|run| visible_event_times(run)).collect();
-        moments.sort_unstable();
-        moments.dedup();
-        let moments: Vec<f64> = moments.into_iter().map(seconds).collect();
-        let gaps: Vec<(f64, f64)> = moments.windows(2).map(|pair| (pair[0], pair[1])).collect();
-        let (mut tears, mut scale) = (Vec::new(), room / end);
-        let mut length = end / 1.5;
-        while length > 0.2 && scale < needed {
-            let is_long = |&&(from, to): &&(f64, f64)| to - from > length * MIN_BREAK_RATIO;
+        let tenure_scale = min_scale_for_tenures(runs, width);
+        let mut times: Vec<Time> = runs.iter().flat_map(|run| visible_event_times(run)).collect();
+        times.sort_unstable();
+        times.dedup();
+        let times: Vec<f64> = times.into_iter().map(seconds).collect();
+        let gaps: Vec<(f64, f64)> = times.windows(2).map(|pair| (pair[0], pair[1])).collect();
+        let (mut breaks, mut scale) = (Vec::new(), available / end);
+        let mut compressed = end / 1.5;
+        while compressed > 0.2 && scale < needed {
+            let is_long = |&&(from, to): &&(f64, f64)| to - from > compressed * MIN_BREAK_RATIO;
             let long: Vec<(f64, f64)> = gaps.iter().filter(is_long).copied().collect();
             if !long.is_empty() {
-                let torn: f64 = long.iter().map(|(from, to)| to - from - length).sum();
-                let wider = (room - BREAK_WIDTH * long.len() as f64) / (end - torn);
-                let shows_turns = scale >= for_turns;
-                if length * wider < min_compressed_width(runs, long.len() == 1 || shows_turns) {
+                let omitted: f64 = long.iter().map(|(from, to)| to - from - compressed).sum();
+                let new_scale = (available - BREAK_WIDTH * long.len() as f64) / (end - omitted);
+                let shows_tenures = scale >= tenure_scale;
+                if compressed * new_scale
+                    < min_compressed_width(runs, long.len() == 1 || shows_tenures)
+                {
                     break;
                 }
-                // A tear comes late in its stretch, so that the words of a bar have room before it.
-                let after = (length / 2.0).min(WIDTH_AFTER_BREAK / wider);
-                tears = long.iter().map(|(from, to)| (from + length - after, to - after)).collect();
-                scale = wider;
+                // Put the break late in the gap, so that a bar's label fits before it.
+                let after = (compressed / 2.0).min(WIDTH_AFTER_BREAK / new_scale);
+                breaks =
+                    long.iter().map(|(from, to)| (from + compressed - after, to - after)).collect();
+                scale = new_scale;
             }
-            length *= 0.88;
+            compressed *= 0.88;
         }
-        TimeAxis::with_breaks(&tears, scale, width)
+        TimeAxis::with_breaks(&breaks, scale, width)
     }
 
-    fn with_breaks(tears: &[(f64, f64)], scale: f64, width: f64) -> TimeAxis {
+    fn with_breaks(breaks: &[(f64, f64)], scale: f64, width: f64) -> TimeAxis {
         let (mut segments, mut at, mut left) = (Vec::new(), 0.0, 0.0);
-        for &(from, to) in tears {
+        for &(from, to) in breaks {
             let right = left + (from - at) * scale;
             segments.push(Segment { from: at, to: from, left, right, is_break: false });
             segments.push(Segment {
@@ -102,75 +105,78 @@ impl TimeAxis {
         TimeAxis { segments, width, scale }
     }
 
-    /// The same axis with a smaller scale, on which more time has room.
-    pub fn zoomed_out(&self, by: f64) -> TimeAxis {
-        let tears: Vec<(f64, f64)> = self
+    /// Returns this axis with its scale divided by `factor`, so that it covers more time.
+    pub fn zoomed_out(&self, factor: f64) -> TimeAxis {
+        let breaks: Vec<(f64, f64)> = self
             .segments
             .iter()
-            .filter(|piece| piece.is_break)
-            .map(|piece| (piece.from, piece.to))
+            .filter(|segment| segment.is_break)
+            .map(|segment| (segment.from, segment.to))
             .collect();
-        TimeAxis::with_breaks(&tears, self.scale / by, self.width)
+        TimeAxis::with_breaks(&breaks, self.scale / factor, self.width)
     }
 
-    /// The axis of the next frame, if a pointer drags something to its right edge or beyond. The
-    /// further, the faster it grows. `x` is in pixels from its beginning.
+    /// Returns the axis for the next frame if a drag has reached the right edge. The farther the
+    /// pointer is past the edge, the faster the axis grows. `x` is in pixels from the axis origin.
     pub fn extended_for_drag(&self, x: f64) -> Option<TimeAxis> {
-        let past = x - self.width + 6.0;
-        (past > 0.0).then(|| self.zoomed_out(1.0 + (0.004 + past / 5_000.0).min(0.012)))
+        let overshoot = x - self.width + 6.0;
+        (overshoot > 0.0).then(|| self.zoomed_out(1.0 + (0.004 + overshoot / 5_000.0).min(0.012)))
     }
 
-    /// Its width, in pixels.
+    /// Returns the width in pixels.
     pub fn width(&self) -> f64 {
         self.width
     }
 
-    /// How many pixels a second takes where time is not torn.
+    /// Returns the number of pixels per second, outside axis breaks.
     pub fn scale(&self) -> f64 {
         self.scale
     }
 
-    /// The last moment that has a place.
+    /// Returns the time at the right end of the axis.
     pub fn end(&self) -> Time {
         self.time(self.width)
     }
 
-    /// How far from its beginning a moment stands, in pixels.
+    /// Returns the position of a time, in pixels from the axis origin.
     pub fn x(&self, at: Time) -> f64 {
         if at == NEVER {
             return self.width;
         }
         let at = seconds(at);
-        self.segments.iter().find(|piece| at <= piece.to).map_or(self.width, |piece| {
-            let part = (at - piece.from) / (piece.to - piece.from);
-            piece.left + part * (piece.right - piece.left)
+        self.segments.iter().find(|segment| at <= segment.to).map_or(self.width, |segment| {
+            let fraction = (at - segment.from) / (segment.to - segment.from);
+            segment.left + fraction * (segment.right - segment.left)
         })
     }
 
-    /// The moment that stands at a place.
+    /// Returns the time at position `x`. This is the inverse of [`TimeAxis::x`].
     pub fn time(&self, x: f64) -> Time {
         let x = x.clamp(0.0, self.width);
-        let at = self.segments.iter().find(|piece| x <= piece.right).map_or(0.0, |piece| {
-            let part = (x - piece.left) / (piece.right - piece.left);
-            piece.from + part * (piece.to - piece.from)
+        let at = self.segments.iter().find(|segment| x <= segment.right).map_or(0.0, |segment| {
+            let fraction = (x - segment.left) / (segment.right - segment.left);
+            segment.from + fraction * (segment.to - segment.from)
         });
         Time::from_micros((at * 1e6).round() as u64)
     }
 
-    /// Where time is torn: the left and the right edge of each place, in pixels.
+    /// Returns the left and right edges of each axis break, in pixels.
     pub(crate) fn breaks(&self) -> impl Iterator<Item = (f64, f64)> {
-        self.segments.iter().filter(|piece| piece.is_break).map(|piece| (piece.left, piece.right))
+        self.segments
+            .iter()
+            .filter(|segment| segment.is_break)
+            .map(|segment| (segment.left, segment.right))
     }
 
-    /// The stretches between the tears, as whole microseconds.
+    /// Returns the time ranges between axis breaks, rounded to microseconds.
     pub fn unbroken_ranges(&self) -> impl Iterator<Item = (Time, Time)> {
         let time = |at: f64| Time::from_micros((at * 1e6).round() as u64);
-        let whole = self.segments.iter().filter(|piece| !piece.is_break);
-        whole.map(move |piece| (time(piece.from), time(piece.to)))
+        let unbroken = self.segments.iter().filter(|segment| !segment.is_break);
+        unbroken.map(move |segment| (time(segment.from), time(segment.to)))
     }
 }
 
-/// How much of a width is left for a run, in pixels. The rest is for what is said at its end.
+/// Returns the width available to the run, in pixels. The rest is reserved for trailing labels.
 fn usable_width(width: f64) -> f64 {
     width - (width * 0.12).max((width * 0.18).min(106.0))
 }
@@ -179,71 +185,73 @@ fn has_scheduled_jobs(runs: &[&Run]) -> bool {
     runs.iter().any(|run| !run.jobs.is_empty())
 }
 
-/// How many pixels a second needs for the shortest turn with the lock to be seen.
+/// Returns the minimum scale, in pixels per second, at which the shortest tenure is visible.
 fn min_scale_for_tenures(runs: &[&Run], width: f64) -> f64 {
     let clients = runs.iter().flat_map(|run| run.attempts().zip(std::iter::repeat(run.end)));
-    let lengths = clients.filter_map(|(client, end)| {
-        client.acquired_at.map(|got| seconds(client.hold_ended_at.min(end)) - seconds(got))
+    let durations = clients.filter_map(|(client, end)| {
+        client
+            .acquired_at
+            .map(|acquired| seconds(client.hold_ended_at.min(end)) - seconds(acquired))
     });
-    let shortest = lengths.fold(9.0, f64::min).max(0.4);
-    // A scheduled job has a name in its bar.
+    let shortest = durations.fold(9.0, f64::min).max(0.4);
+    // The bar of a scheduled job must be wide enough for the job's name.
     if has_scheduled_jobs(runs) {
         return width * 0.07 / shortest;
     }
     (if width < 500.0 { 10.0 } else { 14.0 }) / shortest
 }
 
-/// How many pixels a second needs for all details of some runs.
+/// Returns the minimum scale, in pixels per second, at which every detail of the runs is visible.
 fn min_scale(runs: &[&Run], width: f64) -> f64 {
     let needed = min_scale_for_tenures(runs, width);
-    // The order of a read and a write can decide the run, so their arrows must stand apart.
+    // The order of a read and a write can decide the outcome, so their arrows must not overlap.
     let race = runs.iter().filter_map(|run| run.closest_race()).min();
-    let apart = |race| (width * 0.06).max(32.0) / seconds(Time::ZERO + race).max(0.2);
-    race.map_or(needed, |race| apart(race).max(needed))
+    let race_scale = |race| (width * 0.06).max(32.0) / seconds(Time::ZERO + race).max(0.2);
+    race.map_or(needed, |race| race_scale(race).max(needed))
 }
 
-/// The least width of a shortened stretch, in pixels. The things at its ends have to stay apart, and
-/// its words need room, if that can be spared. Between two periods of a job there are no words.
-fn min_compressed_width(runs: &[&Run], can_spare_room: bool) -> f64 {
-    match (has_scheduled_jobs(runs), can_spare_room) {
+/// Returns the minimum width of a compressed gap, in pixels. The gap must separate the events at
+/// its ends and, if space allows, fit a label. Gaps between job periods have no label.
+fn min_compressed_width(runs: &[&Run], has_spare_width: bool) -> f64 {
+    match (has_scheduled_jobs(runs), has_spare_width) {
         (true, _) => 28.0,
         (false, true) => 96.0,
         (false, false) => 46.0,
     }
 }
 
-/// Every moment at which something can be seen.
+/// Returns the times of all events that appear in the diagram.
 fn visible_event_times(run: &Run) -> Vec<Time> {
-    let mut moments = vec![Time::ZERO, run.end];
-    for turn in &run.tenures {
-        moments.extend([turn.span.from, turn.lease_expired_at, turn.span.to]);
+    let mut times = vec![Time::ZERO, run.end];
+    for tenure in &run.tenures {
+        times.extend([tenure.span.from, tenure.lease_expired_at, tenure.span.to]);
     }
     for client in run.attempts() {
-        let gave_up = client.aborted.map(|(at, _)| at);
-        let single = [
+        let aborted_at = client.aborted.map(|(at, _)| at);
+        let instants = [
             client.requested_at,
             client.acquired_at,
             client.write_sent_at,
             client.write_reply_at,
             client.crashed_at,
             client.shut_down_at,
-            gave_up,
+            aborted_at,
         ];
-        moments.extend(single.into_iter().flatten());
+        times.extend(instants.into_iter().flatten());
         let spans = client
             .pauses
             .iter()
             .chain(&client.hangs)
             .copied()
-            .chain(client.partitions.iter().map(|cut| cut.span));
-        moments.extend(spans.flat_map(|span| [span.from, span.to]));
+            .chain(client.partitions.iter().map(|partition| partition.span));
+        times.extend(spans.flat_map(|span| [span.from, span.to]));
     }
-    moments.extend(run.featured_arrivals().iter().map(|arrival| arrival.at));
-    moments.extend(run.jobs.iter().map(|job| job.due));
-    moments.extend(run.service_faults.iter().flat_map(|upset| [upset.span.from, upset.span.to]));
-    moments.extend(run.lock_delays.iter().flat_map(|span| [span.from, span.to]));
-    moments.retain(|&at| at == run.end || at < run.end && run.is_featured(at));
-    moments
+    times.extend(run.featured_arrivals().iter().map(|arrival| arrival.at));
+    times.extend(run.jobs.iter().map(|job| job.due));
+    times.extend(run.service_faults.iter().flat_map(|fault| [fault.span.from, fault.span.to]));
+    times.extend(run.lock_delays.iter().flat_map(|span| [span.from, span.to]));
+    times.retain(|&at| at == run.end || at < run.end && run.is_featured(at));
+    times
 }
 
 #[cfg(test)]
@@ -259,22 +267,26 @@ mod tests {
     }
 
     #[test]
-    fn every_place_leads_back_to_its_moment() {
+    fn position_round_trips_through_time() {
         for query in ["", "pause=300&lease=120", "service=redlock&scenario=clock-jump"] {
             let (_, axis) = axis(query, 900.0);
             for x in 0..=900 {
-                let back = axis.x(axis.time(f64::from(x)));
-                assert!((back - f64::from(x)).abs() < 0.1, "{query}: {x} came back as {back}");
+                let actual = axis.x(axis.time(f64::from(x)));
+                assert!(
+                    (actual - f64::from(x)).abs() < 0.1,
+                    "{query}: {x} round-tripped to {actual}"
+                );
             }
         }
     }
 
     #[test]
-    fn a_run_of_minutes_still_shows_a_turn_of_half_a_second() {
+    fn half_second_tenure_stays_visible_in_long_run() {
         let (run, axis) = axis("pause=300", 900.0);
         assert!(axis.breaks().count() > 0);
-        let turn = run.first_attempt(locksim_model::ClientId::B);
-        let width = axis.x(turn.hold_ended_at) - axis.x(turn.acquired_at.expect("B gets the lock"));
+        let attempt = run.first_attempt(locksim_model::ClientId::B);
+        let width = axis.x(attempt.hold_ended_at)
+            - axis.x(attempt.acquired_at.expect("B acquires the lock"));
         assert!(width > 10.0, "{width} px");
     }
 }

@@ -1,131 +1,138 @@
-//! Finds free space for words in a picture.
+//! Collision avoidance for diagram labels.
 
 use super::metrics::text_width;
 
-/// What has taken a part of a picture. Words keep off both kinds.
+/// The kind of element that occupies an area. Labels avoid both kinds.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum ObstacleKind {
-    /// Words and marks.
+    /// A label or marker.
     Solid,
-    /// An arrow or a tear. A mark may stand on it.
+    /// An arrow or axis break. Markers may overlap it.
     Line,
 }
 
-/// A rectangle: left, top, right, bottom.
+/// A rectangle, as `(left, top, right, bottom)`.
 pub type Rect = (f64, f64, f64, f64);
 
-/// Which parts of a picture are taken.
+/// A record of the occupied areas in a diagram.
 #[derive(Clone, Debug, Default)]
 pub struct FreeSpace {
     obstacles: Vec<(Rect, ObstacleKind)>,
 }
 
-/// Where words would like to stand.
+/// A label's preferred horizontal position.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum LabelAnchor {
-    /// They begin here.
+    /// The label starts at this x coordinate.
     Start(f64),
-    /// Their middle is here.
+    /// The label is centered on this x coordinate.
     Middle(f64),
-    /// They end at the first place, or begin at the second one if there is no room before the
-    /// first.
+    /// The label ends at the first x coordinate or, if it does not fit there, starts at the second.
     Beside(f64, f64),
 }
 
-/// Where words can go, and how large they are.
+/// The size of a label and the limits on its position.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct LabelConstraints {
-    /// Where the words would like to stand.
+    /// The preferred position.
     pub anchor: LabelAnchor,
-    /// How far away from there they may stand.
+    /// The maximum distance from the preferred position.
     pub max_offset: f64,
-    /// The column at which their room begins.
+    /// The left bound.
     pub min_x: f64,
-    /// The column at which their room ends.
+    /// The right bound.
     pub max_x: f64,
-    /// The middle of the letters' height.
+    /// The vertical center of the text.
     pub y: f64,
-    /// The size of the font.
+    /// The font size.
     pub font_size: i32,
-    /// Whether it is bold.
+    /// Whether the font is bold.
     pub is_bold: bool,
-    /// The room for a sign before the words.
+    /// The width reserved for an icon before the text.
     pub icon_width: f64,
-    /// The distance from other things, to the left and to the right.
+    /// The minimum horizontal distance from obstacles.
     pub margin: f64,
 }
 
-/// A place that was found.
+/// The result of placing a label.
 #[derive(Clone, PartialEq, Debug)]
 pub struct PlacedLabel {
-    /// Where it begins.
+    /// The left edge.
     pub x: f64,
-    /// How wide it is, with the room for the sign.
+    /// The width, including the icon.
     pub width: f64,
-    /// The words that have room there.
+    /// The candidate text that fit.
     pub text: String,
 }
 
 impl FreeSpace {
-    /// Keeps words away from an area.
-    pub fn reserve(&mut self, area: Rect, weight: ObstacleKind) {
-        self.obstacles.push((area, weight));
+    /// Marks an area as occupied, so that labels avoid it.
+    pub fn reserve(&mut self, area: Rect, kind: ObstacleKind) {
+        self.obstacles.push((area, kind));
     }
 
-    /// Whether an area is free of all that matters as much as `weight`, or more.
-    pub fn is_free(&self, (left, top, right, bottom): Rect, weight: ObstacleKind) -> bool {
+    /// Returns whether an area is free of obstacles. `Solid` checks only solid obstacles, while
+    /// `Line` checks both kinds.
+    pub fn is_free(&self, (left, top, right, bottom): Rect, kind: ObstacleKind) -> bool {
         !self.obstacles.iter().any(|&((l, t, r, b), other)| {
-            other <= weight && left < r && right > l && top < b && bottom > t
+            other <= kind && left < r && right > l && top < b && bottom > t
         })
     }
 
-    /// Takes a place for the longest of several wordings that has room, as near as can be.
-    pub fn place(&mut self, wordings: &[String], wish: &LabelConstraints) -> Option<PlacedLabel> {
-        let half = f64::from(wish.font_size) * 0.58;
-        let (top, bottom) = (wish.y - half, wish.y + half);
-        for words in wordings {
-            let width = wish.icon_width + text_width(words, wish.font_size, wish.is_bold);
-            if width > wish.max_x - wish.min_x {
+    /// Places the first candidate that fits as close to the anchor as possible, and reserves its
+    /// area. `candidates` must be ordered from longest to shortest.
+    pub fn place(
+        &mut self,
+        candidates: &[String],
+        constraints: &LabelConstraints,
+    ) -> Option<PlacedLabel> {
+        let half = f64::from(constraints.font_size) * 0.58;
+        let (top, bottom) = (constraints.y - half, constraints.y + half);
+        for text in candidates {
+            let width = constraints.icon_width
+                + text_width(text, constraints.font_size, constraints.is_bold);
+            if width > constraints.max_x - constraints.min_x {
                 continue;
             }
-            let near = match wish.anchor {
+            let preferred = match constraints.anchor {
                 LabelAnchor::Start(x) => x,
                 LabelAnchor::Middle(x) => x - width / 2.0,
-                LabelAnchor::Beside(end, _) if end - width > wish.min_x => end - width,
+                LabelAnchor::Beside(end, _) if end - width > constraints.min_x => end - width,
                 LabelAnchor::Beside(_, start) => start,
             };
-            if let Some(x) = self.nearest_free_x(near, width, (top, bottom), wish) {
+            if let Some(x) = self.nearest_free_x(preferred, width, (top, bottom), constraints) {
                 self.reserve((x, top, x + width, bottom), ObstacleKind::Solid);
-                return Some(PlacedLabel { x, width, text: words.clone() });
+                return Some(PlacedLabel { x, width, text: text.clone() });
             }
         }
         None
     }
 
-    /// The free place that is nearest to `near`: there, at one of the ends, or beside something.
+    /// Returns the free position nearest to `preferred`, trying that position itself, both bounds
+    /// and the sides of each obstacle.
     fn nearest_free_x(
         &self,
-        near: f64,
+        preferred: f64,
         width: f64,
         (top, bottom): (f64, f64),
-        wish: &LabelConstraints,
+        constraints: &LabelConstraints,
     ) -> Option<f64> {
-        let margin = wish.margin;
-        let beside = self.obstacles.iter().filter(|&&((_, t, _, b), _)| top < b && bottom > t);
-        let beside = beside.flat_map(|&((left, _, right, _), _)| {
+        let margin = constraints.margin;
+        let adjacent = self.obstacles.iter().filter(|&&((_, t, _, b), _)| top < b && bottom > t);
+        let adjacent = adjacent.flat_map(|&((left, _, right, _), _)| {
             [right + margin + 0.1, left - width - margin - 0.1]
         });
         let fits = |&x: &f64| {
-            x >= wish.min_x - 0.01
-                && x + width <= wish.max_x + 0.01
-                && (x - near).abs() <= wish.max_offset
+            x >= constraints.min_x - 0.01
+                && x + width <= constraints.max_x + 0.01
+                && (x - preferred).abs() <= constraints.max_offset
                 && self.is_free((x - margin, top, x + width + margin, bottom), ObstacleKind::Line)
         };
-        [near, wish.min_x, wish.max_x - width]
+        [preferred, constraints.min_x, constraints.max_x - width]
             .into_iter()
-            .chain(beside)
+            .chain(adjacent)
             .filter(fits)
-            .min_by(|one, other| (one - near).abs().total_cmp(&(other - near).abs()))
+            .min_by(|a, b| (a - preferred).abs().total_cmp(&(b - preferred).abs()))
     }
 }
 
@@ -145,42 +152,42 @@ mod tests {
         margin: 3.0,
     };
 
-    fn place(room: &mut FreeSpace, wordings: &[&str]) -> Option<PlacedLabel> {
-        room.place(
-            &wordings.iter().map(|&words| words.into()).collect::<Vec<String>>(),
+    fn place(space: &mut FreeSpace, candidates: &[&str]) -> Option<PlacedLabel> {
+        space.place(
+            &candidates.iter().map(|&text| text.into()).collect::<Vec<String>>(),
             &CONSTRAINTS,
         )
     }
 
     #[test]
-    fn words_stand_beside_what_is_there_already() {
-        let mut room = FreeSpace::default();
-        assert_eq!(place(&mut room, &["first"]).map(|placed| placed.x), Some(10.0));
-        let second = place(&mut room, &["second"]).expect("there is room");
+    fn places_label_next_to_existing_label() {
+        let mut space = FreeSpace::default();
+        assert_eq!(place(&mut space, &["first"]).map(|placed| placed.x), Some(10.0));
+        let second = place(&mut space, &["second"]).expect("the label fits");
         assert!(second.x > 10.0 + text_width("first", 12, false));
-        room.reserve((0.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
-        assert_eq!(place(&mut room, &["third"]), None);
+        space.reserve((0.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
+        assert_eq!(place(&mut space, &["third"]), None);
     }
 
     #[test]
-    fn words_become_shorter_before_they_cover_anything_that_is_solid() {
-        let mut room = FreeSpace::default();
-        room.reserve((60.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
-        let placed = place(&mut room, &["much too long to stand there", "short"]);
+    fn uses_shorter_candidate_to_avoid_solid_obstacle() {
+        let mut space = FreeSpace::default();
+        space.reserve((60.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
+        let placed = place(&mut space, &["much too long to stand there", "short"]);
         assert_eq!(placed.map(|placed| placed.text), Some("short".into()));
     }
 
     #[test]
-    fn words_stand_beside_a_line_or_nowhere() {
-        let mut room = FreeSpace::default();
-        room.reserve((20.0, 0.0, 22.0, 40.0), ObstacleKind::Line);
-        assert!(place(&mut room, &["beside"]).expect("there is room").x > 22.0);
+    fn label_never_overlaps_line() {
+        let mut space = FreeSpace::default();
+        space.reserve((20.0, 0.0, 22.0, 40.0), ObstacleKind::Line);
+        assert!(place(&mut space, &["beside"]).expect("the label fits").x > 22.0);
         for x in 0..20 {
-            room.reserve(
+            space.reserve(
                 (f64::from(x) * 10.0, 0.0, f64::from(x) * 10.0 + 1.0, 40.0),
                 ObstacleKind::Line,
             );
         }
-        assert_eq!(place(&mut room, &["over"]), None);
+        assert_eq!(place(&mut space, &["over"]), None);
     }
 }

@@ -1,8 +1,8 @@
-//! Estimates how wide a text is, from a table of letters. So pictures are the same everywhere.
+//! Estimates text widths from a character table, so that layout is identical on every platform.
 //!
-//! The first picture is made without a browser, which could measure a text. And in a browser,
-//! measuring would force a layout of the page. The widths here are the larger ones of two common
-//! fonts, Arial and the wide DejaVu Sans, so that a text has room in either.
+//! The first diagram is prerendered without a browser to measure text, and measuring in a browser
+//! would force a page layout. Each width is the larger of that in Arial and in the wider DejaVu
+//! Sans, so that text fits in either font.
 
 /// The widths of the printable ASCII characters, in hundredths of the font size.
 #[rustfmt::skip]
@@ -16,17 +16,17 @@ const ASCII_WIDTHS: [u8; 95] = [
 ];
 
 fn char_width(character: char) -> i32 {
-    let place = u32::from(character).checked_sub(32).map(|place| ASCII_WIDTHS.get(place as usize));
-    match (place, character) {
+    let entry = u32::from(character).checked_sub(32).map(|index| ASCII_WIDTHS.get(index as usize));
+    match (entry, character) {
         (Some(Some(&width)), _) => i32::from(width),
         (_, '·' | '’' | '\u{a0}') => 32,
         _ => 100,
     }
 }
 
-/// The width of some words in pixels, rather too large than too small.
-pub fn text_width(words: &str, size: i32, is_bold: bool) -> f64 {
-    let regular: i32 = words.chars().map(char_width).sum();
+/// Returns a conservative estimate of the width of `text`, in pixels.
+pub fn text_width(text: &str, size: i32, is_bold: bool) -> f64 {
+    let regular: i32 = text.chars().map(char_width).sum();
     let hundredths = if is_bold { regular * 113 / 100 } else { regular };
     f64::from((hundredths * size + 99) / 100)
 }
@@ -36,14 +36,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_text_is_as_wide_as_its_characters_in_dejavu_sans() {
+    fn estimate_approximates_dejavu_sans_width() {
         assert_eq!(text_width("", 12, false), 0.0);
-        // Set in DejaVu Sans at 100 px, this is 1458 px wide, and in Arial 1278 px.
+        // At 100 px, this text is 1458 px wide in DejaVu Sans and 1278 px wide in Arial.
         assert_eq!(text_width("believes, but its lease is over", 100, false), 1474.0);
     }
 
     #[test]
-    fn bold_is_wider_and_unknown_characters_are_taken_to_be_wide() {
+    fn bold_is_wider_and_unknown_characters_are_full_width() {
         assert!(text_width("etcd", 12, true) > text_width("etcd", 12, false));
         assert_eq!(text_width("鎖", 12, false), 12.0);
     }

@@ -1,7 +1,8 @@
-//! What a run looks like: its layout, the timing of its story, painting, and files to save.
+//! Diagrams of a run: layout, animation timing, rendering and export.
 //!
-//! [`draw`] makes a list of shapes from a run, and [`paint()`] draws them with any backend of
-//! plotters. A [`Story`] plays in that picture. A [`Scene`] has all that the page shows of a run.
+//! [`draw`] turns a run into a list of shapes, and [`paint()`] renders them with any plotters
+//! backend. A [`Story`] animates the diagram. A [`Scene`] holds everything the page shows about a
+//! run.
 
 mod axis;
 mod collision;

@@ -1,4 +1,4 @@
-//! Painting pictures with plotters.
+//! Renders diagrams with plotters.
 
 use plotters::backend::{DrawingBackend, SVGBackend};
 use plotters::drawing::DrawingAreaErrorKind;
@@ -12,56 +12,56 @@ use super::palette::{ColorRole, Rgb, Theme};
 use super::shape::{Point, Shape, Stroke, Style, Text};
 use super::timeline::Diagram;
 
-/// The font of all words, as CSS names it.
+/// The CSS font family for all text.
 pub const FONT: &str = "system-ui, sans-serif";
 
-/// plotters counts in whole pixels. A CSS pixel is four pixels of the backend, so that shapes can
-/// move and turn smoothly. The result is made smaller again where it is shown.
+/// Backend pixels per CSS pixel. plotters uses integer coordinates, so shapes are drawn enlarged to
+/// move and rotate smoothly, and the result is scaled down for display.
 pub const SUBPIXEL_SCALE: f64 = 4.0;
 
-/// The SVG backend divides the sizes of fonts by this.
+/// The SVG backend divides font sizes by this factor.
 const SVG_FONT_DIVISOR: f64 = 1.24;
 
-/// Paints shapes, [`SUBPIXEL_SCALE`] times as large as they are.
+/// Renders shapes, enlarged by [`SUBPIXEL_SCALE`].
 ///
 /// # Errors
 ///
-/// Hands on what the backend reports.
+/// Propagates backend errors.
 pub fn paint<B: DrawingBackend>(
     shapes: &[Shape],
     color: &dyn Fn(ColorRole) -> Rgb,
     backend: &mut B,
 ) -> DrawResult<(), B> {
-    let mut brush = Painter { backend, color, font_scale: SUBPIXEL_SCALE };
-    shapes.iter().try_for_each(|shape| brush.draw_shape(shape))
+    let mut painter = Painter { backend, color, font_scale: SUBPIXEL_SCALE };
+    shapes.iter().try_for_each(|shape| painter.draw_shape(shape))
 }
 
-/// A picture as an SVG file with colours of its own.
-pub fn svg_file(picture: &Diagram, theme: Theme) -> String {
-    let drawn = draw_svg(picture, &|ink| ink.color(theme));
-    let size = svg_size(picture);
-    // Without this, it would be shown [`SUBPIXEL_SCALE`] times too large.
-    let large = format!("width=\"{}\" height=\"{}\"", size.0, size.1);
-    let small = format!("width=\"{}\" height=\"{}\"", picture.width, picture.height);
-    drawn.replacen(&large, &small, 1)
+/// Renders a diagram as a standalone SVG file with the fixed colors of `theme`.
+pub fn svg_file(diagram: &Diagram, theme: Theme) -> String {
+    let markup = draw_svg(diagram, &|role| role.color(theme));
+    let size = svg_size(diagram);
+    // Replace the size attributes, or the image would display `SUBPIXEL_SCALE` times too large.
+    let backend_size = format!("width=\"{}\" height=\"{}\"", size.0, size.1);
+    let display_size = format!("width=\"{}\" height=\"{}\"", diagram.width, diagram.height);
+    markup.replacen(&backend_size, &display_size, 1)
 }
 
-/// The size of a picture as the SVG backend counts it.
-pub fn svg_size(picture: &Diagram) -> (u32, u32) {
-    ((picture.width * SUBPIXEL_SCALE) as u32, (picture.height * SUBPIXEL_SCALE) as u32)
+/// Returns the size of a diagram in backend units.
+pub fn svg_size(diagram: &Diagram) -> (u32, u32) {
+    ((diagram.width * SUBPIXEL_SCALE) as u32, (diagram.height * SUBPIXEL_SCALE) as u32)
 }
 
-/// A picture as the SVG backend writes it.
-fn draw_svg(picture: &Diagram, color: &dyn Fn(ColorRole) -> Rgb) -> String {
-    let mut drawn = String::new();
-    let mut backend = SVGBackend::with_string(&mut drawn, svg_size(picture));
-    let mut brush =
+/// Returns the unmodified output of the SVG backend.
+fn draw_svg(diagram: &Diagram, color: &dyn Fn(ColorRole) -> Rgb) -> String {
+    let mut markup = String::new();
+    let mut backend = SVGBackend::with_string(&mut markup, svg_size(diagram));
+    let mut painter =
         Painter { backend: &mut backend, color, font_scale: SUBPIXEL_SCALE * SVG_FONT_DIVISOR };
-    // Writing to a string does not fail.
-    let _ = picture.shapes.iter().try_for_each(|shape| brush.draw_shape(shape));
+    // Writing to a string cannot fail.
+    let _ = diagram.shapes.iter().try_for_each(|shape| painter.draw_shape(shape));
     let _ = backend.present();
     drop(backend);
-    drawn
+    markup
 }
 
 struct Painter<'a, B> {
@@ -70,12 +70,12 @@ struct Painter<'a, B> {
     font_scale: f64,
 }
 
-/// A length in the whole units of a backend.
+/// Converts a length in CSS pixels to backend units.
 pub fn to_backend_units(length: f64) -> i32 {
     (length * SUBPIXEL_SCALE).round() as i32
 }
 
-/// A point in the whole units of a backend.
+/// Converts a point in CSS pixels to backend units.
 pub fn to_backend_point((x, y): Point) -> (i32, i32) {
     (to_backend_units(x), to_backend_units(y))
 }
@@ -90,74 +90,75 @@ impl<B: DrawingBackend> Painter<'_, B> {
         }
     }
 
-    fn rgba(&self, ink: ColorRole, clear: u8) -> RGBAColor {
-        let Rgb(red, green, blue) = (self.color)(ink);
-        RGBColor(red, green, blue).mix(1.0 - f64::from(clear) / 100.0)
+    fn rgba(&self, role: ColorRole, transparency: u8) -> RGBAColor {
+        let Rgb(red, green, blue) = (self.color)(role);
+        RGBColor(red, green, blue).mix(1.0 - f64::from(transparency) / 100.0)
     }
 
-    fn stroke_style(&self, pen: Stroke) -> ShapeStyle {
-        ShapeStyle::from(self.rgba(pen.color, 0))
-            .stroke_width(to_backend_units(pen.width).max(1).unsigned_abs())
+    fn stroke_style(&self, stroke: Stroke) -> ShapeStyle {
+        ShapeStyle::from(self.rgba(stroke.color, 0))
+            .stroke_width(to_backend_units(stroke.width).max(1).unsigned_abs())
     }
 
-    fn draw_polygon(&mut self, corners: &[Point], look: &Style) -> DrawResult<(), B> {
-        if let Some(ink) = look.fill {
+    fn draw_polygon(&mut self, corners: &[Point], style: &Style) -> DrawResult<(), B> {
+        if let Some(role) = style.fill {
             let corners = corners.iter().copied().map(to_backend_point);
-            let colour = self.rgba(ink, look.transparency);
-            let filled = self.backend.fill_polygon(corners, &colour);
+            let color = self.rgba(role, style.transparency);
+            let filled = self.backend.fill_polygon(corners, &color);
             filled.map_err(DrawingAreaErrorKind::BackendError)?;
         }
-        look.stroke.map_or(Ok(()), |pen| self.draw_line(&closed_outline(corners), pen))
+        style.stroke.map_or(Ok(()), |stroke| self.draw_line(&closed_outline(corners), stroke))
     }
 
-    fn draw_circle(&mut self, center: Point, radius: f64, look: &Style) -> DrawResult<(), B> {
-        for (ink, radius) in circle_layers(radius, look) {
-            let colour = self.rgba(ink, look.transparency);
-            let drawn = self.backend.draw_circle(to_backend_point(center), radius, &colour, true);
-            drawn.map_err(DrawingAreaErrorKind::BackendError)?;
+    fn draw_circle(&mut self, center: Point, radius: f64, style: &Style) -> DrawResult<(), B> {
+        for (role, radius) in circle_layers(radius, style) {
+            let color = self.rgba(role, style.transparency);
+            let result = self.backend.draw_circle(to_backend_point(center), radius, &color, true);
+            result.map_err(DrawingAreaErrorKind::BackendError)?;
         }
         Ok(())
     }
 
-    fn draw_line(&mut self, points: &[Point], pen: Stroke) -> DrawResult<(), B> {
-        let style = self.stroke_style(pen);
-        for piece in line_segments(points, pen) {
-            let drawn = self.backend.draw_path(piece.into_iter().map(to_backend_point), &style);
-            drawn.map_err(DrawingAreaErrorKind::BackendError)?;
+    fn draw_line(&mut self, points: &[Point], stroke: Stroke) -> DrawResult<(), B> {
+        let style = self.stroke_style(stroke);
+        for segment in line_segments(points, stroke) {
+            let result = self.backend.draw_path(segment.into_iter().map(to_backend_point), &style);
+            result.map_err(DrawingAreaErrorKind::BackendError)?;
         }
         Ok(())
     }
 
     fn draw_text(&mut self, text: &Text) -> DrawResult<(), B> {
-        let across = if text.is_centered { HPos::Center } else { HPos::Left };
+        let alignment = if text.is_centered { HPos::Center } else { HPos::Left };
         let weight = if text.is_bold { FontStyle::Bold } else { FontStyle::Normal };
         let font =
             FontDesc::new(FontFamily::Name(FONT), f64::from(text.size) * self.font_scale, weight);
-        let colour = self.rgba(text.color, 0);
-        let style = TextStyle::from(font).color(&colour).pos(Pos::new(across, VPos::Center));
-        let drawn = self.backend.draw_text(&text.content, &style, to_backend_point(text.at));
-        drawn.map_err(DrawingAreaErrorKind::BackendError)
+        let color = self.rgba(text.color, 0);
+        let style = TextStyle::from(font).color(&color).pos(Pos::new(alignment, VPos::Center));
+        let result = self.backend.draw_text(&text.content, &style, to_backend_point(text.at));
+        result.map_err(DrawingAreaErrorKind::BackendError)
     }
 }
 
-/// The line around an area.
+/// Returns the closed polyline around a polygon.
 pub fn closed_outline(corners: &[Point]) -> Vec<Point> {
     corners.iter().chain(corners.first()).copied().collect()
 }
 
-/// The filled circles that make up a disc, each with its radius. An edge is a larger one below.
-pub fn circle_layers(radius: f64, look: &Style) -> impl Iterator<Item = (ColorRole, u32)> {
-    let edge = look.stroke.map(|pen| (pen.color, pen.width / 2.0));
-    let fill = look.fill.map(|ink| (ink, edge.map_or(0.0, |(_, width)| -width)));
-    [edge, fill]
+/// Returns the color and radius of the filled circles that make up a circle shape. An outline is
+/// drawn as a larger circle underneath the fill.
+pub fn circle_layers(radius: f64, style: &Style) -> impl Iterator<Item = (ColorRole, u32)> {
+    let outline = style.stroke.map(|stroke| (stroke.color, stroke.width / 2.0));
+    let fill = style.fill.map(|role| (role, outline.map_or(0.0, |(_, width)| -width)));
+    [outline, fill]
         .into_iter()
         .flatten()
-        .map(move |(ink, more)| (ink, to_backend_units(radius + more).unsigned_abs()))
+        .map(move |(role, offset)| (role, to_backend_units(radius + offset).unsigned_abs()))
 }
 
-/// The unbroken pieces of a line.
-pub fn line_segments(points: &[Point], pen: Stroke) -> Vec<Vec<Point>> {
-    match pen.dashes {
+/// Splits a polyline into its dashes, or returns it whole if the stroke is solid.
+pub fn line_segments(points: &[Point], stroke: Stroke) -> Vec<Vec<Point>> {
+    match stroke.dashes {
         Some(dashes) => {
             points.windows(2).flat_map(|ends| dash_segments(ends[0], ends[1], dashes)).collect()
         }
@@ -166,16 +167,16 @@ pub fn line_segments(points: &[Point], pen: Stroke) -> Vec<Vec<Point>> {
 }
 
 fn dash_segments(from: Point, to: Point, (dash, gap): (f64, f64)) -> Vec<Vec<Point>> {
-    let (across, down) = (to.0 - from.0, to.1 - from.1);
-    let length = across.hypot(down);
-    let at = |along: f64| {
-        let part = (along / length).min(1.0);
-        (from.0 + across * part, from.1 + down * part)
+    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
+    let length = dx.hypot(dy);
+    let at = |distance: f64| {
+        let fraction = (distance / length).min(1.0);
+        (from.0 + dx * fraction, from.1 + dy * fraction)
     };
     let count = (length / (dash + gap)).ceil() as u32;
     (0..count)
-        .map(|piece| {
-            let start = f64::from(piece) * (dash + gap);
+        .map(|index| {
+            let start = f64::from(index) * (dash + gap);
             vec![at(start), at(start + dash)]
         })
         .collect()

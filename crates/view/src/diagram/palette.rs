@@ -1,8 +1,8 @@
-//! The colours of the picture, by what they mean.
+//! The diagram's semantic color palette.
 
 use locksim_model::ClientId;
 
-/// A colour.
+/// An sRGB color.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Rgb(pub u8, pub u8, pub u8);
 
@@ -12,70 +12,70 @@ impl Rgb {
         Rgb(red, green, blue)
     }
 
-    /// The colour as CSS writes it.
+    /// Returns the color in CSS hex notation.
     pub(crate) fn to_hex(self) -> String {
         let Rgb(red, green, blue) = self;
         format!("#{red:02x}{green:02x}{blue:02x}")
     }
 
-    /// This colour, thinned with `ground`: `part` of 100 parts remain.
-    fn blend_over(self, ground: Rgb, part: i32) -> Rgb {
+    /// Blends this color over `background` with an opacity of `percent`.
+    fn blend_over(self, background: Rgb, percent: i32) -> Rgb {
         let mix = |over: u8, under: u8| {
             let (over, under) = (i32::from(over), i32::from(under));
-            u8::try_from(under + (over - under) * part / 100).unwrap_or(u8::MAX)
+            u8::try_from(under + (over - under) * percent / 100).unwrap_or(u8::MAX)
         };
-        Rgb(mix(self.0, ground.0), mix(self.1, ground.1), mix(self.2, ground.2))
+        Rgb(mix(self.0, background.0), mix(self.1, background.1), mix(self.2, background.2))
     }
 }
 
-/// A page is light or dark.
+/// The color scheme of a page.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Theme {
-    /// Dark ink on a light ground.
+    /// Dark text on a light background.
     Light,
-    /// Light ink on a dark ground.
+    /// Light text on a dark background.
     Dark,
 }
 
-/// What something is drawn with. A [`Theme`] gives it a colour.
+/// The purpose of a color. Each [`Theme`] maps a role to a concrete color.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ColorRole {
-    /// The ground.
+    /// The page background.
     Background,
-    /// Words and marks.
+    /// Text and markers.
     Foreground,
-    /// Words that matter less.
+    /// Secondary text.
     Muted,
-    /// Controls that are quiet, but must be seen.
+    /// Control borders, which are subtle but must remain visible.
     Border,
-    /// Thin lines that only help the eye.
+    /// Thin guide lines.
     Hairline,
-    /// A quiet ground.
+    /// A subtle background fill.
     Surface,
-    /// A harm, such as lost data. Nothing else is red.
+    /// A violation, such as a lost update. Red is reserved for violations.
     Danger,
-    /// What stands on [`Ink::Danger`].
+    /// Content drawn on top of [`ColorRole::Danger`].
     OnDanger,
-    /// A pale red ground.
+    /// A pale red background.
     DangerSurface,
-    /// What belongs to a client.
+    /// A shade of a client's color.
     Client(ClientId, Shade),
 }
 
-/// The colours of a client.
+/// A variant of a client's color.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Shade {
-    /// Its own.
+    /// The client's main color.
     Base,
-    /// Words on top of that.
+    /// Text drawn on top of the base color.
     Text,
-    /// Lines, and the edge where its own colour is too light for the ground.
+    /// Lines, and outlines where the base color has too little contrast with the background.
     Outline,
-    /// The bar of a frozen holder.
+    /// The bar of a paused lock holder.
     Paused,
-    /// The hatching on top of that.
+    /// The hatching on a paused client's bar.
     Hatch,
-    /// Without the lock.
+    /// The bar of a client that does not hold the lock.
     Faint,
 }
 
@@ -84,16 +84,16 @@ impl Shade {
         (Shade::Base, ""),
         (Shade::Text, "-on"),
         (Shade::Outline, "-edge"),
-        (Shade::Paused, "-ice"),
-        (Shade::Hatch, "-frost"),
-        (Shade::Faint, "-ghost"),
+        (Shade::Paused, "-paused"),
+        (Shade::Hatch, "-hatch"),
+        (Shade::Faint, "-faint"),
     ];
 }
 
-/// A colour on a light and on a dark ground.
+/// A color's values in the light and dark themes.
 type LightDark = (u32, u32);
 
-/// The fill of each client, what stands on it, and its edge.
+/// The base, text and outline colors of each client.
 const CLIENT_COLORS: [[LightDark; 3]; ClientId::MAX] = [
     [(0x1460b8, 0x6cb0ff), (0xffffff, 0x071c36), (0x1460b8, 0x6cb0ff)],
     [(0xf2b01e, 0xf5bb33), (0x2a1c00, 0x2a1c00), (0x8a5a00, 0xffd878)],
@@ -103,9 +103,9 @@ const CLIENT_COLORS: [[LightDark; 3]; ClientId::MAX] = [
 ];
 
 impl ColorRole {
-    /// Every ink.
+    /// Returns every color role.
     pub fn all() -> impl Iterator<Item = ColorRole> {
-        let plain = [
+        let shared = [
             ColorRole::Background,
             ColorRole::Foreground,
             ColorRole::Muted,
@@ -118,15 +118,15 @@ impl ColorRole {
         ];
         let clients = ClientId::first(ClientId::MAX)
             .flat_map(|client| Shade::ALL.map(|(shade, _)| ColorRole::Client(client, shade)));
-        plain.into_iter().chain(clients)
+        shared.into_iter().chain(clients)
     }
 
-    /// What belongs to a client, in its own colour.
+    /// Returns the role for a client's base color.
     pub fn for_client(client: ClientId) -> ColorRole {
         ColorRole::Client(client, Shade::Base)
     }
 
-    /// The colour.
+    /// Returns this role's color in `theme`.
     pub fn color(self, theme: Theme) -> Rgb {
         let pick = |(light, dark): LightDark| match theme {
             Theme::Light => Rgb::from_hex(light),
@@ -143,13 +143,14 @@ impl ColorRole {
             ColorRole::OnDanger => pick((0xffffff, 0x2b0006)),
             ColorRole::DangerSurface => pick((0xfbe3e6, 0x45191f)),
             ColorRole::Client(client, shade) => {
-                let [full, on, edge] = CLIENT_COLORS[client.index()];
-                let pale =
-                    |part: i32| pick(full).blend_over(ColorRole::Background.color(theme), part);
+                let [base, text, outline] = CLIENT_COLORS[client.index()];
+                let pale = |percent: i32| {
+                    pick(base).blend_over(ColorRole::Background.color(theme), percent)
+                };
                 match shade {
-                    Shade::Base => pick(full),
-                    Shade::Text => pick(on),
-                    Shade::Outline => pick(edge),
+                    Shade::Base => pick(base),
+                    Shade::Text => pick(text),
+                    Shade::Outline => pick(outline),
                     Shade::Paused => pale(30),
                     Shade::Hatch => pale(58),
                     Shade::Faint => pale(10),
@@ -158,18 +159,18 @@ impl ColorRole {
         }
     }
 
-    /// The CSS custom property that holds the colour on the page.
+    /// Returns the name of the CSS custom property that holds this color.
     pub(crate) fn css_property(self) -> String {
         let name = match self {
-            ColorRole::Background => "paper",
-            ColorRole::Foreground => "ink",
-            ColorRole::Muted => "mute",
+            ColorRole::Background => "background",
+            ColorRole::Foreground => "foreground",
+            ColorRole::Muted => "muted",
             ColorRole::Border => "line",
-            ColorRole::Hairline => "hair",
-            ColorRole::Surface => "soft",
+            ColorRole::Hairline => "hairline",
+            ColorRole::Surface => "surface",
             ColorRole::Danger => "bad",
             ColorRole::OnDanger => "on-bad",
-            ColorRole::DangerSurface => "bad-soft",
+            ColorRole::DangerSurface => "bad-surface",
             ColorRole::Client(client, shade) => {
                 let name = Shade::ALL.iter().find(|(other, _)| *other == shade);
                 let letter = client.letter().to_ascii_lowercase();
@@ -180,12 +181,12 @@ impl ColorRole {
     }
 }
 
-/// The style sheet that sets the colours of the page and of the pictures in it.
+/// Returns the style sheet that defines the colors of the page and its diagrams.
 pub fn style_sheet() -> String {
-    let declaration = |ink: ColorRole| {
-        let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| ink.color(theme).to_hex());
+    let declaration = |role: ColorRole| {
+        let [light, dark] = [Theme::Light, Theme::Dark].map(|theme| role.color(theme).to_hex());
         let value = if light == dark { light } else { format!("light-dark({light}, {dark})") };
-        format!("  {}: {value};\n", ink.css_property())
+        format!("  {}: {value};\n", role.css_property())
     };
     let declarations: String = ColorRole::all().map(declaration).collect();
     format!(
@@ -200,22 +201,22 @@ pub fn style_sheet() -> String {
 mod tests {
     use super::*;
 
-    /// The relative luminance of WCAG 2.
+    /// Returns the relative luminance, as defined by WCAG 2.
     fn luminance(Rgb(red, green, blue): Rgb) -> f64 {
-        let linear = |part: u8| {
-            let part = f64::from(part) / 255.0;
-            if part <= 0.04045 { part / 12.92 } else { ((part + 0.055) / 1.055).powf(2.4) }
+        let linear = |channel: u8| {
+            let channel = f64::from(channel) / 255.0;
+            if channel <= 0.04045 { channel / 12.92 } else { ((channel + 0.055) / 1.055).powf(2.4) }
         };
         0.2126 * linear(red) + 0.7152 * linear(green) + 0.0722 * linear(blue)
     }
 
-    fn contrast(one: Rgb, other: Rgb) -> f64 {
-        let (one, other) = (luminance(one), luminance(other));
-        (one.max(other) + 0.05) / (one.min(other) + 0.05)
+    fn contrast(a: Rgb, b: Rgb) -> f64 {
+        let (a, b) = (luminance(a), luminance(b));
+        (a.max(b) + 0.05) / (a.min(b) + 0.05)
     }
 
     #[test]
-    fn texts_and_graphics_have_the_contrast_that_wcag_asks_for() {
+    fn text_and_graphics_meet_wcag_contrast() {
         let clients = || ClientId::first(ClientId::MAX);
         let mut texts = vec![
             (ColorRole::Foreground, ColorRole::Background),
@@ -236,10 +237,12 @@ mod tests {
                 .map(|client| (ColorRole::Client(client, Shade::Outline), ColorRole::Background)),
         );
         let pairs = texts.into_iter().map(|pair| (pair, 4.5));
-        for ((ink, ground), least) in pairs.chain(graphics.into_iter().map(|pair| (pair, 3.0))) {
+        for ((foreground, background), min) in
+            pairs.chain(graphics.into_iter().map(|pair| (pair, 3.0)))
+        {
             for theme in [Theme::Light, Theme::Dark] {
-                let found = contrast(ink.color(theme), ground.color(theme));
-                assert!(found >= least, "{ink:?} on {ground:?} in {theme:?}: {found:.2}");
+                let ratio = contrast(foreground.color(theme), background.color(theme));
+                assert!(ratio >= min, "{foreground:?} on {background:?} in {theme:?}: {ratio:.2}");
             }
         }
     }

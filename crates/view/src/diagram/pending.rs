@@ -1,4 +1,4 @@
-//! Works out the runs of a scene bit by bit, so that the page can answer a reader in between.
+//! Simulates a scene's runs incrementally, so that the page stays responsive.
 
 use locksim_analysis::Run;
 use locksim_model::{Recording, StepBudget};
@@ -7,18 +7,23 @@ use locksim_params::Resolved;
 use super::scene::{Placement, Scene, SceneSpec, quick_verdict};
 use crate::text::Verdict;
 
-/// How many steps the runs of a quick scene have at most.
+/// The total step budget for the runs of a quick scene.
 const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
 
 impl Scene {
-    /// Returns the scene of `runs`, unless a reader would notice the wait. Then it takes a [`PendingScene`].
-    pub fn try_quick(runs: SceneSpec, place: Placement) -> Option<Scene> {
-        let mut draft = PendingScene::new(runs);
-        if draft.advance(QUICK_SCENE_MAX_STEPS) { None } else { draft.finish(place, quick_verdict) }
+    /// Returns the scene for `spec`, or `None` if computing it would cause a noticeable delay. In
+    /// that case, use a [`PendingScene`].
+    pub fn try_quick(spec: SceneSpec, placement: Placement) -> Option<Scene> {
+        let mut pending = PendingScene::new(spec);
+        if pending.advance(QUICK_SCENE_MAX_STEPS) {
+            None
+        } else {
+            pending.finish(placement, quick_verdict)
+        }
     }
 }
 
-/// A scene whose runs are under way.
+/// A scene whose runs are still being simulated.
 pub struct PendingScene {
     spec: SceneSpec,
     primary: Recording,
@@ -26,7 +31,7 @@ pub struct PendingScene {
 }
 
 impl PendingScene {
-    /// Nothing has happened in it yet.
+    /// Creates a pending scene without simulating any steps.
     pub fn new(spec: SceneSpec) -> PendingScene {
         let recording = |run: Resolved| Recording::new(*run.setup());
         PendingScene {
@@ -36,7 +41,7 @@ impl PendingScene {
         }
     }
 
-    /// Goes on for so many steps. Whether there is more to do.
+    /// Simulates up to `steps` more steps. Returns whether work remains.
     pub fn advance(&mut self, steps: u64) -> bool {
         let budget = StepBudget::of(steps);
         self.primary.advance(&budget);
@@ -46,21 +51,22 @@ impl PendingScene {
         budget.is_exhausted()
     }
 
-    /// The scene, once there is no more to do. `None` if `judge` has no verdict on its run.
+    /// Builds the scene once simulation is complete. Returns `None` if `evaluate` returns no
+    /// verdict.
     pub fn finish(
         self,
-        place: Placement,
-        judge: impl FnOnce(&Run) -> Option<Verdict>,
+        placement: Placement,
+        evaluate: impl FnOnce(&Run) -> Option<Verdict>,
     ) -> Option<Scene> {
-        let sorted =
+        let to_run =
             |(run, recording): (Resolved, Recording)| Run::from_trace(&run, recording.finish());
-        let run = self.spec.apply_client_view(sorted((self.spec.primary, self.primary)));
-        let verdict = judge(&run)?;
+        let run = self.spec.apply_client_view(to_run((self.spec.primary, self.primary)));
+        let verdict = evaluate(&run)?;
         Some(Scene::from_parts(
             run,
             verdict,
-            self.spec.compared.zip(self.compared).map(sorted),
-            place,
+            self.spec.compared.zip(self.compared).map(to_run),
+            placement,
         ))
     }
 }

@@ -1,4 +1,4 @@
-//! Pictures to save: the run alone, the run with everything about it, and the frames of its story.
+//! Exportable images: a titled diagram, an annotated poster and animation frames.
 
 use locksim_analysis::explain;
 use locksim_model::Time;
@@ -11,128 +11,135 @@ use super::shape::{Shape, Style, Text};
 use super::timeline::Diagram;
 use crate::text::{Verdict, format_duration, run_summary, verdict};
 
-/// The width of the run's picture, in pixels.
+/// The diagram width, in pixels.
 const WIDTH: f64 = 800.0;
 
-/// How far everything is from the edge, in pixels.
+/// The margin around the content, in pixels.
 const MARGIN: f64 = 20.0;
 
-/// How long a frame of the story is shown, in milliseconds.
+/// The duration of an animation frame, in milliseconds.
 const FRAME_MS: u16 = 80;
 
-/// How long the verdict is shown, in milliseconds.
+/// The duration of the verdict frame, in milliseconds.
 const VERDICT_FRAME_MS: u16 = 3_000;
 
-/// The picture of a run, below the sentence that says what it is. With a quiz, it stops at the question.
+/// Returns the diagram below the run's summary. With a quiz, the diagram stops at the question.
 pub fn titled_diagram(scene: &Scene, quiz: Option<Quiz>) -> Diagram {
-    let run = scene.static_or_quiz_diagram(quiz, WIDTH);
-    let column = TextColumn::below_diagram(scene, &run);
-    with_background(column.shapes, column.y, run)
+    let diagram = scene.static_or_quiz_diagram(quiz, WIDTH);
+    let column = TextColumn::below_diagram(scene, &diagram);
+    with_background(column.shapes, column.y, diagram)
 }
 
-/// The story as pictures of one size, each with its time in milliseconds. The verdict comes first,
-/// because previews show only the first frame.
+/// Returns the story as equally sized frames, each with its duration in milliseconds. The verdict
+/// comes first because previews show only the first frame.
 pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
     let (axis, end) = (scene.axis(WIDTH), scene.static_diagram(WIDTH));
-    let captioned = |run: &Diagram, caption: &str, ink| {
-        let mut column = TextColumn::below_diagram(scene, run);
-        column.write_wrapped(caption, 22, true, ink);
+    let captioned = |diagram: &Diagram, caption: &str, color| {
+        let mut column = TextColumn::below_diagram(scene, diagram);
+        column.write_wrapped(caption, 22, true, color);
         column
     };
-    let ink = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
-    let mut frames = vec![(captioned(&end, &scene.verdict.title, ink), VERDICT_FRAME_MS)];
-    for after in (0..scene.story().duration_ms as u32).step_by(FRAME_MS.into()) {
-        let moment = scene.story().playhead_at(after.into(), &axis);
-        let run = scene
-            .diagram(SceneOptions { playhead: Some(&moment), ..SceneOptions::new(WIDTH, &axis) });
-        let column = captioned(&run, &moment.caption, ColorRole::Foreground);
+    let color = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
+    let mut frames = vec![(captioned(&end, &scene.verdict.title, color), VERDICT_FRAME_MS)];
+    for elapsed_ms in (0..scene.story().duration_ms as u32).step_by(FRAME_MS.into()) {
+        let playhead = scene.story().playhead_at(elapsed_ms.into(), &axis);
+        let diagram = scene
+            .diagram(SceneOptions { playhead: Some(&playhead), ..SceneOptions::new(WIDTH, &axis) });
+        let column = captioned(&diagram, &playhead.caption, ColorRole::Foreground);
         match frames.last_mut() {
-            Some((last, time)) if last.shapes == column.shapes => *time += FRAME_MS,
+            Some((last, duration_ms)) if last.shapes == column.shapes => *duration_ms += FRAME_MS,
             Some(_) | None => frames.push((column, FRAME_MS)),
         }
     }
     let height = frames.iter().map(|(column, _)| column.y).fold(0.0, f64::max);
     frames
         .into_iter()
-        .map(|(it, time)| (with_background(it.shapes, height, end.clone()), time))
+        .map(|(column, duration_ms)| {
+            (with_background(column.shapes, height, end.clone()), duration_ms)
+        })
         .collect()
 }
 
-/// Everything that is said of a run, as one picture.
-pub fn poster(scene: &Scene, link: &str) -> Diagram {
-    let run = scene.static_diagram(WIDTH);
-    let mut words = TextColumn::below_diagram(scene, &run);
-    let ink = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
-    words.write_wrapped(&scene.verdict.title, 26, true, ink);
-    words.write_wrapped(&scene.verdict.reason, 16, false, ColorRole::Muted);
+/// Returns a single image with the summary, diagram, verdict, captions and URL of a run.
+pub fn poster(scene: &Scene, url: &str) -> Diagram {
+    let diagram = scene.static_diagram(WIDTH);
+    let mut column = TextColumn::below_diagram(scene, &diagram);
+    let color = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
+    column.write_wrapped(&scene.verdict.title, 26, true, color);
+    column.write_wrapped(&scene.verdict.reason, 16, false, ColorRole::Muted);
     if let Some(other) = &scene.compared {
-        words.y += 8.0;
-        words.write_wrapped(
+        column.y += 8.0;
+        column.write_wrapped(
             &format!("Below: {}", run_summary(other)),
             16,
             true,
             ColorRole::Foreground,
         );
-        let Verdict { title: says, is_failure, .. } = verdict(other, &explain(other));
-        words.write_wrapped(
-            &says,
+        let Verdict { title, is_failure, .. } = verdict(other, &explain(other));
+        column.write_wrapped(
+            &title,
             20,
             true,
             if is_failure { ColorRole::Danger } else { ColorRole::Foreground },
         );
     }
-    words.y += 8.0;
-    for beat in scene.story().keyframes.iter().skip(1) {
-        let at = format_duration(beat.at.since(Time::ZERO));
-        words.write_wrapped(&format!("{at}: {}", beat.caption), 15, false, ColorRole::Foreground);
+    column.y += 8.0;
+    for keyframe in scene.story().keyframes.iter().skip(1) {
+        let at = format_duration(keyframe.at.since(Time::ZERO));
+        column.write_wrapped(
+            &format!("{at}: {}", keyframe.caption),
+            15,
+            false,
+            ColorRole::Foreground,
+        );
     }
-    words.y += 8.0;
-    words.write_wrapped(link, 14, false, ColorRole::Muted);
-    with_background(words.shapes, words.y + MARGIN - 12.0, run)
+    column.y += 8.0;
+    column.write_wrapped(url, 14, false, ColorRole::Muted);
+    with_background(column.shapes, column.y + MARGIN - 12.0, diagram)
 }
 
-/// Shapes on an opaque ground, so that they can be read on any page.
-fn with_background(shapes: Vec<Shape>, height: f64, run: Diagram) -> Diagram {
+/// Puts shapes on an opaque background, so that they are legible on any page.
+fn with_background(shapes: Vec<Shape>, height: f64, diagram: Diagram) -> Diagram {
     let (width, height) = (WIDTH + 2.0 * MARGIN, height.ceil());
     let corners = vec![(0.0, 0.0), (width, 0.0), (width, height), (0.0, height)];
-    let ground = Shape::Polygon { corners, style: Style::fill(ColorRole::Background) };
-    Diagram { width, height, shapes: [vec![ground], shapes].concat(), ..run }
+    let background = Shape::Polygon { corners, style: Style::fill(ColorRole::Background) };
+    Diagram { width, height, shapes: [vec![background], shapes].concat(), ..diagram }
 }
 
-/// Lines of text, one below the other.
+/// A vertical stack of text lines.
 struct TextColumn {
-    /// The middle of the next line.
+    /// The vertical center of the next line.
     y: f64,
     shapes: Vec<Shape>,
 }
 
 impl TextColumn {
-    /// A column that begins with the sentence and the picture of a run.
-    fn below_diagram(scene: &Scene, run: &Diagram) -> TextColumn {
+    /// Creates a column that starts with the run's summary and diagram.
+    fn below_diagram(scene: &Scene, diagram: &Diagram) -> TextColumn {
         let mut column = TextColumn { y: MARGIN + 12.0, shapes: Vec::new() };
         column.write_wrapped(&run_summary(&scene.run), 17, true, ColorRole::Foreground);
         let top = column.y + 4.0;
-        column.shapes.extend(run.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
-        column.y = top + run.height + 24.0;
+        column.shapes.extend(diagram.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
+        column.y = top + diagram.height + 24.0;
         column
     }
 
-    /// Writes as many lines as the words need. A word that is too long for a line is cut in two.
-    fn write_wrapped(&mut self, words: &str, size: i32, is_bold: bool, ink: ColorRole) {
+    /// Appends word-wrapped text. A word that is wider than a line is split.
+    fn write_wrapped(&mut self, text: &str, size: i32, is_bold: bool, color: ColorRole) {
         let fits = |line: &str| text_width(line, size, is_bold) <= WIDTH;
         let mut line = String::new();
-        for word in words.split_inclusive(' ') {
+        for word in text.split_inclusive(' ') {
             if !fits(&[&line, word.trim_end()].concat()) && !line.is_empty() {
-                self.push_line(std::mem::take(&mut line), size, is_bold, ink);
+                self.push_line(std::mem::take(&mut line), size, is_bold, color);
             }
-            for letter in word.chars() {
+            for character in word.chars() {
                 if !fits(&line) {
-                    self.push_line(std::mem::take(&mut line), size, is_bold, ink);
+                    self.push_line(std::mem::take(&mut line), size, is_bold, color);
                 }
-                line.push(letter);
+                line.push(character);
             }
         }
-        self.push_line(line, size, is_bold, ink);
+        self.push_line(line, size, is_bold, color);
     }
 
     fn push_line(&mut self, content: String, size: i32, is_bold: bool, color: ColorRole) {
@@ -150,7 +157,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_poster_is_as_large_as_what_is_on_it_however_long_the_link_is() {
+    fn poster_fits_content_even_with_long_url() {
         let scene = Scene::new(Resolved::default());
         let poster = poster(&scene, &"https://your.host/locks/?faults=".repeat(20));
         let texts: Vec<&Text> = poster
@@ -163,11 +170,11 @@ mod tests {
             assert!(left >= 0.0 && top >= 0.0, "{}", text.content);
             assert!(right <= poster.width && bottom <= poster.height, "{}", text.content);
         }
-        let says =
-            |words: &str| texts.iter().any(|text| text.content.replace('\u{a0}', " ") == words);
-        assert!(says(
-            "With etcd, A freezes for 8 s on a lease of 5 s. The storage checks nothing."
+        let has_line =
+            |line: &str| texts.iter().any(|text| text.content.replace('\u{a0}', " ") == line);
+        assert!(has_line(
+            "With etcd, A pauses for 8 s. The lease is 5 s. The storage checks nothing."
         ));
-        assert!(says("B’s data is lost."));
+        assert!(has_line("B’s write is lost."));
     }
 }

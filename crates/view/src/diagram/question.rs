@@ -1,4 +1,4 @@
-//! A question to the reader. The picture stops there and hides the answer.
+//! Quiz questions. The diagram stops at the question and hides the answer.
 
 use locksim_analysis::Run;
 use locksim_analysis::quiz::QuizQuestion;
@@ -9,19 +9,19 @@ use super::story::{AnswerMask, InFlightMessage, Playhead};
 use crate::text::quiz::prompt_text;
 use crate::text::token_or_version;
 
-/// A question, and the picture for it.
+/// A quiz question and the state needed to draw its diagram.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Question {
-    /// What is asked, and the answer.
+    /// The prompt, choices and correct answer.
     pub puzzle: QuizQuestion,
-    /// Where the picture stops, and what is asked there.
+    /// The point at which the diagram stops, with the prompt as its caption.
     pub playhead: Playhead,
-    /// The run, without what would tell the answer.
+    /// The run, with everything that would reveal the answer removed.
     pub redacted_run: Run,
 }
 
 impl Question {
-    /// Asks about a run, at the moment that the quiz names, or else at the most interesting one.
+    /// Creates a question at the time that `quiz` specifies, or else at the most interesting time.
     pub fn new(run: &Run, quiz: Quiz) -> Question {
         let puzzle = QuizQuestion::new(run, quiz);
         let message = |write: Write| InFlightMessage {
@@ -47,14 +47,14 @@ impl Question {
     }
 }
 
-/// The run without anything that tells who has the lock from a moment on.
+/// Removes everything that reveals the lock holder at or after `from`.
 fn redact_holder(mut run: Run, from: Time) -> Run {
-    run.tenures.retain(|turn| turn.span.from < from);
-    for turn in &mut run.tenures {
-        turn.span.to = turn.span.to.min(from);
-        turn.lease_expired_at = turn.lease_expired_at.min(from);
-        // Otherwise, the words about a fault that ended the turn would name the client.
-        turn.end_reason = Some(LockEndReason::Released);
+    run.tenures.retain(|tenure| tenure.span.from < from);
+    for tenure in &mut run.tenures {
+        tenure.span.to = tenure.span.to.min(from);
+        tenure.lease_expired_at = tenure.lease_expired_at.min(from);
+        // Otherwise, the label of a fault that ended the tenure would name the client.
+        tenure.end_reason = Some(LockEndReason::Released);
     }
     run.keys.retain(|key| key.span.from < from);
     for key in &mut run.keys {
@@ -63,7 +63,7 @@ fn redact_holder(mut run: Run, from: Time) -> Run {
     run.lock_delays.retain(|span| span.from < from);
     for client in run.first_attempts.iter_mut().chain(&mut run.later_attempts) {
         client.lock_lost_at = None;
-        client.tenure = client.tenure.filter(|&turn| turn < run.tenures.len());
+        client.tenure = client.tenure.filter(|&tenure| tenure < run.tenures.len());
     }
     run.lease_overlap = None;
     run.work_overlaps.clear();
@@ -79,9 +79,9 @@ mod tests {
     use super::*;
     use crate::text::quiz::{answer_label, feedback};
 
-    fn parse_question(link: &str) -> Question {
-        let query = Query::parse(link).0;
-        Question::new(&Run::of(query.run()), query.view.quiz.expect("something is asked"))
+    fn parse_question(query: &str) -> Question {
+        let query = Query::parse(query).0;
+        Question::new(&Run::of(query.run()), query.view.quiz.expect("the query has a quiz"))
     }
 
     fn seconds(at: Time) -> f64 {
@@ -89,55 +89,59 @@ mod tests {
     }
 
     #[test]
-    fn what_will_be_stored_is_asked_while_the_last_write_is_on_its_way() {
-        let asked = |link: &str| {
+    fn stored_quiz_stops_while_last_write_is_in_flight() {
+        let summarize = |query: &str| {
             let Question { puzzle: QuizQuestion { choices, correct_answer, .. }, playhead, .. } =
-                parse_question(link);
+                parse_question(query);
             (
                 choices.len(),
                 answer_label(correct_answer, QuizSubject::Stored),
                 seconds(playhead.now) > 8.0,
             )
         };
-        assert_eq!(asked("quiz=stored"), (4, "A’s data".into(), true));
-        assert_eq!(asked("storage=fencing&quiz=stored"), (4, "B’s data".into(), true));
-        assert_eq!(asked("pause=3&quiz=stored"), (4, "Both".into(), false));
+        assert_eq!(summarize("quiz=stored"), (4, "A’s data".into(), true));
+        assert_eq!(summarize("storage=fencing&quiz=stored"), (4, "B’s data".into(), true));
+        assert_eq!(summarize("pause=3&quiz=stored"), (4, "Both".into(), false));
     }
 
     #[test]
-    fn a_job_is_asked_about_its_e_mail_and_a_leader_about_who_writes_last() {
-        for (link, right) in [
+    fn stored_quiz_asks_about_email_for_jobs_and_last_writer_for_leaders() {
+        for (query, expected) in [
             ("cron&scenario=late", Answer::Repeatedly),
             ("cron&scenario=late&storage=idempotent", Answer::Once),
             ("cron&scenario=crash", Answer::Never),
             ("leader&scenario=crash", Answer::Client(ClientId::B)),
             ("leader&scenario=outage&lease=30", Answer::Client(ClientId::A)),
         ] {
-            let question = parse_question(&format!("quiz=stored&workload={link}"));
+            let question = parse_question(&format!("quiz=stored&workload={query}"));
             assert!(
-                question.puzzle.correct_answer == right && question.puzzle.choices.contains(&right),
-                "{link}"
+                question.puzzle.correct_answer == expected
+                    && question.puzzle.choices.contains(&expected),
+                "{query}"
             );
         }
     }
 
     #[test]
-    fn the_reader_is_told_right_or_wrong_and_why() {
-        let told = |link| {
-            feedback(&parse_question(link).puzzle, Answer::Client(ClientId::B))
+    fn feedback_grades_and_explains_answer() {
+        let feedback_for = |query| {
+            feedback(&parse_question(query).puzzle, Answer::Client(ClientId::B))
                 .replace('\u{a0}', " ")
         };
-        let wrong = "“B’s data” is wrong. The answer is “A’s data”. A saved last, and had not read B’s data.";
-        assert_eq!(told("quiz=stored"), wrong);
+        let wrong = "“B’s data” is incorrect. The answer is “A’s data”. Client A wrote last, without having read B’s data.";
+        assert_eq!(feedback_for("quiz=stored"), wrong);
         assert_eq!(
-            told("storage=fencing&quiz=stored"),
-            "You were right. The storage refused A’s write."
+            feedback_for("storage=fencing&quiz=stored"),
+            "Correct. Storage rejected A’s write."
         );
-        assert!(told("quiz=holder").ends_with("“Nobody”. B had the lock last, until 6.2 s."));
+        assert!(
+            feedback_for("quiz=holder")
+                .ends_with("“Nobody”. Client B was the last holder, until 6.2 s.")
+        );
     }
 
     #[test]
-    fn who_has_the_lock_is_asked_when_somebody_wakes_up_without_it() {
+    fn holder_quiz_stops_when_client_resumes_without_lock() {
         let Question {
             puzzle: QuizQuestion { choices, correct_answer, .. },
             playhead,

@@ -1,4 +1,4 @@
-//! A run with everything that the page shows about it.
+//! A run together with everything the page shows about it.
 
 use std::sync::OnceLock;
 
@@ -14,56 +14,56 @@ use super::story::{Playhead, Story};
 use super::timeline::{Diagram, DrawOptions, Handle, Layout, draw, handles, has_same_clients};
 use crate::text::{Verdict, client_view_verdict, verdict};
 
-/// How many steps all the runs behind a quick verdict take at most. They keep no events.
+/// The total step budget of the simulations behind a quick verdict. They record no events.
 const QUICK_VERDICT_MAX_STEPS: u64 = 100_000;
 
-/// A run, its story and its end.
+/// A run with its story and verdict.
 pub struct Scene {
-    /// The run.
+    /// The primary run.
     pub run: Run,
-    /// How it is told, once somebody has asked.
+    /// The story, computed on first use.
     story: OnceLock<Story>,
-    /// What became of the data.
+    /// The verdict on the primary run.
     pub verdict: Verdict,
-    /// The run that it is compared with.
+    /// The comparison run, if any.
     pub compared: Option<Run>,
-    /// Where it is shown.
+    /// Where the scene is displayed.
     pub placement: Placement,
 }
 
-/// All of a link that its scene depends on.
+/// The parts of a query that determine its scene.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct SceneSpec {
-    /// The run itself.
+    /// The parameters of the primary run.
     pub primary: Resolved,
-    /// The run that it is compared with.
+    /// The parameters of the comparison run, if any.
     pub compared: Option<Resolved>,
-    /// Whether only what A knows is shown.
+    /// Whether to show only what client A knows.
     pub is_client_view: bool,
 }
 
 impl SceneSpec {
-    /// Those of a link.
+    /// Extracts the scene spec from a query.
     pub fn of(query: &ResolvedQuery) -> SceneSpec {
         let is_client_view = query.view.is_client_view();
-        // The other run could give away the answer to a question, or what is behind the veil.
+        // A comparison run could reveal the quiz answer or what the client view hides.
         let other = query.compared().filter(|_| query.view.quiz.is_none() && !is_client_view);
         SceneSpec { primary: *query.run(), compared: other.copied(), is_client_view }
     }
 
-    /// What is shown of the run. Behind the veil, nothing is made from the rest.
+    /// Applies the client view, if enabled, so that nothing can be derived from hidden events.
     pub(super) fn apply_client_view(&self, run: Run) -> Run {
         if self.is_client_view { run.client_view() } else { run }
     }
 
-    /// The link that has all that the verdict depends on.
+    /// Returns a query string with everything that the verdict depends on.
     pub fn query_string(&self) -> String {
         let mut query = Query::from(*self.primary.params());
         query.view.client_view = self.is_client_view;
         query.print()
     }
 
-    /// The verdict on the run. With a long run, that can take seconds.
+    /// Computes the verdict. This can take seconds for a long run.
     pub fn verdict(&self) -> Verdict {
         full_verdict(&self.apply_client_view(Run::of(&self.primary)))
     }
@@ -73,7 +73,7 @@ fn full_verdict(run: &Run) -> Verdict {
     if run.is_client_view { client_view_verdict(run) } else { verdict(run, &explain(run)) }
 }
 
-/// The verdict on a run, unless a reader would notice the wait for it.
+/// Returns the verdict on a run, or `None` if computing it would cause a noticeable delay.
 pub fn quick_verdict(run: &Run) -> Option<Verdict> {
     match run.is_client_view {
         true => Some(client_view_verdict(run)),
@@ -83,39 +83,39 @@ pub fn quick_verdict(run: &Run) -> Option<Verdict> {
     }
 }
 
-/// Where a run is shown, which decides how much room its picture has.
+/// Where a scene is displayed, which determines the space available to its diagram.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum Placement {
     /// On the simulator's own page.
     #[default]
     Page,
-    /// As a figure in another page.
+    /// In a figure embedded in another page.
     Embedded,
-    /// Beside a text.
+    /// In a sidebar next to body text.
     Sidebar,
 }
 
-/// How a page shows a scene.
+/// Options for drawing a scene.
 #[derive(Clone, Copy)]
 pub struct SceneOptions<'a> {
-    /// The width of the picture, in pixels.
+    /// The diagram width, in pixels.
     pub width: f64,
-    /// Its axis, unless an end is being pulled.
+    /// The time axis. During a drag, [`HandleDrag::axis`] is used instead.
     pub axis: &'a TimeAxis,
-    /// The moment of the story; nothing, if the whole run is shown at rest.
+    /// The playback position, or `None` to show the whole run.
     pub playhead: Option<&'a Playhead>,
-    /// Whether the ends of lease and fault can be pulled.
+    /// Whether to draw drag handles at the ends of the lease and the fault.
     pub has_handles: bool,
-    /// The one that is being pulled.
+    /// The drag in progress, if any.
     pub drag: Option<&'a HandleDrag>,
-    /// With which lengths of its fault the run loses data. They are marked while an end is pulled.
+    /// The fault durations that cause a lost update. They are highlighted during a drag.
     pub loss_intervals: &'a [Interval],
-    /// The first moment at which the run and the one below it differ.
+    /// The time at which the primary and comparison runs first differ.
     pub diverges_at: Option<Time>,
 }
 
 impl<'a> SceneOptions<'a> {
-    /// The whole run, in which nothing can be pulled.
+    /// Returns options that show the whole run without drag handles.
     pub fn new(width: f64, axis: &'a TimeAxis) -> SceneOptions<'a> {
         SceneOptions {
             width,
@@ -129,29 +129,29 @@ impl<'a> SceneOptions<'a> {
     }
 }
 
-/// An end that a reader is pulling.
+/// The state of a handle that the user is dragging.
 #[derive(Clone)]
 pub struct HandleDrag {
-    /// The end, as it was when it was taken.
+    /// The handle as it was when the drag started.
     pub handle: Handle,
-    /// The length that it stands for now.
+    /// The duration that the handle currently represents.
     pub duration: Duration,
-    /// The axis, which holds still meanwhile.
+    /// The axis, which is not refitted to the run during the drag.
     pub axis: TimeAxis,
 }
 
 impl Scene {
-    /// A run alone, on the page.
+    /// Creates a scene for a single run on the simulator's own page.
     pub fn new(run: Resolved) -> Scene {
         Scene::of(&run.into(), Placement::Page)
     }
 
-    /// The scene of a link, however long that takes.
-    pub fn of(query: &ResolvedQuery, place: Placement) -> Scene {
-        let runs = SceneSpec::of(query);
-        let run = runs.apply_client_view(Run::of(&runs.primary));
+    /// Creates the scene for a query, blocking until it is complete.
+    pub fn of(query: &ResolvedQuery, placement: Placement) -> Scene {
+        let spec = SceneSpec::of(query);
+        let run = spec.apply_client_view(Run::of(&spec.primary));
         let verdict = full_verdict(&run);
-        Scene::from_parts(run, verdict, runs.compared.as_ref().map(Run::of), place)
+        Scene::from_parts(run, verdict, spec.compared.as_ref().map(Run::of), placement)
     }
 
     pub(super) fn from_parts(
@@ -163,70 +163,73 @@ impl Scene {
         Scene { story: OnceLock::new(), run, verdict, compared, placement }
     }
 
-    /// How the run is told. Picture and verdict do not wait for that, nor for its code.
+    /// Returns the story. It is built lazily, so that the diagram and verdict do not have to wait
+    /// for it or for its code to load.
     pub fn story(&self) -> &Story {
         self.story.get_or_init(|| Story::new(&self.run))
     }
 
-    /// The form of the picture. Each of two pictures is lower than a single one.
+    /// Chooses the layout. Two stacked diagrams use a more compact layout than a single diagram.
     fn layout(&self, width: f64) -> Layout {
-        let has_two = |other: &Run| !has_same_clients(&self.run, other);
+        let needs_own_diagram = |other: &Run| !has_same_clients(&self.run, other);
         match self.placement {
             Placement::Sidebar => Layout::Sidebar,
-            Placement::Page if !self.compared.as_ref().is_some_and(has_two) => {
+            Placement::Page if !self.compared.as_ref().is_some_and(needs_own_diagram) => {
                 Layout::for_page(width)
             }
             Placement::Page | Placement::Embedded => Layout::for_embed(width),
         }
     }
 
-    /// The axis of the picture on a page, while nothing is pulled.
+    /// Returns the time axis to use when no handle is being dragged.
     pub fn axis(&self, width: f64) -> TimeAxis {
         self.shared_axis(&[], width)
     }
 
-    /// The same, on one scale with other runs.
+    /// Returns a time axis that fits both this scene and `peers`, so that they share a scale.
     pub fn shared_axis(&self, peers: &[Run], width: f64) -> TimeAxis {
         let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.compared).chain(peers).collect();
         axis(&runs, width, self.layout(width))
     }
 
-    /// Whether the picture should keep the scale of an earlier run. It does if only the lease or
-    /// the pause is another, unless this run would become too small.
+    /// Returns whether the diagram should keep an earlier run's scale. It should if only the lease
+    /// or pause duration changed, unless this run would be drawn too small.
     pub fn keeps_scale_of(&self, earlier: &Run) -> bool {
         let Params { lease, pause, .. } = *self.run.params();
-        let length = |run: &Run| run.end.since(Time::ZERO);
+        let duration = |run: &Run| run.end.since(Time::ZERO);
         !self.run.is_client_view
             && *self.run.params() == Params { lease, pause, ..*earlier.params() }
-            && length(earlier) <= length(&self.run) * 4
+            && duration(earlier) <= duration(&self.run) * 4
     }
 
-    /// The picture on a page, at a moment of the story or at rest.
-    pub fn diagram(&self, shown: SceneOptions) -> Diagram {
-        let losses =
-            shown.drag.map(|held| self.loss_times(shown.loss_intervals, held)).unwrap_or_default();
-        let view = DrawOptions {
+    /// Draws the scene, either at a playback position or in full.
+    pub fn diagram(&self, options: SceneOptions) -> Diagram {
+        let losses = options
+            .drag
+            .map(|drag| self.loss_times(options.loss_intervals, drag))
+            .unwrap_or_default();
+        let draw_options = DrawOptions {
             compared: self.compared.as_ref(),
-            diverges_at: shown.diverges_at.filter(|_| self.compared.is_some()),
-            axis: Some(shown.drag.map_or(shown.axis, |held| &held.axis)),
-            playhead: shown.playhead,
-            has_handles: shown.has_handles,
-            drag: shown.drag.map(|held| (held.handle, held.duration)),
+            diverges_at: options.diverges_at.filter(|_| self.compared.is_some()),
+            axis: Some(options.drag.map_or(options.axis, |drag| &drag.axis)),
+            playhead: options.playhead,
+            has_handles: options.has_handles,
+            drag: options.drag.map(|drag| (drag.handle, drag.duration)),
             loss_intervals: &losses,
-            ..DrawOptions::new(shown.width, self.layout(shown.width))
+            ..DrawOptions::new(options.width, self.layout(options.width))
         };
-        draw(&self.run, &view)
+        draw(&self.run, &draw_options)
     }
 
-    /// The whole run as a picture in which nothing can be pulled.
+    /// Draws the whole run without drag handles.
     pub fn static_diagram(&self, width: f64) -> Diagram {
         let axis = self.axis(width);
         let (axis, compared) = (Some(&axis), self.compared.as_ref());
-        let still = DrawOptions::new(width, self.layout(width));
-        draw(&self.run, &DrawOptions { axis, compared, ..still })
+        let defaults = DrawOptions::new(width, self.layout(width));
+        draw(&self.run, &DrawOptions { axis, compared, ..defaults })
     }
 
-    /// The whole run, or with a quiz the picture for its question.
+    /// Draws the quiz diagram if there is a quiz, and the whole run otherwise.
     pub fn static_or_quiz_diagram(&self, quiz: Option<Quiz>, width: f64) -> Diagram {
         match quiz {
             Some(quiz) => {
@@ -236,27 +239,29 @@ impl Scene {
         }
     }
 
-    /// The picture for a question, without anything that tells the answer.
+    /// Draws the diagram for a question, omitting anything that reveals the answer.
     pub fn quiz_diagram(&self, question: &Question, width: f64, axis: &TimeAxis) -> Diagram {
-        let still = DrawOptions::new(width, self.layout(width));
+        let defaults = DrawOptions::new(width, self.layout(width));
         let playhead = Some(&question.playhead);
-        draw(&question.redacted_run, &DrawOptions { axis: Some(axis), playhead, ..still })
+        draw(&question.redacted_run, &DrawOptions { axis: Some(axis), playhead, ..defaults })
     }
 
-    /// The moments of the run at which data is lost if the fault ends there.
-    fn loss_times(&self, losses: &[Interval], held: &HandleDrag) -> Vec<Interval> {
-        let pulled = Some(held.handle).filter(Handle::is_fault);
-        let fault = pulled.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));
-        let Some(begin) = fault.map(|fault| fault.from.since(Time::ZERO)) else {
+    /// Converts the fault durations that cause a lost update into the times at which the fault
+    /// ends.
+    fn loss_times(&self, losses: &[Interval], drag: &HandleDrag) -> Vec<Interval> {
+        let dragged = Some(drag.handle).filter(Handle::is_fault);
+        let fault = dragged.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));
+        let Some(start) = fault.map(|fault| fault.from.since(Time::ZERO)) else {
             return Vec::new();
         };
-        let shift = |loss: &Interval| Interval { from: loss.from + begin, to: loss.to + begin };
+        let shift = |loss: &Interval| Interval { from: loss.from + start, to: loss.to + start };
         losses.iter().map(shift).collect()
     }
 
-    /// The picture in words, for those who cannot see it.
+    /// Returns a text description of the diagram for screen readers.
     pub fn alt_text(&self) -> String {
-        let captions = self.story().keyframes.iter().skip(1).map(|beat| beat.caption.as_str());
+        let captions =
+            self.story().keyframes.iter().skip(1).map(|keyframe| keyframe.caption.as_str());
         let captions: Vec<&str> = captions.collect();
         format!("Timeline. {} {}", captions.join(" "), self.verdict.title)
     }

@@ -1,45 +1,45 @@
-//! What a picture is made of. Lengths are CSS pixels; `y` grows downwards.
+//! Drawing primitives. Lengths are in CSS pixels, and `y` increases downward.
 
 pub use super::metrics::text_width;
 use super::palette::ColorRole;
 
-/// A point.
+/// A position, as `(x, y)`.
 pub type Point = (f64, f64);
 
-/// Something to draw.
+/// A drawing primitive.
 #[derive(Clone, PartialEq, Debug)]
 pub enum Shape {
-    /// A closed outline.
+    /// A closed polygon.
     Polygon {
-        /// Its corners.
+        /// The vertices.
         corners: Vec<Point>,
-        /// How it looks.
+        /// The fill and stroke.
         style: Style,
     },
     /// A circle.
     Circle {
-        /// Its centre.
+        /// The center.
         center: Point,
-        /// Its radius.
+        /// The radius.
         radius: f64,
-        /// How it looks.
+        /// The fill and stroke.
         style: Style,
     },
-    /// A line through some points.
+    /// A polyline.
     Line {
-        /// The points.
+        /// The vertices.
         points: Vec<Point>,
-        /// How it is drawn.
+        /// The line style.
         stroke: Stroke,
     },
-    /// One line of words.
+    /// A single line of text.
     Text(Text),
 }
 
 impl Shape {
-    /// The same in another place.
-    pub fn translated(&self, (across, down): Point) -> Shape {
-        let shift = |point: &Point| (point.0 + across, point.1 + down);
+    /// Returns a copy of the shape, moved by the given offset.
+    pub fn translated(&self, (dx, dy): Point) -> Shape {
+        let shift = |point: &Point| (point.0 + dx, point.1 + dy);
         match self {
             Shape::Polygon { corners, style } => {
                 Shape::Polygon { corners: corners.iter().map(shift).collect(), style: *style }
@@ -55,59 +55,59 @@ impl Shape {
     }
 }
 
-/// How an area looks.
+/// The fill and stroke of a closed shape.
 #[derive(Clone, Copy, PartialEq, Debug, Default)]
 pub struct Style {
-    /// With what it is filled.
+    /// The fill color, if any.
     pub fill: Option<ColorRole>,
-    /// With what its edge is drawn.
+    /// The outline, if any.
     pub stroke: Option<Stroke>,
-    /// How much of what is below shows through, in hundredths.
+    /// The transparency, in percent.
     pub transparency: u8,
 }
 
-/// How a line is drawn.
+/// A line style.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Stroke {
-    /// In which colour.
+    /// The line color.
     pub color: ColorRole,
-    /// How thick.
+    /// The line width.
     pub width: f64,
-    /// How long its pieces are, and the gaps between them; unbroken if there are none.
+    /// The dash and gap lengths, or `None` for a solid line.
     pub dashes: Option<(f64, f64)>,
 }
 
-/// A line of text.
+/// A single line of text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Text {
-    /// What it says.
+    /// The text to display.
     pub content: String,
-    /// Where it is: the middle of the letters' height, and the left end of the text or its middle.
+    /// The anchor: the vertical center of the text, at its left edge or horizontal center.
     pub at: Point,
-    /// Whether `at` is the middle of the text, and not its left end.
+    /// Whether `at` is the horizontal center rather than the left edge.
     pub is_centered: bool,
-    /// The size of the font.
+    /// The font size.
     pub size: i32,
-    /// Whether it is bold.
+    /// Whether the font is bold.
     pub is_bold: bool,
-    /// Its colour.
+    /// The text color.
     pub color: ColorRole,
-    /// Whether it moves, and may pass over others.
+    /// Whether the text is animated, and therefore allowed to overlap other text.
     pub is_moving: bool,
 }
 
 impl Style {
-    /// Filled, without an edge.
-    pub fn fill(ink: ColorRole) -> Style {
-        Style { fill: Some(ink), ..Style::default() }
+    /// Returns a filled style without an outline.
+    pub fn fill(color: ColorRole) -> Style {
+        Style { fill: Some(color), ..Style::default() }
     }
 
-    /// The same with an edge.
-    pub(crate) fn with_stroke(self, ink: ColorRole, width: f64) -> Style {
-        Style { stroke: Some(Stroke::new(ink, width)), ..self }
+    /// Adds a solid outline.
+    pub(crate) fn with_stroke(self, color: ColorRole, width: f64) -> Style {
+        Style { stroke: Some(Stroke::new(color, width)), ..self }
     }
 
-    /// The same with an edge of dashes.
+    /// Adds a dashed outline.
     pub(crate) fn with_dashed_stroke(
         self,
         color: ColorRole,
@@ -119,14 +119,14 @@ impl Style {
 }
 
 impl Stroke {
-    /// An unbroken line.
+    /// Returns a solid stroke.
     pub fn new(color: ColorRole, width: f64) -> Stroke {
         Stroke { color, width, dashes: None }
     }
 }
 
 impl Text {
-    /// The room that the letters take up: left, top, right and bottom.
+    /// Returns the bounding box as `(left, top, right, bottom)`.
     pub fn bounds(&self) -> (f64, f64, f64, f64) {
         let width = text_width(&self.content, self.size, self.is_bold);
         let left = if self.is_centered { self.at.0 - width / 2.0 } else { self.at.0 };

@@ -1,22 +1,22 @@
-//! Lengths that a reader drags, or moves with keys.
+//! Keyboard stepping and snapping for duration sliders.
 
 use std::ops::RangeInclusive;
 
 use locksim_model::Duration;
 
-/// The length to which a key moves a slider: a step or a page away, or to a limit. `None` for other
-/// keys.
+/// Returns a slider's value after a key press, which moves it by a step, by a page or to a limit.
+/// Returns `None` for keys that do not move a slider.
 pub fn step_by_key(
     key: &str,
-    now: Duration,
+    current: Duration,
     [step, page]: [Duration; 2],
     limits: &RangeInclusive<Duration>,
 ) -> Option<Duration> {
     let to = match key {
-        "ArrowRight" | "ArrowUp" => now + step,
-        "ArrowLeft" | "ArrowDown" => now.saturating_sub(step),
-        "PageUp" => now + page,
-        "PageDown" => now.saturating_sub(page),
+        "ArrowRight" | "ArrowUp" => current + step,
+        "ArrowLeft" | "ArrowDown" => current.saturating_sub(step),
+        "PageUp" => current + page,
+        "PageDown" => current.saturating_sub(page),
         "Home" => *limits.start(),
         "End" => *limits.end(),
         _ => return None,
@@ -24,18 +24,18 @@ pub fn step_by_key(
     Some(snap_to_step(to, step, limits))
 }
 
-/// Rounds a length to a multiple of `step`, within the limits.
+/// Rounds `duration` to the nearest multiple of `step`, clamped to `limits`.
 pub fn snap_to_step(
-    length: Duration,
+    duration: Duration,
     step: Duration,
     limits: &RangeInclusive<Duration>,
 ) -> Duration {
-    let (least, most) = (*limits.start(), *limits.end());
+    let (min, max) = (*limits.start(), *limits.end());
     let step = step.max(Duration::from_micros(1));
-    let steps = (length + step / 2).as_micros() / step.as_micros();
-    match length {
-        length if length <= least => least,
-        length if length >= most => most,
-        _ => (step * steps).clamp(least, most),
+    let steps = (duration + step / 2).as_micros() / step.as_micros();
+    match duration {
+        duration if duration <= min => min,
+        duration if duration >= max => max,
+        _ => (step * steps).clamp(min, max),
     }
 }

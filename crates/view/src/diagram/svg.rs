@@ -1,5 +1,5 @@
-//! Pictures as SVG whose colours come from a style sheet, so that they follow the theme of a page.
-//! plotters cannot write these, since it takes only numbers for colours.
+//! Renders diagrams as SVG with colors from CSS custom properties, so that they follow the page's
+//! theme. The plotters SVG backend cannot do this because it accepts only numeric colors.
 
 use html_escape::{encode_double_quoted_attribute, encode_text};
 
@@ -11,77 +11,80 @@ use super::palette::{ColorRole, style_sheet};
 use super::shape::{Point, Shape, Stroke, Style, Text};
 use super::timeline::Diagram;
 
-/// A picture as an SVG element for a page that sets the colours of each [`Ink`].
-pub fn svg(picture: &Diagram, label: &str) -> String {
-    format!("<svg {}>{}</svg>", attributes(picture, label), elements(&picture.shapes))
+/// Renders a diagram as an inline SVG element. The page must define the color of each
+/// [`ColorRole`].
+pub fn svg(diagram: &Diagram, label: &str) -> String {
+    format!("<svg {}>{}</svg>", attributes(diagram, label), elements(&diagram.shapes))
 }
 
-/// A picture as an SVG file that is as light or dark as the page that shows it.
-pub fn adaptive_svg_file(picture: &Diagram, label: &str) -> String {
+/// Renders a diagram as a standalone SVG file that follows the page's light or dark theme.
+pub fn adaptive_svg_file(diagram: &Diagram, label: &str) -> String {
     format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" {} width=\"{}\" height=\"{}\" \
-         style=\"background: var(--paper)\"><style>{}</style>{}</svg>",
-        attributes(picture, label),
-        picture.width,
-        picture.height,
+         style=\"background: var(--background)\"><style>{}</style>{}</svg>",
+        attributes(diagram, label),
+        diagram.width,
+        diagram.height,
         style_sheet(),
-        elements(&picture.shapes)
+        elements(&diagram.shapes)
     )
 }
 
-fn attributes(picture: &Diagram, label: &str) -> String {
-    let ((width, height), label) = (svg_size(picture), encode_double_quoted_attribute(label));
+fn attributes(diagram: &Diagram, label: &str) -> String {
+    let ((width, height), label) = (svg_size(diagram), encode_double_quoted_attribute(label));
     format!(
         "viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{label}\" font-family=\"{FONT}\""
     )
 }
 
-/// Lines with the same pen that follow each other are one path, which is much shorter for a hatching.
+/// Renders shapes as SVG elements. Consecutive lines with the same stroke are merged into one path,
+/// which makes hatching much more compact.
 fn elements(shapes: &[Shape]) -> String {
-    let have_one_pen = |one: &Shape, next: &Shape| matches!((one, next), (Shape::Line { stroke: pen, .. }, Shape::Line { stroke: same, .. }) if pen == same);
+    let has_same_stroke = |shape: &Shape, next: &Shape| matches!((shape, next), (Shape::Line { stroke: a, .. }, Shape::Line { stroke: b, .. }) if a == b);
     let element = |group: &[Shape]| match &group[0] {
         Shape::Polygon { corners, style } => polygon_elements(corners, style),
         Shape::Circle { center, radius, style } => circle_elements(*center, *radius, style),
-        Shape::Line { stroke: pen, .. } => {
+        Shape::Line { stroke, .. } => {
             let lines = group.iter().flat_map(|shape| match shape {
-                Shape::Line { points, stroke: pen } => line_segments(points, *pen),
+                Shape::Line { points, stroke } => line_segments(points, *stroke),
                 Shape::Polygon { .. } | Shape::Circle { .. } | Shape::Text(_) => Vec::new(),
             });
-            stroke_element(lines, *pen)
+            stroke_element(lines, *stroke)
         }
-        Shape::Text(it) => text_element(it),
+        Shape::Text(text) => text_element(text),
     };
-    shapes.chunk_by(have_one_pen).map(|group| element(group) + "\n").collect()
+    shapes.chunk_by(has_same_stroke).map(|group| element(group) + "\n").collect()
 }
 
-fn polygon_elements(corners: &[Point], look: &Style) -> String {
-    let inside = look.fill.map(|ink| {
+fn polygon_elements(corners: &[Point], style: &Style) -> String {
+    let fill = style.fill.map(|color| {
         format!(
             "<path {} d=\"{}\"/>",
-            fill_attributes(ink, look.transparency),
+            fill_attributes(color, style.transparency),
             path_data([corners.to_vec()])
         )
     });
-    let edge =
-        look.stroke.map(|pen| stroke_element(line_segments(&closed_outline(corners), pen), pen));
-    inside.into_iter().chain(edge).collect()
+    let outline = style
+        .stroke
+        .map(|stroke| stroke_element(line_segments(&closed_outline(corners), stroke), stroke));
+    fill.into_iter().chain(outline).collect()
 }
 
-fn circle_elements(center: Point, radius: f64, look: &Style) -> String {
+fn circle_elements(center: Point, radius: f64, style: &Style) -> String {
     let (x, y) = to_backend_point(center);
-    let circle = |(ink, radius)| {
+    let circle = |(color, radius)| {
         format!(
             "<circle cx=\"{x}\" cy=\"{y}\" r=\"{radius}\" {}/>",
-            fill_attributes(ink, look.transparency)
+            fill_attributes(color, style.transparency)
         )
     };
-    circle_layers(radius, look).map(circle).collect()
+    circle_layers(radius, style).map(circle).collect()
 }
 
-fn stroke_element(lines: impl IntoIterator<Item = Vec<Point>>, pen: Stroke) -> String {
-    let (colour, width) = (pen.color.css_property(), to_backend_units(pen.width).max(1));
+fn stroke_element(lines: impl IntoIterator<Item = Vec<Point>>, stroke: Stroke) -> String {
+    let (color, width) = (stroke.color.css_property(), to_backend_units(stroke.width).max(1));
     format!(
-        "<path fill=\"none\" stroke=\"var({colour})\" stroke-width=\"{width}\" d=\"{}\"/>",
+        "<path fill=\"none\" stroke=\"var({color})\" stroke-width=\"{width}\" d=\"{}\"/>",
         path_data(lines)
     )
 }
@@ -97,23 +100,24 @@ fn text_element(text: &Text) -> String {
     )
 }
 
-/// `clear` is the transparency, in percent.
-fn fill_attributes(ink: ColorRole, clear: u8) -> String {
-    let opacity = (clear > 0).then(|| format!(" opacity=\"{}%\"", 100 - clear));
-    format!("fill=\"var({})\"{}", ink.css_property(), opacity.unwrap_or_default())
+/// Returns the fill attributes for a color. `transparency` is in percent.
+fn fill_attributes(color: ColorRole, transparency: u8) -> String {
+    let opacity = (transparency > 0).then(|| format!(" opacity=\"{}%\"", 100 - transparency));
+    format!("fill=\"var({})\"{}", color.css_property(), opacity.unwrap_or_default())
 }
 
-/// The steps of a path through some lines. They are relative, so that they repeat and compress well.
+/// Returns the path data for polylines. Relative commands are used because they repeat, and
+/// therefore compress well.
 fn path_data(lines: impl IntoIterator<Item = Vec<Point>>) -> String {
-    let (mut steps, mut last) = (String::new(), (0, 0));
+    let (mut commands, mut last) = (String::new(), (0, 0));
     for line in lines {
         for (index, (x, y)) in line.into_iter().map(to_backend_point).enumerate() {
-            steps +=
+            commands +=
                 &format!("{}{},{}", if index == 0 { 'm' } else { 'l' }, x - last.0, y - last.1);
             last = (x, y);
         }
     }
-    steps
+    commands
 }
 
 #[cfg(test)]
@@ -121,19 +125,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn lines_with_the_same_pen_are_one_path() {
-        let line = |ink, x: f64| Shape::Line {
+    fn merges_lines_with_same_stroke_into_one_path() {
+        let line = |color, x: f64| Shape::Line {
             points: vec![(x, 1.0), (x + 1.0, 1.0)],
-            stroke: Stroke::new(ink, 1.0),
+            stroke: Stroke::new(color, 1.0),
         };
-        let drawn = elements(&[
+        let markup = elements(&[
             line(ColorRole::Foreground, 0.0),
             line(ColorRole::Foreground, 2.0),
             line(ColorRole::Danger, 2.0),
         ]);
-        let paths: Vec<&str> = drawn.lines().collect();
-        assert_eq!(paths.len(), 2, "{drawn}");
-        assert!(paths[0].ends_with("d=\"m0,4l4,0m4,0l4,0\"/>"), "{drawn}");
-        assert!(paths[1].contains("stroke=\"var(--bad)\""), "{drawn}");
+        let paths: Vec<&str> = markup.lines().collect();
+        assert_eq!(paths.len(), 2, "{markup}");
+        assert!(paths[0].ends_with("d=\"m0,4l4,0m4,0l4,0\"/>"), "{markup}");
+        assert!(paths[1].contains("stroke=\"var(--bad)\""), "{markup}");
     }
 }

@@ -1,4 +1,4 @@
-//! Names two runs by their different settings, and says where they part.
+//! Text for comparing two runs: labels for their differing settings, and where they diverge.
 
 use locksim_analysis::Run;
 use locksim_analysis::comparison::Difference;
@@ -12,12 +12,12 @@ use super::log::step_log;
 use super::names::{format_instant, nowrap_duration, policy_name, service_name};
 use super::settings;
 
-/// A name for each of two runs that says in what it differs from the other.
+/// Returns a label for each of two runs that lists the settings in which they differ.
 pub fn run_labels(this: &Resolved, that: &Resolved) -> [String; 2] {
     [run_label(this, that), run_label(that, this)]
 }
 
-/// The settings in which a run differs from another, without those that make no difference to it.
+/// Lists the settings in which `this` differs from `that`, omitting any that do not affect `this`.
 fn run_label(this: &Resolved, that: &Resolved) -> String {
     let [own, other] = [this, that].map(|it| Query::from(*it.params()));
     let parts = other.differing_keys(&own).filter_map(|key| {
@@ -34,11 +34,10 @@ fn run_label(this: &Resolved, that: &Resolved) -> String {
         Some([key.label?, ": ", &value].concat())
     });
     let parts: Vec<String> = parts.collect();
-    if parts.is_empty() { "Everything else the same".into() } else { parts.join(", ") }
+    if parts.is_empty() { "Otherwise identical".into() } else { parts.join(", ") }
 }
 
-/// The faults that only this run has. If there are none, those that only the other run has, after
-/// "without".
+/// Lists the faults unique to `these` or, if there are none, "without" and those unique to `those`.
 fn describe_fault_diff(these: &FaultList, those: &FaultList) -> String {
     let only = |these: &FaultList, those: &FaultList| {
         let is_missing = |fault: &&Fault| !those.iter().any(|other| other == *fault);
@@ -47,41 +46,42 @@ fn describe_fault_diff(these: &FaultList, those: &FaultList) -> String {
     };
     match (only(these, those), only(those, these)) {
         (own, _) if !own.is_empty() => own,
-        (_, lacked) if !lacked.is_empty() => "without ".to_string() + &lacked,
+        (_, missing) if !missing.is_empty() => "without ".to_string() + &missing,
         _ => these.iter().map(print_fault).collect::<Vec<String>>().join(", "),
     }
 }
 
-/// The names of the two runs, by their places on the page.
+/// The labels of the two runs, by their position on the page.
 const POSITION_LABELS: [&str; 2] = ["Above", "Below"];
 
-/// Says when two runs part, and what each of them does then.
+/// Describes when two runs diverge and what happens next in each.
 pub fn describe_divergence(difference: Difference, runs: [&Run; 2]) -> String {
-    let mut told = format!("They part at {}.", nowrap_duration(&format_instant(difference.at)));
-    for ((place, step), run) in POSITION_LABELS.iter().zip(difference.steps).zip(runs) {
+    let mut description =
+        format!("The runs diverge at {}.", nowrap_duration(&format_instant(difference.at)));
+    for ((position, step), run) in POSITION_LABELS.iter().zip(difference.steps).zip(runs) {
         let line = step_log(run).into_iter().find(|line| Some(line.number) == step);
-        let text = line.map_or("Nothing more happens.".into(), |line| line.text);
-        told += &format!(" {place}: {text}");
+        let text = line.map_or("Nothing else happens.".into(), |line| line.text);
+        description += &format!(" {position}: {text}");
     }
-    told
+    description
 }
 
-/// The lower run in words that follow "below".
+/// Returns a label for the lower run, shown in parentheses after "Below".
 pub fn comparison_label(against: ComparisonTarget, query: &ResolvedQuery) -> String {
     match against {
         ComparisonTarget::StorageCheck => other_check_label(query),
         ComparisonTarget::Service(service) => {
             let (own, other) = (query.run().params(), against.apply(query, None).compared_query());
-            // Another service may not have what the storage checks.
-            let lacks = other.is_some_and(|other| other.params.storage != own.storage);
-            let check = if lacks { ", and without a check" } else { "" };
+            // The other service may not support the current storage check.
+            let drops_check = other.is_some_and(|other| other.params.storage != own.storage);
+            let check = if drops_check { " and no storage check" } else { "" };
             format!("with {}{check}", service_name(service))
         }
         ComparisonTarget::Previous => "before your last change".into(),
     }
 }
 
-/// The same with another check, in words that follow "the same".
+/// Returns a label for the alternative storage check, which completes "Compare with the same run".
 pub fn other_check_label(query: &ResolvedQuery) -> String {
     match alternative_policy(query.run().params()) {
         StorageCheckKind::Unchecked => "without a check".into(),
@@ -93,27 +93,23 @@ pub fn other_check_label(query: &ResolvedQuery) -> String {
 mod tests {
     use super::*;
 
-    fn labels_for(link: &str) -> [String; 2] {
-        let (query, notices) = Query::parse(link);
-        assert_eq!(notices, [], "{link}");
-        run_labels(query.run(), query.compared().expect("there is another run"))
+    fn labels_for(input: &str) -> [String; 2] {
+        let (query, notices) = Query::parse(input);
+        assert_eq!(notices, [], "{input}");
+        run_labels(query.run(), query.compared().expect("query should have a comparison run"))
     }
 
     #[test]
-    fn two_runs_are_named_by_what_they_differ_in() {
-        for (link, this, that) in [
-            (
-                "compare=storage:fencing",
-                "The storage checks: nothing",
-                "The storage checks: fencing tokens",
-            ),
+    fn labels_list_differing_settings() {
+        for (query, this, that) in [
+            ("compare=storage:fencing", "Storage check: nothing", "Storage check: fencing tokens"),
             ("compare=service:redis", "Lock service: etcd", "Lock service: Redis"),
             (
                 "lease=6&compare=lease:5;renew:on",
-                "Lease: 6 s, A holder renews its lease: As its library does",
-                "Lease: 5 s, A holder renews its lease: Yes",
+                "Lease: 6 s, Holder renews its lease: Library default",
+                "Lease: 5 s, Holder renews its lease: Yes",
             ),
-            // The token does not count for etcd.
+            // The `token` setting does not apply to etcd.
             (
                 "compare=service:redis;token:incr",
                 "Lock service: etcd",
@@ -131,16 +127,16 @@ mod tests {
             ),
             (
                 "compare=starts:0,1",
-                "Clients ask for the lock: A at 0 s, B at 0.25 s",
-                "Clients ask for the lock: A at 0 s, B at 1 s",
+                "Clients request the lock: A at 0 s, B at 0.25 s",
+                "Clients request the lock: A at 0 s, B at 1 s",
             ),
         ] {
-            assert_eq!(labels_for(link), [this, that], "{link}");
+            assert_eq!(labels_for(query), [this, that], "{query}");
         }
     }
 
     #[test]
-    fn a_service_without_tokens_is_compared_with_versions() {
+    fn alternative_check_is_versions_without_token_support() {
         let redlock = Query::parse("service=redlock").0;
         assert_eq!(other_check_label(&redlock), "with versions");
         assert_eq!(other_check_label(&ResolvedQuery::default()), "with fencing tokens");

@@ -1,11 +1,11 @@
-//! The facts about a run, each with the steps that prove it.
+//! Facts about a run, each citing the log steps that prove it.
 
 use locksim_model::{Amount, Proof, Property, Trace};
 
 use super::log::LogLine;
 use super::names::{format_exact, join_with_and};
 
-/// The facts, one sentence each, the worst first.
+/// Returns one sentence per fact, most severe first.
 pub fn facts(trace: &Trace, lines: &[LogLine]) -> Vec<String> {
     let mut facts: Vec<String> =
         trace.proofs().iter().map(|proof| describe_proof(trace, lines, proof)).collect();
@@ -14,47 +14,52 @@ pub fn facts(trace: &Trace, lines: &[LogLine]) -> Vec<String> {
     }
     let waits = trace.outcome.waits.iter().map(|(client, wait)| {
         let wait = format_exact(*wait);
-        [&client.to_string(), " for ", &wait].concat()
+        [&client.to_string(), " waited ", &wait].concat()
     });
     let waits: Vec<String> = waits.collect();
     if !waits.is_empty() {
-        facts.push(["Waited for the lock: ", &join_with_and(&waits), "."].concat());
+        facts.push(["Lock acquisition: ", &join_with_and(&waits), "."].concat());
     }
     facts
 }
 
-/// What went wrong, in words that follow "Can it happen that".
+/// Returns a clause for a property that completes "Can it happen that …?".
 pub fn property_clause(property: Property) -> &'static str {
     property_text(property).0
 }
 
-/// The clause for a property, and the heading of its amount.
+/// Returns a property's clause and the heading that introduces its count or duration.
 fn property_text(property: Property) -> (&'static str, &'static str) {
     match property {
-        Property::LostUpdate => ("data is lost", "Writes that replaced unread data"),
-        Property::Overwritten => {
-            ("a late write replaces newer data", "Late writes that replaced a later holder’s value")
+        Property::LostUpdate => ("data is lost", "Lost updates"),
+        Property::Overwritten => (
+            "a late write overwrites newer data",
+            "Late writes that overwrote a later holder’s value",
+        ),
+        Property::Duplicate => ("an email is sent twice", "Duplicate emails"),
+        Property::WorkOverlap => {
+            ("two clients work concurrently", "Two clients worked concurrently")
         }
-        Property::Duplicate => ("an e-mail is sent twice", "E-mails that were sent again"),
-        Property::WorkOverlap => ("two clients work at once", "Two clients worked at once"),
         Property::LeaseOverlap => {
-            ("two clients may rely on the lock at once", "Two clients could rely on the lock")
+            ("two clients can both rely on the lock", "Two clients could both rely on the lock")
         }
         Property::LateWrite => ("a late write is accepted", "Late writes accepted"),
-        Property::Stuck => ("the work is stuck for ever", "Work that is stuck"),
-        Property::MissedJob => ("a job does not run", "Jobs that did not run"),
+        Property::Stuck => ("work is blocked forever", "Blocked work"),
+        Property::MissedJob => ("a job is missed", "Missed jobs"),
         Property::Stepdown => (
-            "a leader gives up while it has the lock",
-            "Leaders that gave up while they had the lock",
+            "a leader steps down while holding the lock",
+            "Leaders that stepped down while holding the lock",
         ),
         Property::BeliefOverlap => (
-            "two clients think at once that they have the lock",
-            "Two clients believed to hold the lock",
+            "two clients both believe they hold the lock",
+            "Two clients both believed they held the lock",
         ),
         Property::HeldByDead => ("a dead client holds the lock", "A dead client held the lock"),
-        Property::LateRejection => ("a late write is refused", "Late writes refused"),
-        Property::Conflict => ("a write in time is refused", "Writes refused that were not late"),
-        Property::Fenced => ("a token or a key is refused", "Writes refused for a token or a key"),
+        Property::LateRejection => ("a late write is rejected", "Late writes rejected"),
+        Property::Conflict => ("an on-time write is rejected", "On-time writes rejected"),
+        Property::Fenced => {
+            ("a token or key is rejected", "Writes rejected because of their token or key")
+        }
     }
 }
 
@@ -62,21 +67,21 @@ fn describe_amount(property: Property, trace: &Trace) -> String {
     let (_, heading) = property_text(property);
     match property.amount(&trace.outcome) {
         Amount::Count(count) => format!("{heading}: {count}"),
-        Amount::Duration(length) => format!("{heading} for {}", format_exact(length)),
+        Amount::Duration(duration) => format!("{heading} for {}", format_exact(duration)),
     }
 }
 
 fn describe_proof(trace: &Trace, lines: &[LogLine], Proof { property, events }: &Proof) -> String {
-    let what = describe_amount(*property, trace);
+    let amount = describe_amount(*property, trace);
     let mut steps: Vec<String> = events.iter().map(|event| step_number(lines, *event)).collect();
     steps.dedup();
-    let word = if steps.len() == 1 { " (step " } else { " (steps " };
-    [&what, word, &join_with_and(&steps), ")."].concat()
+    let prefix = if steps.len() == 1 { " (step " } else { " (steps " };
+    [&amount, prefix, &join_with_and(&steps), ")."].concat()
 }
 
-/// The number of the step that tells of an event: its own, or else the last one before it.
+/// Returns the number of the log step for an event or, if it has none, of the preceding step.
 fn step_number(lines: &[LogLine], event: usize) -> String {
     let after = lines.partition_point(|line| line.event_index <= event);
-    let told = after.checked_sub(1).and_then(|index| lines.get(index)).or(lines.first());
-    told.map(|line| line.number.to_string()).unwrap_or_default()
+    let step = after.checked_sub(1).and_then(|index| lines.get(index)).or(lines.first());
+    step.map(|line| line.number.to_string()).unwrap_or_default()
 }

@@ -1,4 +1,4 @@
-//! The settings of a library in words.
+//! Text for a client library's configuration, validation errors and log messages.
 
 use locksim_model::FaultKind;
 use locksim_params::Resolved;
@@ -7,24 +7,25 @@ use locksim_params::library::{Relation, RuleViolation};
 use super::names::format_exact;
 use super::settings::describe_setting;
 
-/// What a reader gets to copy.
+/// A library configuration that the user can copy.
 #[derive(Clone, PartialEq, Eq, Debug, serde::Serialize, serde::Deserialize)]
 pub struct LibraryConfig {
-    /// Code, or else a line for each setting.
+    /// A code snippet or, if none is available, one line per setting.
     pub text: String,
-    /// Whether that was run, and with which version.
+    /// A statement of whether we tested the configuration, and with which library version.
     pub provenance: String,
-    /// Whether it is code that was run.
+    /// Whether `text` is tested code rather than a list of settings.
     pub is_code: bool,
 }
 
-/// The settings of a run for its library. `None` without a library.
+/// Returns a run's settings as configuration for its library, or `None` if no library is selected.
 pub fn library_config(run: &Resolved) -> Option<LibraryConfig> {
     let params = run.params();
     let library = params.library()?;
     let (name, version) = (library.name, library.version);
     if let Some(snippet) = params.snippet() {
-        let provenance = format!("We ran this code with {name} {version}, with other numbers.");
+        let provenance =
+            format!("We tested this code with {name} {version}, using different values.");
         return Some(LibraryConfig { text: snippet.code, provenance, is_code: true });
     }
     let fields = library.fields.iter().filter(|field| field.applies(params)).map(|field| {
@@ -33,55 +34,56 @@ pub fn library_config(run: &Resolved) -> Option<LibraryConfig> {
         let unit = if is_number { field.unit.symbol() } else { "" };
         format!("{}: {value} {unit}", field.name).trim_end().into()
     });
-    let duties =
+    let application_settings =
         params.application_level_keys().map(|key| format!("Also: {}.", describe_setting(key, run)));
     let provenance = match library.example_client() {
-        Some(_) => {
-            "We did not run this combination of settings, so there is no code for it.".into()
-        }
-        None => format!("We did not run {name}. All that we say about it is from its source."),
+        Some(_) => "We have not tested this combination of settings, so no code is shown.".into(),
+        None => format!("We have not tested {name}. This information is based on its source code."),
     };
-    let text = fields.chain(duties).collect::<Vec<String>>().join("\n");
+    let text = fields.chain(application_settings).collect::<Vec<String>>().join("\n");
     Some(LibraryConfig { text, provenance, is_code: false })
 }
 
-/// Why the library would not accept these settings, if it would not.
+/// Explains why the library would reject or adjust the settings. Returns `None` if they are valid.
 pub fn validation_error(run: &Resolved) -> Option<String> {
     let RuleViolation { library, field, relation, value, bound, bound_name } =
         run.params().rule_violation()?;
     let relation = match relation {
-        Relation::Below => "must be below",
-        Relation::AtMost => "must not be above",
+        Relation::Below => "must be less than",
+        Relation::AtMost => "must not exceed",
         Relation::AtLeast => "must be at least",
-        Relation::Above => "must be above",
+        Relation::Above => "must be greater than",
     };
     let bound = match bound_name {
         None => format_exact(bound),
-        Some(name) => format!("{name}, {}", format_exact(bound)),
+        Some(name) => format!("{name} ({})", format_exact(bound)),
     };
-    let verb =
-        if library.adjusts_invalid_settings { "adjusts its settings with" } else { "refuses" };
+    let verb = if library.adjusts_invalid_settings {
+        "adjusts its settings when given"
+    } else {
+        "rejects"
+    };
     Some(format!(
         "{} {verb} {}={value}: {} {relation} {bound}.",
         library.name, field.key.name, field.name
     ))
 }
 
-/// When a message came, by the first fault of its run.
+/// Describes the circumstances of a library's log message, given the first fault of its run.
 pub fn message_trigger(fault: Option<FaultKind>) -> &'static str {
     match fault {
         None => "without any fault",
-        Some(FaultKind::Pause | FaultKind::Hang) => "after a freeze",
-        Some(FaultKind::Crash | FaultKind::Shutdown) => "after the holder had ended",
+        Some(FaultKind::Pause | FaultKind::Hang) => "after a pause",
+        Some(FaultKind::Crash | FaultKind::Shutdown) => "after the holder exited",
         Some(FaultKind::Outage) => "when requests hung",
         Some(FaultKind::RefusingOutage) => "when requests were refused",
-        Some(FaultKind::StateLossOutage | FaultKind::Restart) => "after a restart of the server",
+        Some(FaultKind::StateLossOutage | FaultKind::Restart) => "after a server restart",
         Some(FaultKind::Partition | FaultKind::Delay | FaultKind::MessageLoss) => {
-            "when a client was cut off"
+            "during a network partition"
         }
         Some(FaultKind::Failover | FaultKind::SplitBrain) => "after a failover",
-        Some(FaultKind::ClockJump | FaultKind::ClockRollback) => "with a wrong clock",
+        Some(FaultKind::ClockJump | FaultKind::ClockRollback) => "with an incorrect clock",
         Some(FaultKind::Revoke) => "after a forced unlock",
-        Some(FaultKind::ReleaseFailure) => "after a release that failed",
+        Some(FaultKind::ReleaseFailure) => "after a failed release",
     }
 }

@@ -1,4 +1,4 @@
-//! The limits in words.
+//! Text for the table of limits: pause tolerance, outage tolerance, failover time and data loss.
 
 use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit};
 use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
@@ -6,41 +6,42 @@ use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
 use super::names::{format_exact, nowrap_duration};
 use super::services::service_text;
 
-/// What all limits assume.
-pub const ASSUMPTIONS: &str = "These limits are for one fault, at its worst moment. Each client takes the \
-    lock once. After a crash, the next client keeps asking, and is not busy with a job of its own.";
+/// The assumptions behind all limits.
+pub const ASSUMPTIONS: &str = "These limits assume a single fault at the worst possible time. Each \
+    client acquires the lock once. After a crash, the next client keeps retrying and is not busy \
+    with a job of its own.";
 
-/// One answer in the table of limits.
+/// One row in the table of limits.
 pub struct LimitRow {
-    /// What is asked.
+    /// The row's heading.
     pub question: &'static str,
-    /// The answer. A length is rounded to its safe side.
+    /// The formatted value. Durations are rounded conservatively.
     pub answer: String,
-    /// The run that shows it.
+    /// A run that demonstrates the limit.
     pub witness: Option<Setup>,
 }
 
 fn format_limit(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> String {
     match limit.duration {
-        Ok(length) => format_exact_nowrap(round(length)),
+        Ok(duration) => format_exact_nowrap(round(duration)),
         Err(NoLimit::Unbounded) => unbounded.into(),
         Err(NoLimit::Impossible) => "none".into(),
-        Err(NoLimit::Unknown) => "not known".into(),
+        Err(NoLimit::Unknown) => "unknown".into(),
     }
 }
 
-/// A form of outage, as a condition.
-pub fn outage_condition(form: OutageMode) -> &'static str {
-    match form {
+/// Returns a conditional clause for an outage mode, such as "if requests hang".
+pub fn outage_condition(mode: OutageMode) -> &'static str {
+    match mode {
         OutageMode::Hang => "if requests hang",
         OutageMode::Refuse => "if requests are refused",
         OutageMode::LoseState => "if the service restarts",
     }
 }
 
-/// To what a limit is rounded: it has at most two units.
-fn precision(length: Duration) -> Duration {
-    Duration::from_millis(match length.as_millis() / 1_000 {
+/// Returns the step to which a limit is rounded, so that it has at most two units.
+fn precision(duration: Duration) -> Duration {
+    Duration::from_millis(match duration.as_millis() / 1_000 {
         0..120 => 100,
         120..3_600 => 1_000,
         _ => 60_000,
@@ -48,26 +49,26 @@ fn precision(length: Duration) -> Duration {
 }
 
 /// Rounds a duration down to at most two units.
-pub fn round_down(length: Duration) -> Duration {
-    precision(length) * (length.as_millis() / precision(length).as_millis())
+pub fn round_down(duration: Duration) -> Duration {
+    precision(duration) * (duration.as_millis() / precision(duration).as_millis())
 }
 
 /// Rounds a duration up to at most two units.
-pub fn round_up(length: Duration) -> Duration {
-    length.round_up(precision(length))
+pub fn round_up(duration: Duration) -> Duration {
+    duration.round_up(precision(duration))
 }
 
-/// A length as it is, in which no line breaks before a unit.
-pub fn format_exact_nowrap(length: Duration) -> String {
-    nowrap_duration(&format_exact(length))
+/// Formats an exact duration with a non-breaking space before each unit.
+pub fn format_exact_nowrap(duration: Duration) -> String {
+    nowrap_duration(&format_exact(duration))
 }
 
-/// What a reader has to know about the limits of a lock, besides [`ASSUMPTIONS`].
+/// Returns the caveats that apply to a lock's limits in addition to [`ASSUMPTIONS`].
 pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
-    let replication = "The check in a transaction assumes synchronous replication. A replica that lags can lose commits.";
-    let of_service =
+    let replication = "Checking the lock in a transaction assumes synchronous replication, because a lagging replica can lose commits.";
+    let service_caveat =
         service_text(lock.service.kind()).limits_caveat.filter(|_| !lock.profile().is_pooled());
-    of_service
+    service_caveat
         .into_iter()
         .chain((lock.check.kind() == StorageCheckKind::Transaction).then_some(replication))
 }
@@ -75,13 +76,13 @@ pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
 /// Returns the table of limits for a lock.
 pub fn limit_rows(limits: &Limits, lock: &Setup) -> [LimitRow; 4] {
     let OutageLimit { mode, limit: outage } = limits.worst_outage();
-    let worst_form = match outage.duration {
+    let worst_mode = match outage.duration {
         Ok(_) | Err(NoLimit::Impossible)
             if limits.outages.iter().any(|it| it.limit.duration != outage.duration) =>
         {
             format!(", {}", outage_condition(mode))
         }
-        Ok(_) => ", of any form".into(),
+        Ok(_) => ", for any outage type".into(),
         Err(_) => String::new(),
     };
     let loss = match limits.loss {
@@ -91,25 +92,25 @@ pub fn limit_rows(limits: &Limits, lock: &Setup) -> [LimitRow; 4] {
     };
     [
         LimitRow {
-            question: "Longest freeze that never costs the lock",
-            answer: format_limit(limits.pause, "any", round_down),
+            question: "Pause tolerance",
+            answer: format_limit(limits.pause, "unlimited", round_down),
             witness: Some(limits.pause.witness),
         },
         LimitRow {
-            question: "Longest outage that a holder survives",
-            answer: format_limit(outage, "any", round_down) + &worst_form,
+            question: "Outage tolerance",
+            answer: format_limit(outage, "unlimited", round_down) + &worst_mode,
             witness: Some(outage.witness),
         },
         LimitRow {
-            question: "Longest wait after a crash",
-            answer: format_limit(limits.failover, "endless", round_up),
+            question: "Failover time after a crash",
+            answer: format_limit(limits.failover, "unbounded", round_up),
             witness: Some(limits.failover.witness),
         },
         LimitRow {
             question: if lock.workload.kind().is_scheduled() {
-                "Can some delay send the e-mail twice?"
+                "Can a delay cause a duplicate email?"
             } else {
-                "Can one fault lose data?"
+                "Can a single fault cause data loss?"
             },
             answer: loss.into(),
             witness: limits.loss.witness(),

@@ -1,4 +1,4 @@
-//! The step log: every event that a reader cares about, as a numbered sentence.
+//! The step log, which lists the notable events of a run as numbered sentences.
 
 use locksim_analysis::annotation::AnnotatedEvent;
 use locksim_analysis::{Run, annotate};
@@ -7,25 +7,26 @@ use locksim_model::{Node, Time};
 use super::events::{NarrationStyle, describe_event};
 use super::names::{actor_name, format_instant};
 
-/// A step of a run.
+/// One entry in the step log.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct LogLine {
-    /// Its number, counted from 1.
+    /// The step number, starting at 1.
     pub number: u32,
-    /// When it happens.
+    /// The time of the event.
     pub at: Time,
-    /// Who acts.
+    /// The node at which the event occurs.
     pub actor: Node,
-    /// What happens.
+    /// The description of the event.
     pub text: String,
-    /// The place in [`Trace::events`](locksim_model::Trace::events) of the event that it tells of, or of the first of several.
+    /// The index of the event in [`Trace::events`](locksim_model::Trace::events). If the step
+    /// covers several events, this is the index of the first.
     pub event_index: usize,
 }
 
-/// The steps of a run.
+/// Returns the step log of a run.
 pub fn step_log(run: &Run) -> Vec<LogLine> {
-    let moments = annotate(run);
-    let told = moments
+    let events = annotate(run);
+    let described = events
         .iter()
         .filter_map(|it| Some((it, describe_event(it, NarrationStyle::Log, run.setup())?)));
     let line = |(number, (&AnnotatedEvent { at, actor, event: event_index, .. }, text))| LogLine {
@@ -35,19 +36,19 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
         text,
         event_index,
     };
-    (1..).zip(told).map(line).collect()
+    (1..).zip(described).map(line).collect()
 }
 
-/// The log as plain text, one line for each step.
+/// Formats the step log as plain text, with one line per step.
 pub fn log_text(run: &Run) -> String {
     let lines = step_log(run);
-    let width = lines.iter().map(|line| format_instant(line.at).len()).fold(11, usize::max);
+    let time_width = lines.iter().map(|line| format_instant(line.at).len()).fold(11, usize::max);
     let actor = |line: &LogLine| actor_name(line.actor, run.setup());
-    let names = lines.iter().map(|line| actor(line).len()).fold(9, usize::max);
+    let actor_width = lines.iter().map(|line| actor(line).len()).fold(9, usize::max);
     let line = |line: &LogLine| {
         let actor = actor(line);
         let at = format_instant(line.at);
-        format!("{:>3}  {at:>width$}  {actor:<names$}  {}\n", line.number, line.text)
+        format!("{:>3}  {at:>time_width$}  {actor:<actor_width$}  {}\n", line.number, line.text)
     };
     lines.iter().map(line).collect()
 }

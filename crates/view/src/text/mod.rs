@@ -1,8 +1,8 @@
-//! Every sentence about a run. It words what [`analysis`](locksim_analysis) has found, and cannot run
-//! the model.
+//! All user-facing text about a run. This module describes the findings of
+//! [`analysis`](locksim_analysis) and cannot run the model itself.
 //!
-//! The log and the captions are two voices for the same moments: see [`say`]. They share their
-//! vocabulary with the [`verdict()`] and the [`labels`].
+//! The step log and the captions narrate the same events in two styles (see [`describe_event`]).
+//! They share their vocabulary with the [`verdict()`] and the [`labels`].
 
 pub mod comparison;
 pub mod editor;
@@ -43,8 +43,8 @@ pub use phrases::{
 pub use services::service_text;
 pub use status::status_at;
 pub use summary::{
-    compares_with_lease, describe_non_defaults, duration_preposition, extra_faults_suffix,
-    granted_lease_suffix, premise, run_summary, scenario_clause, scenario_option_label,
-    scenario_suffix, short_scenario_suffix, workload_clause,
+    describe_non_defaults, duration_preposition, extra_faults_suffix, granted_lease_suffix,
+    premise, run_summary, scenario_clause, scenario_option_label, scenario_suffix,
+    short_scenario_suffix, workload_clause,
 };
 pub use verdict::{Verdict, client_view_verdict, loss_threshold_verdict, verdict};

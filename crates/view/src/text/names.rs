@@ -1,4 +1,4 @@
-//! The names of services, scenarios and everything else.
+//! Display names for services, scenarios and other model types, and basic text formatting.
 
 use locksim_model::{
     ClientId, Duration, Node, OutcomeClass, Ppm, ServerId, ServiceKind, Setup, StorageCheckKind,
@@ -8,63 +8,73 @@ use locksim_params::{Params, RenewalChoice, Resolved, Scenario, humanize_duratio
 
 use super::services::service_text;
 
-/// A whole number with a comma between its thousands.
+/// Formats an integer with commas as thousands separators.
 pub fn format_thousands(number: u64) -> String {
-    let mut figures = number.to_string();
-    let mut place = figures.len();
-    while place > 3 {
-        place -= 3;
-        figures.insert(place, ',');
+    let mut digits = number.to_string();
+    let mut position = digits.len();
+    while position > 3 {
+        position -= 3;
+        digits.insert(position, ',');
     }
-    figures
+    digits
 }
 
-/// The name of a lock service.
+/// Returns the display name of a lock service.
 pub fn service_name(service: ServiceKind) -> &'static str {
     service_text(service).name
 }
 
-/// What the servers of a lock service run.
+/// Returns what the clients of a lock service connect to, such as "etcd" or "the database".
+pub fn backend_name(service: ServiceKind) -> &'static str {
+    service_text(service).backend
+}
+
+/// Capitalizes a leading "the". Product names such as "etcd" keep their case.
+pub fn capitalize_article(text: &str) -> String {
+    text.strip_prefix("the ").map_or(text.into(), |rest| format!("The {rest}"))
+}
+
+/// Returns the name of the software that a lock service's servers run.
 pub fn server_software_name(service: ServiceKind) -> &'static str {
     service_text(service).server_software
 }
 
-/// Why the storage cannot check something, if it cannot.
+/// Explains why a storage check is unavailable with `params`, or returns `None` if it is available.
 pub fn unsupported_reason(policy: StorageCheckKind, params: &Params) -> Option<&'static str> {
-    let words = service_text(params.service);
+    let text = service_text(params.service);
     match policy {
         _ if params.supports_policy(policy) => None,
-        StorageCheckKind::Fencing => words.no_token_reason,
-        StorageCheckKind::LockValue => words.no_value_reason,
-        StorageCheckKind::Transaction => Some("This lock is not in an SQL database."),
+        StorageCheckKind::Fencing => text.no_token_reason,
+        StorageCheckKind::LockValue => text.no_value_reason,
+        StorageCheckKind::Transaction => Some("This lock is not stored in a SQL database."),
         StorageCheckKind::Unchecked
         | StorageCheckKind::Conditional
         | StorageCheckKind::IdempotencyKey => None,
     }
 }
 
-/// What happens in a scenario, in a few words.
+/// Returns the display name of a scenario.
 pub fn scenario_name(scenario: Scenario) -> &'static str {
     match scenario {
         Scenario::Normal => "Nothing fails",
-        Scenario::Pause => "A freezes",
-        Scenario::CheckPause => "A looks at its lease, then freezes",
-        Scenario::Overrun => "A works for too long",
+        Scenario::Pause => "A pauses",
+        Scenario::CheckPause => "A checks its lease, then pauses",
+        Scenario::Overrun => "A works too long",
         Scenario::Delay => "A’s write is delayed",
         Scenario::Crash => "A crashes",
-        Scenario::Partition => "A is cut off from the lock",
+        Scenario::Partition => "A is partitioned",
         Scenario::ClockJump => "One server’s clock jumps",
         Scenario::Failover => "The lock server fails",
         Scenario::Outage => "The lock service is down",
         Scenario::Hang => "A hangs",
         Scenario::Stop => "A is shut down",
-        Scenario::Revoke => "A’s lock is taken away",
-        Scenario::SchedulerSkew => "B’s timer is late",
-        Scenario::Custom => "Faults of your own",
+        Scenario::Revoke => "A’s lock is revoked",
+        Scenario::SchedulerSkew => "B’s timer is delayed",
+        Scenario::Custom => "Custom faults",
     }
 }
 
-/// What the storage checks of a write, in a few words.
+/// Returns the name of a storage check, as the object of "storage checks".
 pub fn policy_name(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "nothing",
@@ -76,42 +86,42 @@ pub fn policy_name(policy: StorageCheckKind) -> &'static str {
     }
 }
 
-/// A stored value in quotation marks.
+/// Returns [`stored_value_name`] in quotation marks.
 pub fn quoted_value(stored: Option<ClientId>) -> String {
     format!("“{}”", stored_value_name(stored))
 }
 
-/// A class of runs in a word. The style sheet has a sign for each.
+/// Returns the CSS class for an outcome class. The stylesheet defines an icon for each.
 pub fn class_name(class: OutcomeClass) -> &'static str {
     match class {
         OutcomeClass::Corrupted => "lost",
-        OutcomeClass::AtRisk => "luck",
+        OutcomeClass::AtRisk => "at-risk",
         OutcomeClass::Stuck => "stuck",
-        OutcomeClass::Duplicated => "twice",
+        OutcomeClass::Duplicated => "duplicated",
         OutcomeClass::Concurrent => "both",
-        OutcomeClass::Interrupted => "halted",
+        OutcomeClass::Interrupted => "interrupted",
         OutcomeClass::Incomplete => "unknown",
-        OutcomeClass::Protected => "guarded",
-        OutcomeClass::Safe => "fine",
+        OutcomeClass::Protected => "protected",
+        OutcomeClass::Safe => "safe",
     }
 }
 
-/// What a class of runs means, in words that follow a colon.
+/// Describes an outcome class as a lowercase clause.
 pub fn class_description(class: OutcomeClass) -> &'static str {
     match class {
         OutcomeClass::Corrupted => "data is lost",
-        OutcomeClass::AtRisk => "only luck saves the data",
-        OutcomeClass::Stuck => "somebody never gets to save",
-        OutcomeClass::Duplicated => "an e-mail is sent twice",
-        OutcomeClass::Concurrent => "two clients work at once",
+        OutcomeClass::AtRisk => "data survives only by luck",
+        OutcomeClass::Stuck => "a client never gets to write",
+        OutcomeClass::Duplicated => "an email is sent twice",
+        OutcomeClass::Concurrent => "two clients work concurrently",
         OutcomeClass::Interrupted => "the work is interrupted",
-        OutcomeClass::Incomplete => "the run is cut short",
+        OutcomeClass::Incomplete => "the run is incomplete",
         OutcomeClass::Protected => "the check protects the data",
         OutcomeClass::Safe => "nothing is lost",
     }
 }
 
-/// A stored value, in a word or two.
+/// Names a stored value by its writer: "from A", or "empty".
 pub fn stored_value_name(stored: Option<ClientId>) -> String {
     match stored {
         Some(client) => format!("from {client}"),
@@ -119,7 +129,7 @@ pub fn stored_value_name(stored: Option<ClientId>) -> String {
     }
 }
 
-/// The name of whoever acts in a run.
+/// Returns the display name of a client, a lock server or storage.
 pub fn actor_name(actor: Node, setup: &Setup) -> String {
     match actor {
         Node::Client(client) => client.to_string(),
@@ -128,38 +138,38 @@ pub fn actor_name(actor: Node, setup: &Setup) -> String {
     }
 }
 
-/// The name of a lock server: that of the service, where there is only one.
+/// Returns the name of a lock server, or the service's name if it has only one server.
 pub fn server_name(server: ServerId, setup: &Setup) -> String {
-    let words = service_text(setup.service.kind());
+    let text = service_text(setup.service.kind());
     match setup.servers() {
-        1 => words.name.into(),
-        _ => format!("{} {}", words.server_prefix, server.number()),
+        1 => text.name.into(),
+        _ => format!("{} {}", text.server_prefix, server.number()),
     }
 }
 
-/// Who renews the lease of a holder, if that is left to the library.
+/// Describes the default renewal behavior. Returns an empty string if renewal is set explicitly.
 pub fn renewal_description(run: &Resolved) -> &'static str {
     let params = run.params();
     let library_renews = run.setup().profile().library_renews;
     match (params.renew, params.scenario) {
         (RenewalChoice::On | RenewalChoice::Off | RenewalChoice::DuringWork, _) => "",
         (RenewalChoice::Auto, Scenario::Delay) if library_renews => {
-            "Here renewals stop at the write. A client that renewed until its write is answered would keep the lock."
+            "In this scenario, renewals stop when the write is sent. Renewing until the write is acknowledged would keep the lock."
         }
         (RenewalChoice::Auto, _) => service_text(params.service).renewal,
     }
 }
 
-/// With a capital letter at its beginning.
-pub fn capitalize(words: &str) -> String {
-    let mut letters = words.chars();
-    letters.next().map_or_else(String::new, |first| {
-        [first.to_ascii_uppercase()].into_iter().chain(letters).collect()
+/// Converts the first character to ASCII uppercase.
+pub fn capitalize(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| {
+        [first.to_ascii_uppercase()].into_iter().chain(chars).collect()
     })
 }
 
-/// How much too early a lease can end by a clock that runs too fast until it has gained `by`, with
-/// its unit.
+/// Formats how early a lease can expire on a clock that runs fast by `rate` until it has gained
+/// `by`.
 pub fn format_early_expiry(lease: Duration, rate: Ppm, by: Duration) -> String {
     let early = rate.gain(lease).min(by);
     if early < Duration::from_millis(10) {
@@ -169,63 +179,64 @@ pub fn format_early_expiry(lease: Duration, rate: Ppm, by: Duration) -> String {
     }
 }
 
-/// A length as sentences give it: milliseconds are exact enough.
-pub fn round_to_millis(length: Duration) -> Duration {
-    Duration::from_millis((length + Duration::from_micros(500)).as_millis())
+/// Rounds a duration to the nearest millisecond, the precision used in text.
+pub fn round_to_millis(duration: Duration) -> Duration {
+    Duration::from_millis((duration + Duration::from_micros(500)).as_millis())
 }
 
-/// An instant as sentences give it, as the time since the run began.
+/// Returns the time from the start of the run to `at`, rounded to the nearest millisecond.
 pub fn elapsed_rounded(at: Time) -> Duration {
     round_to_millis(at.since(Time::ZERO))
 }
 
-/// A length with its units, exact to the millisecond: "8.25 s", "10 min", "24 h 0.02 s".
-pub fn format_exact(length: Duration) -> String {
-    length
+/// Formats a duration to the millisecond: "8.25 s", "10 min", "24 h 0.02 s".
+pub fn format_exact(duration: Duration) -> String {
+    duration
         .finite()
-        .map_or("unlimited time".into(), |length| humanize_duration(round_to_millis(length)))
+        .map_or("unlimited time".into(), |duration| humanize_duration(round_to_millis(duration)))
 }
 
-/// A length in which each number stays with its unit. A line can still break between two units.
-pub fn nowrap_duration(length: &str) -> String {
-    let words: Vec<&str> = length.split(' ').collect();
+/// Joins each number in a formatted duration to its unit with a non-breaking space. A line can
+/// still break between the pairs.
+pub fn nowrap_duration(duration: &str) -> String {
+    let words: Vec<&str> = duration.split(' ').collect();
     words.chunks(2).map(|pair| pair.join("\u{a0}")).collect::<Vec<String>>().join(" ")
 }
 
-/// Puts a space at which no line breaks between each number and its unit, s or ms.
+/// Replaces the space between a number and the unit "s" or "ms" with a non-breaking space.
 pub fn nowrap_units(text: &str) -> String {
-    let mut kept = String::new();
+    let mut result = String::new();
     for (index, part) in text.split(' ').enumerate() {
-        let figure = kept.ends_with(|last: char| last.is_ascii_digit());
+        let follows_digit = result.ends_with(|last: char| last.is_ascii_digit());
         let unit = ["s", "ms"].iter().any(|unit| {
             let rest = part.strip_prefix(unit);
             rest.is_some_and(|rest| !rest.starts_with(|next: char| next.is_alphanumeric()))
         });
         match index {
             0 => {}
-            _ if figure && unit => kept.push('\u{a0}'),
-            _ => kept.push(' '),
+            _ if follows_digit && unit => result.push('\u{a0}'),
+            _ => result.push(' '),
         }
-        kept += part;
+        result += part;
     }
-    kept
+    result
 }
 
-/// An instant with its units, as the time since the run began.
+/// Formats an instant as the time since the start of the run.
 pub fn format_instant(at: Time) -> String {
     format_exact(at.since(Time::ZERO))
 }
 
-/// What clients do with the lock, as a heading.
+/// Returns the display name of a workload.
 pub fn workload_name(workload: WorkloadKind) -> &'static str {
     match workload {
-        WorkloadKind::Update => "One update",
-        WorkloadKind::Cron => "A scheduled job",
-        WorkloadKind::Leader => "A leader",
+        WorkloadKind::Update => "Single update",
+        WorkloadKind::Cron => "Scheduled job",
+        WorkloadKind::Leader => "Leader election",
     }
 }
 
-/// What gets the result of the work.
+/// Returns the name of the component that receives a workload's writes.
 pub fn receiver_name(workload: WorkloadKind) -> &'static str {
     match workload {
         WorkloadKind::Update | WorkloadKind::Leader => "storage",
@@ -233,20 +244,20 @@ pub fn receiver_name(workload: WorkloadKind) -> &'static str {
     }
 }
 
-/// Several things in a row: "1", "1 and 2", "1, 2 and 3".
+/// Joins a list: "1", "1 and 2", "1, 2 and 3".
 pub fn join_with_and(names: &[String]) -> String {
     match names {
-        [most @ .., last] if !most.is_empty() => format!("{} and {last}", most.join(", ")),
+        [leading @ .., last] if !leading.is_empty() => format!("{} and {last}", leading.join(", ")),
         _ => names.concat(),
     }
 }
 
-/// Several clients in a row.
+/// Joins client names: "A and B".
 pub fn join_clients(clients: &[ClientId]) -> String {
     join_with_and(&clients.iter().map(ClientId::to_string).collect::<Vec<String>>())
 }
 
-/// What a storage checks, in a word.
+/// Returns the shortest name of a storage check, for narrow diagrams.
 pub fn policy_short_name(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "no check",
@@ -265,13 +276,13 @@ mod tests {
     use crate::text::names::{elapsed_rounded, join_with_and, nowrap_units};
 
     #[test]
-    fn a_number_and_its_unit_stay_in_one_line() {
-        let kept = nowrap_units("for 5 s, 4,948 ms after 3 steps of 2 s</p>");
-        assert_eq!(kept, "for 5\u{a0}s, 4,948\u{a0}ms after 3 steps of 2\u{a0}s</p>");
+    fn number_and_unit_do_not_wrap() {
+        let text = nowrap_units("for 5 s, 4,948 ms after 3 steps of 2 s</p>");
+        assert_eq!(text, "for 5\u{a0}s, 4,948\u{a0}ms after 3 steps of 2\u{a0}s</p>");
     }
 
     #[test]
-    fn a_list_is_joined_as_in_speech() {
+    fn joins_list_with_commas_and_conjunction() {
         let names = ["1", "2", "3"].map(String::from);
         assert_eq!(join_with_and(&names[..0]), "");
         assert_eq!(join_with_and(&names[..1]), "1");
@@ -280,10 +291,10 @@ mod tests {
     }
 
     #[test]
-    fn a_time_is_rounded_to_the_nearest_millisecond() {
-        let written = |micros| elapsed_rounded(Time::from_micros(micros)).to_string();
-        assert_eq!(written(5_116_621), "5.117");
-        assert_eq!(written(10_249_998), "10.25");
-        assert_eq!(written(499), "0");
+    fn rounds_time_to_nearest_millisecond() {
+        let formatted = |micros| elapsed_rounded(Time::from_micros(micros)).to_string();
+        assert_eq!(formatted(5_116_621), "5.117");
+        assert_eq!(formatted(10_249_998), "10.25");
+        assert_eq!(formatted(499), "0");
     }
 }

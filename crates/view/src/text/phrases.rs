@@ -1,4 +1,4 @@
-//! Words that the picture and the story share, such as rounded lengths of time.
+//! Phrases shared by the diagram and the narration, such as rounded durations.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration, Setup, StorageCheckKind, Write};
@@ -6,63 +6,68 @@ use locksim_params::MINUTES_THRESHOLD;
 
 use super::names::{format_exact, join_clients, join_with_and, nowrap_duration};
 
-/// A length with its unit: two decimals below ten seconds, one above.
-pub fn format_duration(length: Duration) -> String {
-    let step = if length < Duration::from_secs(10) { 10 } else { 100 };
-    format_rounded(length, step)
+/// Formats a duration with its unit, with up to two decimals below 10 s and one above.
+pub fn format_duration(duration: Duration) -> String {
+    let step_millis = if duration < Duration::from_secs(10) { 10 } else { 100 };
+    format_rounded(duration, step_millis)
 }
 
-/// A measured length with its unit. It has fewer decimals than a length that was set.
-pub fn format_approx(length: Duration) -> String {
-    format_rounded(length, if length < Duration::from_secs(1) { 10 } else { 100 })
+/// Formats a measured duration, with fewer decimals than [`format_duration`] gives a setting.
+pub fn format_approx(duration: Duration) -> String {
+    format_rounded(duration, if duration < Duration::from_secs(1) { 10 } else { 100 })
 }
 
-/// A length to the nearest `step` of milliseconds. A long one has two units at the most.
-fn format_rounded(length: Duration, step: u64) -> String {
-    let step = match length {
-        _ if length >= Duration::from_secs(3_600) => 60_000,
-        _ if length >= MINUTES_THRESHOLD => 1_000,
-        _ => step,
+/// Rounds a duration to the nearest `step_millis` and formats it. Long durations are rounded more
+/// coarsely, so that they have at most two units.
+fn format_rounded(duration: Duration, step_millis: u64) -> String {
+    let step_millis = match duration {
+        _ if duration >= Duration::from_secs(3_600) => 60_000,
+        _ if duration >= MINUTES_THRESHOLD => 1_000,
+        _ => step_millis,
     };
-    if !length.is_zero() && length.as_millis() < step / 2 {
-        return format!("{}\u{a0}ms", length.as_millis().max(1));
+    if !duration.is_zero() && duration.as_millis() < step_millis / 2 {
+        return format!("{}\u{a0}ms", duration.as_millis().max(1));
     }
-    let round = |it: Duration| Duration::from_millis((it.as_millis() + step / 2) / step * step);
-    nowrap_duration(&format_exact(length.finite().map_or(length, round)))
+    let round = |it: Duration| {
+        Duration::from_millis((it.as_millis() + step_millis / 2) / step_millis * step_millis)
+    };
+    nowrap_duration(&format_exact(duration.finite().map_or(duration, round)))
 }
 
-/// A small number as a word.
+/// Spells out a number up to seven, with "no" for zero. Larger numbers are returned as digits.
 pub fn spell_number(number: usize) -> String {
     let words = ["no", "one", "two", "three", "four", "five", "six", "seven"];
     words.get(number).map_or_else(|| number.to_string(), |word| (*word).into())
 }
 
-/// Whose something is: "A’s", "A’s and B’s".
+/// Joins client names as possessives: "A’s", "A’s and B’s".
 pub fn join_possessives(clients: &[ClientId]) -> String {
     join_with_and(&clients.iter().map(|client| format!("{client}’s")).collect::<Vec<String>>())
 }
 
-/// What a file has in it: "A’s line", "three lines".
-pub fn describe_lines(parts: &[ClientId]) -> String {
-    match parts {
+/// Describes a file's contents, given the author of each line: "A’s line", "three lines".
+pub fn describe_lines(authors: &[ClientId]) -> String {
+    match authors {
         [one] => format!("{one}’s line"),
         many => format!("{} lines", spell_number(many.len())),
     }
 }
 
-/// That some clients are left without the lock, as a clause. The service may have granted it unnoticed.
-pub fn never_acquires_clause(run: &Run, who: &[ClientId]) -> String {
-    let what = if run.attempts().any(|it| who.contains(&it.id) && it.acquired_at.is_some()) {
-        "to use the lock again"
-    } else if run.tenures.iter().any(|turn| who.contains(&turn.client)) {
-        "to use the lock"
+/// Returns a capitalized clause: `clients` never acquire the lock. The wording differs if they held
+/// it earlier, or if the service granted it without their knowledge.
+pub fn never_acquires_clause(run: &Run, clients: &[ClientId]) -> String {
+    let verb = if run.attempts().any(|it| clients.contains(&it.id) && it.acquired_at.is_some()) {
+        "regain"
+    } else if run.tenures.iter().any(|tenure| clients.contains(&tenure.client)) {
+        "use"
     } else {
-        "the lock"
+        "acquire"
     };
-    format!("{} never {} {what}", join_clients(who), if who.len() > 1 { "get" } else { "gets" })
+    let (noun, ending) = if clients.len() > 1 { ("Clients", "") } else { ("Client", "s") };
+    format!("{noun} {} never {verb}{ending} the lock", join_clients(clients))
 }
 
-/// What the storage checks, in two words.
+/// Returns a two-word predicate for a storage check, such as "checks tokens".
 pub fn policy_clause(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "checks nothing",
@@ -74,7 +79,8 @@ pub fn policy_clause(policy: StorageCheckKind) -> &'static str {
     }
 }
 
-/// What a write carries that the storage can compare: a token, or the version that was read.
+/// Formats the fencing token or base version that storage checks on a write. Returns an empty
+/// string if there is neither.
 pub fn token_or_version(write: &Write, setup: &Setup) -> String {
     match setup.check.kind() {
         StorageCheckKind::Conditional => format!("v{}", write.base_version),
@@ -86,7 +92,7 @@ pub fn token_or_version(write: &Write, setup: &Setup) -> String {
     }
 }
 
-/// How often something happens: "once", "twice", "three times".
+/// Formats a number of occurrences: "once", "twice", "three times".
 pub fn format_times(count: usize) -> String {
     match count {
         1 => "once".into(),
@@ -100,10 +106,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_length_has_no_more_decimals_than_it_needs() {
-        let said = |millis| format_duration(Duration::from_millis(millis)).replace('\u{a0}', " ");
+    fn durations_omit_unneeded_decimals() {
+        let formatted =
+            |millis| format_duration(Duration::from_millis(millis)).replace('\u{a0}', " ");
         assert_eq!(
-            [said(8_000), said(5_250), said(4_948), said(49_730)],
+            [formatted(8_000), formatted(5_250), formatted(4_948), formatted(49_730)],
             ["8 s", "5.25 s", "4.95 s", "49.7 s"]
         );
         assert_eq!(format_approx(Duration::from_millis(5_116)), "5.1\u{a0}s");

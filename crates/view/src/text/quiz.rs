@@ -1,4 +1,4 @@
-//! The words of a quiz.
+//! Text for quiz questions, answers and feedback.
 
 use locksim_analysis::quiz::{Answer, Prompt, QuizQuestion, Solution};
 use locksim_analysis::run::Tenure;
@@ -7,17 +7,17 @@ use locksim_params::QuizSubject;
 
 use super::phrases::{format_approx, format_times, join_possessives};
 
-/// The question.
+/// Returns the text of a quiz question.
 pub fn prompt_text(prompt: Prompt) -> String {
     match prompt {
         Prompt::StoredData => "What will be stored?".into(),
-        Prompt::LastWriter => "Whose data is saved last?".into(),
-        Prompt::EmailCount(period) => format!("How often will the e-mail of job {period} arrive?"),
-        Prompt::Holder => "Who has the lock now?".into(),
+        Prompt::LastWriter => "Whose data is written last?".into(),
+        Prompt::EmailCount(period) => format!("How many times will job {period}’s email arrive?"),
+        Prompt::Holder => "Who holds the lock now?".into(),
     }
 }
 
-/// The words on the button of an answer.
+/// Returns the button label for an answer.
 pub fn answer_label(answer: Answer, subject: QuizSubject) -> String {
     match (answer, subject) {
         (Answer::Client(client), QuizSubject::Stored) => format!("{client}’s data"),
@@ -31,43 +31,49 @@ pub fn answer_label(answer: Answer, subject: QuizSubject) -> String {
     }
 }
 
-/// Says whether an answer is right, and why.
-pub fn feedback(puzzle: &QuizQuestion, given: Answer) -> String {
-    let [said, right] =
-        [given, puzzle.correct_answer].map(|answer| answer_label(answer, puzzle.subject));
-    match given == puzzle.correct_answer {
-        true => format!("You were right. {}", explain_solution(puzzle)),
+/// Returns feedback that says whether `given` is correct and explains the solution.
+pub fn feedback(question: &QuizQuestion, given: Answer) -> String {
+    let [chosen, correct] =
+        [given, question.correct_answer].map(|answer| answer_label(answer, question.subject));
+    match given == question.correct_answer {
+        true => format!("Correct. {}", explain_solution(question)),
         false => {
-            format!("“{said}” is wrong. The answer is “{right}”. {}", explain_solution(puzzle))
+            format!(
+                "“{chosen}” is incorrect. The answer is “{correct}”. {}",
+                explain_solution(question)
+            )
         }
     }
 }
 
-fn explain_solution(puzzle: &QuizQuestion) -> String {
+fn explain_solution(question: &QuizQuestion) -> String {
     let time = |at: Time| format_approx(at.since(Time::ZERO));
-    match puzzle.solution {
-        Solution::NothingWritten => "No write was saved.".into(),
+    match question.solution {
+        Solution::NothingWritten => "No write was accepted.".into(),
         Solution::Overwrote(writer, ref lost) => {
-            format!("{writer} saved last, and had not read {} data.", join_possessives(lost))
+            format!(
+                "Client {writer} wrote last, without having read {} data.",
+                join_possessives(lost)
+            )
         }
-        Solution::Rejected(client) => format!("The storage refused {client}’s write."),
+        Solution::Rejected(client) => format!("Storage rejected {client}’s write."),
         Solution::Appended(writer) => {
-            format!("{writer} read what was saved before, and added its line.")
+            format!("Client {writer} read the existing data and appended its own line.")
         }
-        Solution::OnlyWriter(writer) => format!("Only {writer} saved anything."),
-        Solution::WroteLast(writer, at) => format!("{writer} saved last, at {}.", time(at)),
+        Solution::OnlyWriter(writer) => format!("Only {writer} completed a write."),
+        Solution::WroteLast(writer, at) => format!("Client {writer} wrote last, at {}.", time(at)),
         Solution::EmailCount(period, 0) => {
-            format!("No e-mail of job {period} was accepted in this run.")
+            format!("No email for job {period} was accepted in this run.")
         }
-        Solution::EmailCount(_, 1) => "The receiver took only one client’s e-mail.".into(),
+        Solution::EmailCount(_, 1) => "The receiver accepted only one client’s email.".into(),
         Solution::EmailCount(_, many) => {
-            format!("The lock was free again, so the job ran {}.", format_times(many))
+            format!("The lock became available again, so the job ran {}.", format_times(many))
         }
-        Solution::LastTenure(Some(Tenure { client, span, .. })) if span.contains(puzzle.now) => {
-            format!("{client} got the lock at {}, and still had it.", time(span.from))
+        Solution::LastTenure(Some(Tenure { client, span, .. })) if span.contains(question.now) => {
+            format!("Client {client} acquired the lock at {} and still held it.", time(span.from))
         }
         Solution::LastTenure(Some(Tenure { client, span, .. })) => {
-            format!("{client} had the lock last, until {}.", time(span.to))
+            format!("Client {client} was the last holder, until {}.", time(span.to))
         }
         Solution::LastTenure(None) => "The service had not granted the lock yet.".into(),
     }

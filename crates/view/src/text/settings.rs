@@ -1,5 +1,4 @@
-//! The settings of a run in words: what can be chosen in the page's controls.
-//! All other texts use the same names.
+//! Text for a run's settings and their choices, shared by the page's controls and all other text.
 
 use locksim_model::{
     OutageMode, ReleaseMode, ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
@@ -14,72 +13,72 @@ use super::names::{
     format_exact, format_instant, policy_name, scenario_name, service_name, workload_name,
 };
 
-/// What a key of a run is set to.
+/// Formats the value of `key` in a run for display.
 pub fn format_value(key: &Key, run: &Resolved) -> String {
     let printed = key.kind.print(run.params().get(key));
     match (key.name, run.params().get(key)) {
         (name::LEASE, Value::Duration(_)) => format_lease(run),
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
         (name::SLEW, _) => printed + " ppm",
-        (_, Value::Duration(length)) => format_exact(length),
+        (_, Value::Duration(duration)) => format_exact(duration),
         (_, Value::Switch(on)) => if on { "yes" } else { "no" }.into(),
         (_, Value::Faults(list)) => {
             list.iter().map(faults::print_fault).collect::<Vec<String>>().join(", ")
         }
         (_, Value::Starts(starts)) => {
-            let asks = |client| format!("{client} at {}", format_instant(starts.get(client)));
-            run.setup().client_ids().map(asks).collect::<Vec<String>>().join(", ")
+            let start = |client| format!("{client} at {}", format_instant(starts.get(client)));
+            run.setup().client_ids().map(start).collect::<Vec<String>>().join(", ")
         }
-        (key, Value::Keyword(word)) => choice_label(key, word).into(),
+        (key, Value::Keyword(keyword)) => choice_label(key, keyword).into(),
         (_, Value::Number(_) | Value::Controls(_) | Value::Quiz(_) | Value::Analysis(_)) => printed,
     }
 }
 
-/// What a setting that is not at its default means for a run, as a sentence without its full stop.
+/// Describes a non-default setting as a sentence without the final period.
 pub fn describe_setting(key: &Key, run: &Resolved) -> String {
     let (params, value) = (run.params(), format_value(key, run));
     let fixed = match key.name {
         name::RENEW => match params.renew {
-            RenewalChoice::Auto => "Holders renew as their library does",
+            RenewalChoice::Auto => "Holders use the library’s default renewal",
             RenewalChoice::On => "Holders renew their lease",
             RenewalChoice::Off => "Holders do not renew their lease",
-            RenewalChoice::DuringWork => "Holders renew their lease until they send their write",
+            RenewalChoice::DuringWork => "Holders renew their lease until they write",
         },
         name::OUTAGE_MODE => match params.outage_mode {
             OutageMode::Hang => "Requests hang during the outage",
-            OutageMode::Refuse => "Requests fail at once during the outage",
-            OutageMode::LoseState => "The service forgets what it had not stored",
+            OutageMode::Refuse => "Requests fail immediately during the outage",
+            OutageMode::LoseState => "The service loses any state it had not persisted",
         },
-        name::UNLOCK => "Clients release the lock before the commit",
+        name::UNLOCK => "Clients release the lock before committing",
         name::SHUTDOWN if params.shutdown == ShutdownMode::Keep => {
-            "A client that is shut down leaves its lock behind"
+            "Clients do not release the lock on shutdown"
         }
-        name::SHUTDOWN => "A client that is shut down releases its lock",
-        name::DB_TIME => "The lock goes by the database’s clock",
-        name::POOL => "PgBouncer pools connections by transaction",
-        name::TOKEN => "A counter in Redis gives out fencing tokens",
+        name::SHUTDOWN => "Clients release the lock on shutdown",
+        name::DB_TIME => "The lock uses the database’s clock",
+        name::POOL => "PgBouncer uses transaction pooling",
+        name::TOKEN => "A Redis counter issues fencing tokens",
         name::RELEASE if params.release == ReleaseMode::Safe => {
-            "A release frees only one’s own lock"
+            "Clients release the lock only if they own it"
         }
-        name::RELEASE => "A release frees the lock, whoever has it",
+        name::RELEASE => "Clients release the lock even if they do not own it",
         name::EXTEND if params.extend == RenewMode::Blind => {
-            "A renewal extends the key, whoever has it"
+            "Renewals extend the key regardless of its owner"
         }
-        name::EXTEND => "A renewal sets a key again that is gone",
-        name::RECHECK => "A waiter does not check that its own key still exists",
-        name::CLOCK => "Clocks are set little by little",
-        name::SEQUENCER => "The storage asks Chubby about each sequencer",
-        name::RESTART => "A server without memory stays away for a lease and 1 s",
+        name::EXTEND => "Renewals recreate a missing key",
+        name::RECHECK => "Waiters do not check that their key still exists",
+        name::CLOCK => "Clocks are slewed gradually",
+        name::SEQUENCER => "Storage validates each sequencer with Chubby",
+        name::RESTART => "A server that loses its keys stays down for one lease plus 1 s",
         name::WORK => return format!("The work takes {value}"),
-        name::HOLD => return format!("A holder keeps the lock for at least {value}"),
-        name::INTERVAL => return format!("Renewals are {value} apart"),
-        name::DEADLINE => return format!("A holder gives up if a renewal fails for {value}"),
-        name::STARTS => return format!("Clients ask for the lock: {value}"),
+        name::HOLD => return format!("Holders keep the lock for at least {value}"),
+        name::INTERVAL => return format!("The renewal interval is {value}"),
+        name::DEADLINE => return format!("Holders abort if renewals fail for {value}"),
+        name::STARTS => return format!("Clients request the lock: {value}"),
         name::CLIENTS => return format!("There are {value} clients"),
         name::NODES if params.nodes == 1 => "There is one server",
-        name::TRIES if params.tries.is_none() => "A waiter never gives up",
-        name::TRIES if params.tries == Some(1) => "A waiter tries only once",
-        name::TRIES => return format!("A waiter gives up after {value} tries"),
+        name::TRIES if params.tries.is_none() => "Waiters retry indefinitely",
+        name::TRIES if params.tries == Some(1) => "Waiters try only once",
+        name::TRIES => return format!("Waiters give up after {value} attempts"),
         name::LIBRARY => {
             return format!(
                 "The clients use {}",
@@ -88,99 +87,101 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         }
         name::MAX_SESSION => return format!("ZooKeeper grants sessions of up to {value}"),
         name::NODES => return format!("There are {value} servers"),
-        name::LATENCY => return format!("A message takes {value}"),
-        name::JITTER => return format!("A message can take up to {value} longer"),
-        name::RETRY => return format!("A waiter asks again after {value}"),
+        name::LATENCY => return format!("Network latency is {value}"),
+        name::JITTER => return format!("Jitter adds up to {value} per message"),
+        name::RETRY => return format!("Waiters retry after {value}"),
         name::SEED => return format!("The random seed is {value}"),
         name::TICK => return format!("ZooKeeper’s tick is {value}"),
         name::LOCK_DELAY => return format!("The lock-delay is {value}"),
-        // The other labels are sentences, or lack only their value.
+        name::EVERY => return format!("The job is due every {value}"),
+        name::KEEPALIVE => return format!("An unresponsive host is dropped after {value}"),
+        name::LAG => return format!("The replica lags by {value}"),
+        name::SLEW => return format!("A slewed clock runs fast by {value}"),
+        // A switch's label is already a complete sentence.
         _ if matches!(run.params().get(key), Value::Switch(_)) => key.label.unwrap_or(key.name),
         _ => return format!("{} {value}", key.label.unwrap_or(key.name)),
     };
     fixed.into()
 }
 
-/// The name of a word that a key can have, or the word itself if it needs no other name.
-pub fn choice_label(key: &str, word: &'static str) -> &'static str {
-    find_choice_label(key, word).unwrap_or(word)
+/// Returns the label for one of a key's keywords, or the keyword itself if it has no label.
+pub fn choice_label(key: &str, keyword: &'static str) -> &'static str {
+    find_choice_label(key, keyword).unwrap_or(keyword)
 }
 
-fn find_choice_label(key: &str, word: &str) -> Option<&'static str> {
+fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
     Some(match key {
-        name::SERVICE => service_name(ServiceKind::from_keyword(word)?),
-        name::SCENARIO => scenario_name(Scenario::from_keyword(word)?),
-        name::STORAGE => policy_name(StorageCheckKind::from_keyword(word)?),
-        name::RENEW => match RenewalChoice::from_keyword(word)? {
-            RenewalChoice::Auto => "As its library does",
+        name::SERVICE => service_name(ServiceKind::from_keyword(keyword)?),
+        name::SCENARIO => scenario_name(Scenario::from_keyword(keyword)?),
+        name::STORAGE => policy_name(StorageCheckKind::from_keyword(keyword)?),
+        name::RENEW => match RenewalChoice::from_keyword(keyword)? {
+            RenewalChoice::Auto => "Library default",
             RenewalChoice::On => "Yes",
             RenewalChoice::Off => "No",
-            RenewalChoice::DuringWork => "Until it sends its write",
+            RenewalChoice::DuringWork => "Until the write is sent",
         },
-        name::OUTAGE_MODE => match OutageMode::from_keyword(word)? {
+        name::OUTAGE_MODE => match OutageMode::from_keyword(keyword)? {
             OutageMode::Hang => "Requests hang",
             OutageMode::Refuse => "Requests are refused",
-            OutageMode::LoseState => "It restarts, and forgets what it had not stored",
+            OutageMode::LoseState => "It restarts and loses unpersisted state",
         },
-        name::WORKLOAD => workload_name(WorkloadKind::from_keyword(word)?),
-        name::UNLOCK => match ReleaseTiming::from_keyword(word)? {
+        name::WORKLOAD => workload_name(WorkloadKind::from_keyword(keyword)?),
+        name::UNLOCK => match ReleaseTiming::from_keyword(keyword)? {
             ReleaseTiming::AfterWriteConfirmed => "After the commit",
             ReleaseTiming::AfterWriteSent => "Before the commit",
         },
-        name::SHUTDOWN => match ShutdownMode::from_keyword(word)? {
-            ShutdownMode::Auto => "Does as its library does",
-            ShutdownMode::Release => "Releases its lock",
-            ShutdownMode::Keep => "Leaves its lock behind",
+        name::SHUTDOWN => match ShutdownMode::from_keyword(keyword)? {
+            ShutdownMode::Auto => "Library default",
+            ShutdownMode::Release => "Release the lock",
+            ShutdownMode::Keep => "Keep the lock",
         },
-        name::POOL => match PoolMode::from_keyword(word)? {
-            PoolMode::Session => "None, or by session",
-            PoolMode::Transaction => "PgBouncer, by transaction",
+        name::POOL => match PoolMode::from_keyword(keyword)? {
+            PoolMode::Session => "None, or session mode",
+            PoolMode::Transaction => "PgBouncer, transaction mode",
         },
-        name::TOKEN => match TokenSource::from_keyword(word)? {
+        name::TOKEN => match TokenSource::from_keyword(keyword)? {
             TokenSource::None => "None",
             TokenSource::Incr => "From a counter (INCR)",
         },
-        name::RELEASE => match ReleaseMode::from_keyword(word)? {
-            ReleaseMode::Safe => "Deletes the key if it is its own",
-            ReleaseMode::Naive => "Deletes the key, whoever has it",
+        name::RELEASE => match ReleaseMode::from_keyword(keyword)? {
+            ReleaseMode::Safe => "Delete the key only if owned",
+            ReleaseMode::Naive => "Delete the key unconditionally",
         },
-        name::EXTEND => match RenewMode::from_keyword(word)? {
+        name::EXTEND => match RenewMode::from_keyword(keyword)? {
             RenewMode::Safe => "Fails",
-            RenewMode::Naive => "Sets it anew if it is gone",
-            RenewMode::Blind => "Gives it more time, whoever has it",
+            RenewMode::Naive => "Recreates a missing key",
+            RenewMode::Blind => "Extends the key unconditionally",
         },
-        name::CLOCK => match ClockAdjustment::from_keyword(word)? {
-            ClockAdjustment::Step => "At once",
-            ClockAdjustment::Slew => "Little by little",
+        name::CLOCK => match ClockAdjustment::from_keyword(keyword)? {
+            ClockAdjustment::Step => "Step (instant)",
+            ClockAdjustment::Slew => "Slew (gradual)",
         },
-        name::SEQUENCER => match SequencerCheck::from_keyword(word)? {
-            SequencerCheck::Observed => "The latest it has seen",
-            SequencerCheck::Checked => "What Chubby says",
+        name::SEQUENCER => match SequencerCheck::from_keyword(keyword)? {
+            SequencerCheck::Observed => "The latest one seen",
+            SequencerCheck::Checked => "Chubby’s current one",
         },
-        name::CLIENT_A => match ClientABehavior::from_keyword(word)? {
-            ClientABehavior::Normal => "As the others’",
-            ClientABehavior::ChecksLease => "Checks its lease before it writes",
-            ClientABehavior::LongWork => "Works as long as the pause",
-            ClientABehavior::LongWorkWithRenewal => {
-                "Works as long as the pause, and renews its lease"
-            }
+        name::CLIENT_A => match ClientABehavior::from_keyword(keyword)? {
+            ClientABehavior::Normal => "Same as other clients",
+            ClientABehavior::ChecksLease => "Checks its lease before writing",
+            ClientABehavior::LongWork => "Works for the pause duration",
+            ClientABehavior::LongWorkWithRenewal => "Works for the pause duration and renews",
         },
-        name::RESTART => match RestartMode::from_keyword(word)? {
-            RestartMode::Immediate => "At once",
-            RestartMode::Delayed => "After a lease and 1 s",
+        name::RESTART => match RestartMode::from_keyword(keyword)? {
+            RestartMode::Immediate => "Immediately",
+            RestartMode::Delayed => "After one lease plus 1 s",
         },
         _ => return None,
     })
 }
 
-/// The lease that is asked for, and the one that is granted if that is another one.
+/// Formats the requested lease, followed by the granted lease if it differs.
 fn format_lease(run: &Resolved) -> String {
-    let (asked, granted) =
+    let (requested, granted) =
         (format_exact(run.params().lease), format_exact(run.setup().granted_lease()));
-    match granted == asked {
-        true => asked,
+    match granted == requested {
+        true => requested,
         false => {
-            format!("{asked}, of which {} makes {granted}", service_name(run.params().service))
+            format!("{requested} ({} grants {granted})", service_name(run.params().service))
         }
     }
 }
@@ -192,12 +193,16 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_word_that_can_be_chosen_has_a_name() {
+    fn every_selectable_keyword_has_label() {
         for key in KEYS.iter().filter(|key| key.has_control()) {
-            if let ValueKind::Choice(words) = key.kind {
-                let is_number = |word: &&str| word.parse::<u8>().is_ok();
-                for word in words.iter().filter(|word| !is_number(word)) {
-                    assert!(find_choice_label(key.name, word).is_some(), "{}: {word}", key.name);
+            if let ValueKind::Choice(keywords) = key.kind {
+                let is_number = |keyword: &&str| keyword.parse::<u8>().is_ok();
+                for keyword in keywords.iter().filter(|keyword| !is_number(keyword)) {
+                    assert!(
+                        find_choice_label(key.name, keyword).is_some(),
+                        "{}: {keyword}",
+                        key.name
+                    );
                 }
             }
         }

@@ -1,4 +1,4 @@
-//! Who has the lock at a moment, and what is stored, in a sentence or two.
+//! A short description of the lock holder and the stored data at a given time.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time, WorkloadKind};
@@ -6,24 +6,24 @@ use locksim_model::{ClientId, Time, WorkloadKind};
 use super::names::join_clients;
 use super::phrases::join_possessives;
 
-/// Who has the lock, who only thinks so, and whose data is stored.
+/// Describes who holds the lock at `at`, who wrongly believes they do, and whose data is stored.
 pub fn status_at(run: &Run, at: Time) -> String {
-    let holder = run.tenure_at(at).map(|turn| turn.client);
+    let holder = run.tenure_at(at).map(|tenure| tenure.client);
     let others: Vec<ClientId> = run.presumed_holders(at).filter(|it| Some(*it) != holder).collect();
-    let holder = holder.map_or_else(|| "Nobody".into(), |holder| holder.to_string());
-    let but = match others.len() {
+    let holder = holder.map_or_else(|| "Nobody".into(), |holder| format!("Client {holder}"));
+    let stale_holders = match others.len() {
         0 => String::new(),
-        1 => format!(", but {} thinks that it has it", join_clients(&others)),
-        _ => format!(", but {} think that they have it", join_clients(&others)),
+        1 => format!(", but {} believes it is the holder", join_clients(&others)),
+        _ => format!(", but {} each believe they are the holder", join_clients(&others)),
     };
-    let stored = match run.accepted_writes.iter().rfind(|saved| saved.at <= at) {
+    let stored = match run.accepted_writes.iter().rfind(|write| write.at <= at) {
         _ if run.workload() == WorkloadKind::Cron => {
-            format!("E-mails so far: {}.", run.accepted_writes.partition_point(|it| it.at <= at))
+            format!("Emails so far: {}.", run.accepted_writes.partition_point(|it| it.at <= at))
         }
-        Some(saved) => format!("The storage has {} data.", join_possessives(&saved.authors)),
-        None => "The storage is empty.".into(),
+        Some(write) => format!("Storage contains {} data.", join_possessives(&write.authors)),
+        None => "Storage is empty.".into(),
     };
-    format!("{holder} has the lock{but}. {stored}")
+    format!("{holder} holds the lock{stale_holders}. {stored}")
 }
 
 #[cfg(test)]
@@ -34,11 +34,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn somebody_who_has_lost_the_lock_still_thinks_that_it_has_it() {
+    fn status_reports_stale_holder() {
         let run = Run::of(&Resolved::default());
-        let said = |seconds| status_at(&run, Time::ZERO + Duration::from_secs(seconds));
-        assert_eq!(said(0), "Nobody has the lock. The storage is empty.");
-        assert_eq!(said(6), "B has the lock, but A thinks that it has it. The storage is empty.");
-        assert_eq!(said(9), "Nobody has the lock. The storage has A’s data.");
+        let status = |seconds| status_at(&run, Time::ZERO + Duration::from_secs(seconds));
+        assert_eq!(status(0), "Nobody holds the lock. Storage is empty.");
+        assert_eq!(
+            status(6),
+            "Client B holds the lock, but A believes it is the holder. Storage is empty."
+        );
+        assert_eq!(status(9), "Nobody holds the lock. Storage contains A’s data.");
     }
 }

@@ -1,5 +1,5 @@
-//! The sentence above a picture. It names all that makes the run differ from a usual one, so it
-//! names every cause that a verdict can find.
+//! The summary above the diagram. It mentions every non-default setting, and therefore every cause
+//! that a verdict can report.
 
 use locksim_analysis::Run;
 use locksim_model::{
@@ -11,52 +11,52 @@ use locksim_params::{
 };
 
 use super::faults::{Tense, fault_clause};
-use super::names::{join_with_and, nowrap_units, receiver_name, service_name};
+use super::names::{backend_name, join_with_and, nowrap_units, receiver_name, service_name};
 use super::phrases::{format_duration, policy_clause, spell_number};
 use super::settings::describe_setting;
 
-/// What the clients do, and what kind of lock they take, for a reader who knows neither.
+/// Introduces the workload and the kind of lock to a first-time user.
 pub fn premise(setup: &Setup) -> String {
     let work = match setup.workload.kind() {
-        WorkloadKind::Update => "Each client reads a file, adds a line, and saves it.",
-        WorkloadKind::Cron => "Each client has a timer, and one should send an e-mail.",
-        WorkloadKind::Leader => "One client leads and keeps writing, and others stand by.",
+        WorkloadKind::Update => "Each client reads a file, adds a line, and writes it back.",
+        WorkloadKind::Cron => "Each client has a timer, but only one should send an email.",
+        WorkloadKind::Leader => "One client leads and keeps writing while others stand by.",
     };
     let lock = match (setup.profile().has_lease(), setup.profile().expires()) {
-        (false, _) => "a lock that lasts as long as its connection",
-        (true, false) => "a lock, and this one never ends by itself",
-        (true, true) => "a lease: a lock that ends by itself",
+        (false, _) => "a lock tied to its connection",
+        (true, false) => "a lock that never expires",
+        (true, true) => "a lease (a lock that expires)",
     };
-    format!("{work} It first takes {lock}.")
+    format!("{work} It first acquires {lock}.")
 }
 
-/// What happens, as a part of the sentence.
+/// Returns the summary's clause for a scenario, such as "A pauses".
 pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
     let params = run.params();
     match scenario {
         Scenario::Normal => "nothing fails",
-        Scenario::Pause => "A freezes",
-        Scenario::CheckPause => "A looks at its lease, then freezes",
+        Scenario::Pause => "A pauses",
+        Scenario::CheckPause => "A checks its lease, then pauses",
         Scenario::Overrun => "A works",
         Scenario::Delay => "A’s write is delayed",
         Scenario::Crash => "A crashes",
         Scenario::Partition => {
-            return format!("A is cut off from {}", service_name(params.service));
+            return format!("A is partitioned from {}", service_name(params.service));
         }
         Scenario::ClockJump => "a clock jumps ahead",
         Scenario::Failover => "the lock server fails",
         Scenario::Outage => {
-            let does = match params.outage_mode {
+            let predicate = match params.outage_mode {
                 OutageMode::Hang => "is down",
                 OutageMode::Refuse => "refuses requests",
-                OutageMode::LoseState => "restarts, and is down",
+                OutageMode::LoseState => "restarts and is down",
             };
-            return format!("{} {does}", service_name(params.service));
+            return format!("{} {predicate}", backend_name(params.service));
         }
         Scenario::Hang => "A hangs",
         Scenario::Stop => "A is shut down",
-        Scenario::Revoke => "A’s lock is taken away",
-        Scenario::SchedulerSkew => "B’s timer is late",
+        Scenario::Revoke => "A’s lock is revoked",
+        Scenario::SchedulerSkew => "B’s timer is delayed",
         Scenario::Custom if starts_with_work(params) => "A works",
         Scenario::Custom => return custom_faults_clause(run.setup()),
     }
@@ -68,7 +68,7 @@ fn starts_with_work(params: &Params) -> bool {
     Params { scenario: Scenario::Custom, ..*params }.pause_meaning() == Some(PauseMeaning::Work)
 }
 
-/// The faults of a custom run, as one clause.
+/// Joins the faults of a custom run into one clause.
 fn custom_faults_clause(setup: &Setup) -> String {
     let others = setup.faults.iter().filter(|it| !is_permanent_partition(it));
     let clauses = reachable_servers_clause(setup)
@@ -78,50 +78,53 @@ fn custom_faults_clause(setup: &Setup) -> String {
     if clauses.is_empty() { "nothing fails".into() } else { nowrap_units(&join_with_and(&clauses)) }
 }
 
-/// Whether a fault keeps one server from A for the whole run.
+/// Returns whether a fault partitions A from one server for the entire run.
 fn is_permanent_partition(fault: &Fault) -> bool {
     matches!(fault.target, Target::Connection(ClientId::A, Some(_)))
         && (fault.start, fault.extent) == (Start::At(Time::ZERO), Extent::Forever)
 }
 
-/// How many servers are left to A, if not all.
+/// Describes how many servers A can reach, or returns `None` if it can reach all of them.
 fn reachable_servers_clause(setup: &Setup) -> Option<String> {
-    let mut cut: Vec<_> = setup
+    let mut unreachable: Vec<_> = setup
         .faults
         .iter()
         .filter(|it| is_permanent_partition(it))
         .map(|it| it.target.server())
         .collect();
-    cut.sort_unstable();
-    cut.dedup();
-    let all = usize::from(setup.servers());
-    match all.saturating_sub(cut.len()) {
-        _ if cut.is_empty() => None,
-        0 => Some("A reaches no server".into()),
-        left => {
-            Some(format!("A reaches only {} of {} servers", spell_number(left), spell_number(all)))
-        }
+    unreachable.sort_unstable();
+    unreachable.dedup();
+    let total = usize::from(setup.servers());
+    match total.saturating_sub(unreachable.len()) {
+        _ if unreachable.is_empty() => None,
+        0 => Some("A cannot reach any server".into()),
+        reachable => Some(format!(
+            "A can reach only {} of {} servers",
+            spell_number(reachable),
+            spell_number(total)
+        )),
     }
 }
 
-/// Whether the words for a scenario are a list of faults, which can be too long for a control.
+/// Returns whether a scenario's clause is a list of faults, which can be too long for a control.
 fn is_fault_list(scenario: Scenario, params: &Params) -> bool {
     scenario == Scenario::Custom && !params.faults.is_empty() && !starts_with_work(params)
 }
 
-/// A scenario in the list of the sentence. [`scenario_suffix`] has the rest of its words.
+/// Returns a scenario's label in the summary's `<select>`. [`scenario_suffix`] returns the rest of
+/// its clause.
 pub fn scenario_option_label(scenario: Scenario, run: &Resolved) -> String {
     if is_fault_list(scenario, run.params()) {
         "this happens".into()
     } else if scenario == Scenario::CheckPause {
-        // A list cannot wrap, and the whole words are too wide for a phone.
-        "A checks, then freezes".into()
+        // An `<option>` cannot wrap, and the full clause is too wide for a phone.
+        "A checks, then pauses".into()
     } else {
         scenario_clause(scenario, run)
     }
 }
 
-/// The faults of a custom run, in words that follow the list of scenarios and its length.
+/// Returns the faults of a custom run, as text that follows the scenario selector and duration.
 pub fn scenario_suffix(run: &Resolved) -> String {
     match is_fault_list(run.params().scenario, run.params()) {
         true => [": ", &custom_faults_clause(run.setup())].concat(),
@@ -129,7 +132,8 @@ pub fn scenario_suffix(run: &Resolved) -> String {
     }
 }
 
-/// The faults of a custom run whose sentence begins with A's work. It follows the length.
+/// Returns the faults of a custom run whose summary starts with A's work, as text that follows the
+/// work duration. Returns an empty string for any other run.
 pub fn extra_faults_suffix(run: &Resolved) -> String {
     let params = run.params();
     if params.scenario != Scenario::Custom || !starts_with_work(params) || params.faults.is_empty()
@@ -140,34 +144,35 @@ pub fn extra_faults_suffix(run: &Resolved) -> String {
     [" and ", faults.strip_prefix("A ").unwrap_or(&faults)].concat()
 }
 
-/// The same after "A has a lease of 5 s", in few words.
+/// Returns the short form of a scenario's clause, which follows "A has a lease of 5 s".
 pub fn short_scenario_suffix(scenario: Scenario, run: &Resolved) -> String {
-    let then = match scenario {
-        Scenario::Normal => ", and does its work",
-        Scenario::Pause => ", and freezes",
-        Scenario::CheckPause => ". It looks at that, then freezes",
-        Scenario::Overrun => ", and works",
+    let suffix = match scenario {
+        Scenario::Normal => " and does its work",
+        Scenario::Pause => " and pauses",
+        Scenario::CheckPause => ", checks it, then pauses",
+        Scenario::Overrun => " and works",
         Scenario::Delay => ", but its write is delayed",
-        Scenario::Crash => ", and crashes",
-        Scenario::Partition => ", and is cut off",
+        Scenario::Crash => " and crashes",
+        Scenario::Partition => " and is partitioned",
         Scenario::ClockJump => ", but a clock jumps",
         Scenario::Failover => ", but the server fails",
         Scenario::Outage => ", but the service is down",
-        Scenario::Hang => ", and hangs",
-        Scenario::Stop => ", and is shut down",
-        Scenario::Revoke => ", but its lock is taken away",
-        Scenario::SchedulerSkew => ", and B’s timer is late",
+        Scenario::Hang => " and hangs",
+        Scenario::Stop => " and is shut down",
+        Scenario::Revoke => ", but its lock is revoked",
+        Scenario::SchedulerSkew => ", but B’s timer is delayed",
         Scenario::Custom => return [", but ", &scenario_clause(scenario, run)].concat(),
     };
-    then.into()
+    suffix.into()
 }
 
-/// The word between what happens and its length, with spaces.
+/// Returns the preposition between a scenario's clause and its duration, padded with spaces.
 pub fn duration_preposition(params: &Params) -> &'static str {
     if params.pause_meaning() == Some(PauseMeaning::Skew) { " by " } else { " for " }
 }
 
-/// What the clients do, unless it is one update. For a scheduled job, its period follows.
+/// Returns the summary's clause for a workload, or `None` for a single update. For a scheduled job,
+/// the caller appends the period.
 pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
     match workload {
         WorkloadKind::Update => None,
@@ -176,27 +181,20 @@ pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
     }
 }
 
-/// Whether what happens is a length of A’s that readers compare with the lease. Only then one
-/// sentence has both: "A freezes for 8 s on a lease of 5 s".
-pub fn compares_with_lease(run: &Resolved) -> bool {
-    use PauseMeaning::{Delay, Partition, Pause, Work};
-    run.setup().profile().expires()
-        && matches!(run.params().pause_meaning(), Some(Pause | Work | Delay | Partition))
-}
-
-/// The lease that the service grants, in brackets after a space, if it is not the one asked for.
+/// Returns the granted lease as a parenthetical with a leading space, or an empty string if it
+/// equals the requested lease.
 pub fn granted_lease_suffix(setup: &Setup) -> String {
     let (profile, service) = (setup.profile(), service_name(setup.service.kind()));
     match setup.service.requested_lease().is_none_or(|lease| lease == profile.granted_lease) {
         true => String::new(),
-        false => format!(" ({service} makes it {})", format_duration(profile.granted_lease)),
+        false => format!(" ({service} grants {})", format_duration(profile.granted_lease)),
     }
 }
 
-/// All else that is not as usual: the options, and what the scenario brings. Each sentence begins
-/// with a space.
+/// Describes the remaining non-default settings, including those implied by the scenario. Each
+/// sentence starts with a space.
 pub fn describe_non_defaults(run: &Resolved) -> String {
-    // The words for the scenario have the form of its outage.
+    // The scenario's clause already states the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE);
     describe_implied_settings(run)
         + &options
@@ -204,17 +202,17 @@ pub fn describe_non_defaults(run: &Resolved) -> String {
             .collect::<String>()
 }
 
-/// What a scenario changes besides its fault, and what no control shows of A’s job.
+/// Describes the settings that a scenario implies, and any behavior of A that no control shows.
 fn describe_implied_settings(run: &Resolved) -> String {
     let (params, custom, setup) = (run.params(), *run.to_custom().params(), run.setup());
     let must_renew = params.renewal() == RenewalChoice::Off && setup.has_renewals();
     let job = match (custom.client_a, params.scenario == Scenario::Custom, must_renew) {
         (ClientABehavior::LongWorkWithRenewal, false, true) => {
-            " A works for as long, and tries to renew."
+            " Client A works throughout and tries to renew."
         }
-        (ClientABehavior::LongWorkWithRenewal, false, false) => " A works for as long.",
-        (ClientABehavior::LongWorkWithRenewal, true, true) => " A renews its lease.",
-        (ClientABehavior::ChecksLease, true, _) => " A looks at its lease before it writes.",
+        (ClientABehavior::LongWorkWithRenewal, false, false) => " Client A works throughout.",
+        (ClientABehavior::LongWorkWithRenewal, true, true) => " Client A renews its lease.",
+        (ClientABehavior::ChecksLease, true, _) => " Client A checks its lease before writing.",
         (
             ClientABehavior::LongWorkWithRenewal
             | ClientABehavior::ChecksLease
@@ -223,23 +221,23 @@ fn describe_implied_settings(run: &Resolved) -> String {
             ..,
         ) => "",
     };
-    let renewal = (custom.renew != params.renew).then(|| " Renewals stop at the write.".into());
+    let renewal = (custom.renew != params.renew).then(|| " Renewals stop at write time.".into());
     let lag = (custom.lag != params.lag && (LAG.is_relevant)(params))
-        .then(|| format!(" The replica is {} behind.", format_duration(custom.lag)));
+        .then(|| format!(" The replica lags by {}.", format_duration(custom.lag)));
     let reach = reachable_servers_clause(setup)
         .filter(|_| params.scenario != Scenario::Custom)
-        .map(|it| format!(" {it}."));
+        .map(|it| format!(" Client {it}."));
     [Some(job.into()), renewal, lag, reach].into_iter().flatten().collect::<Vec<String>>().concat()
 }
 
-/// A run in a few sentences, as they stand above its picture.
+/// Returns the summary shown above a run's diagram.
 pub fn run_summary(run: &Run) -> String {
     if run.is_client_view {
         return client_view_summary(run.setup());
     }
     let (run, params, setup) = (&run.resolved, run.params(), run.setup());
-    let (service, what) = (service_name(params.service), scenario_clause(params.scenario, run));
-    let length = match (PAUSE.is_relevant)(params) {
+    let (service, scenario) = (service_name(params.service), scenario_clause(params.scenario, run));
+    let duration = match (PAUSE.is_relevant)(params) {
         true => {
             format!(
                 "{}{}{}",
@@ -253,7 +251,6 @@ pub fn run_summary(run: &Run) -> String {
     let lease = match (setup.profile().has_lease(), params.lease.finite().map(format_duration)) {
         (false, _) => String::new(),
         (true, None) => ". The lock never expires".into(),
-        (true, Some(lease)) if compares_with_lease(run) => format!(" on a lease of {lease}"),
         (true, Some(lease)) => format!(". The lease is {lease}"),
     };
     let every =
@@ -263,7 +260,7 @@ pub fn run_summary(run: &Run) -> String {
     let reads = (params.fence_reads && (FENCE_READS.is_relevant)(params))
         .then_some(" Clients send their token with reads too.");
     format!(
-        "With {service}, {workload}{what}{length}{lease}{}. The {} {}.{}{}",
+        "With {service}, {workload}{scenario}{duration}{lease}{}. The {} {}.{}{}",
         granted_lease_suffix(setup),
         receiver_name(params.workload),
         policy_clause(params.storage),
@@ -272,11 +269,11 @@ pub fn run_summary(run: &Run) -> String {
     )
 }
 
-/// What A knows before it begins.
+/// Returns the client view's summary, which contains only what A knows before it starts.
 fn client_view_summary(setup: &Setup) -> String {
     let lease = setup.service.requested_lease().and_then(Duration::finite);
     format!(
-        "With {}, A asks for {}. The {} {}. You see only what A knows.",
+        "With {}, A requests {}. The {} {}. You see only what A knows.",
         service_name(setup.service.kind()),
         lease.map_or("the lock".into(), |it| format!("a lease of {}", format_duration(it))),
         receiver_name(setup.workload.kind()),

@@ -22,9 +22,9 @@ use crate::app::tasks::worker::WorkerResource;
 pub fn Compare() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
     let (timeline, navigator) = (use_timeline(), use_navigator());
-    let select = move |against: ComparisonTarget| {
+    let select = move |target: ComparisonTarget| {
         let before = url.previous_params();
-        navigator.navigate(Change::Step, against.apply(&url.query_untracked(), before));
+        navigator.navigate(Change::Step, target.apply(&url.query_untracked(), before));
     };
     Effect::new(move || {
         let has_other = SceneSpec::of(&url.query_untracked()).compared.is_some();
@@ -42,7 +42,7 @@ pub fn Compare() -> impl IntoView {
         let (params, other) = (query.params, *query.compared()?.params());
         let without = |params| unsupported_reason(StorageCheckKind::Fencing, params);
         match (without(&params), without(&other)) {
-            (None, Some(why)) | (Some(why), None) => Some(why),
+            (None, Some(reason)) | (Some(reason), None) => Some(reason),
             (None, None) | (Some(_), Some(_)) => None,
         }
     };
@@ -52,7 +52,7 @@ pub fn Compare() -> impl IntoView {
         }
     };
     view! {
-        <fieldset class="offers">
+        <fieldset class="compare-options">
             <legend>"Compare with the same run"</legend>
             <Baseline is_selected=move || selected.get() == Some(ComparisonTarget::StorageCheck) on_select=move || select(ComparisonTarget::StorageCheck)>
                 {move || other_check_label(&url.query())}
@@ -66,13 +66,13 @@ pub fn Compare() -> impl IntoView {
                     url.previous_params().is_some()
                 })
             >
-                "as it was before my last change"
+                "before my last change"
             </Baseline>
         </fieldset>
         <Verdicts selected />
         <p class="small">{move || divergence.get().map(|(_, text)| text)} " " {tokens}</p>
         <p class="row">
-            <button class="txt line" on:click=swap>"Swap the two"</button>
+            <button class="txt line" on:click=swap>"Swap runs"</button>
             <button class="txt line" on:click=move |_| navigator.stop_comparing()>"Stop comparing"</button>
         </p>
     }
@@ -112,8 +112,9 @@ fn OtherService(
         Some(ComparisonTarget::Service(service)) => service,
         Some(_) | None => alternative_service(own()),
     };
-    let choose = move |word: String| {
-        if let Some(&service) = ServiceKind::ALL.iter().find(|service| service.keyword() == word) {
+    let choose = move |keyword: String| {
+        if let Some(&service) = ServiceKind::ALL.iter().find(|service| service.keyword() == keyword)
+        {
             select(ComparisonTarget::Service(service));
         }
     };
@@ -132,7 +133,7 @@ fn OtherService(
         >
             "with "
             <select
-                aria-label="The other lock service"
+                aria-label="Lock service to compare with"
                 prop:value=move || service().keyword()
                 on:change:target=move |event| choose(event.target().value())
             >
@@ -151,12 +152,12 @@ fn Verdicts(selected: Memo<Option<ComparisonTarget>>) -> impl IntoView {
         let other = run.scene().compared.as_ref()?.resolved;
         quick.read().is_none().then(|| VerdictRequest(SceneSpec::of(&other.into())))
     }));
-    let bold = |verdict: Verdict| view! { <b class:no=verdict.is_failure>{verdict.title}</b> };
+    let bold = |verdict: Verdict| view! { <b class:failing=verdict.is_failure>{verdict.title}</b> };
     let both = move || {
         let (scene, query) = (run.scene(), url.query_untracked());
         let other = scene.compared.as_ref().and(query.compared())?;
         let name = match selected.get() {
-            Some(against) => comparison_label(against, &query),
+            Some(target) => comparison_label(target, &query),
             None => run_labels(query.run(), other)[1].clone(),
         };
         let below = quick.get().or_else(|| Some(slow.current()?.reply.clone()));
@@ -165,7 +166,7 @@ fn Verdicts(selected: Memo<Option<ComparisonTarget>>) -> impl IntoView {
             view! { "Above: " {bold(scene.verdict.clone())} " Below (" {name} "): " {below.map(bold)} {status} },
         )
     };
-    view! { <p class="versus" hidden=move || run.is_pending()>{both}</p> }
+    view! { <p class="comparison" hidden=move || run.is_pending()>{both}</p> }
 }
 
 /// Returns when the two runs diverge, and a description of the difference.
@@ -174,6 +175,6 @@ fn divergence_of(scene: &Scene) -> Option<(Option<Time>, String)> {
 
     Some(match first_difference(runs[0], runs[1]) {
         Some(difference) => (Some(difference.at), describe_divergence(difference, runs)),
-        None => (None, "Both do the same, step by step.".into()),
+        None => (None, "The two runs are identical at every step.".into()),
     })
 }

@@ -34,12 +34,12 @@ struct Editor {
 impl Editor {
     fn apply(self, change: Change, run: Resolved) {
         self.errors.set(Vec::new());
-        self.navigator.edit(change, |now| *now = *run.params());
+        self.navigator.edit(change, |params| *params = *run.params());
     }
 
     /// Changes one field of the fault at `index`.
-    fn edit(self, change: Change, index: usize, word: FaultEdit) {
-        self.apply(change, self.times.with_untracked(|times| apply_edit(times, index, word)));
+    fn edit(self, change: Change, index: usize, edit: FaultEdit) {
+        self.apply(change, self.times.with_untracked(|times| apply_edit(times, index, edit)));
     }
 
     /// Adds a fault, unless the limit is reached.
@@ -50,7 +50,7 @@ impl Editor {
     }
 
     /// Returns the fields of the fault at `index`.
-    fn sentence(self, index: usize) -> Option<FaultFields> {
+    fn fields(self, index: usize) -> Option<FaultFields> {
         self.times.with(|times| fault_fields(times, index))
     }
 }
@@ -90,21 +90,21 @@ pub fn Faults(
         request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
     };
     view! {
-        <h2>"What goes wrong"</h2>
+        <h2>"Injected faults"</h2>
         <ul class="faults">
             <For each=move || 0..count.get() key=|&index| index let:index>
                 <FaultRow editor index />
             </For>
-            <li hidden=move || { count.get() > 0 }>"Nothing goes wrong yet."</li>
+            <li hidden=move || { count.get() > 0 }>"No faults yet."</li>
         </ul>
-        <ul class="complaints" role="alert" hidden=move || errors.with(Vec::is_empty)>
+        <ul class="errors" role="alert" hidden=move || errors.with(Vec::is_empty)>
             {move || errors.get().into_iter().map(|text| view! { <li>{text}</li> }).collect_view()}
         </ul>
         <p class="row" hidden=move || bounds.is_some() && is_full()>
             <button class="btn" disabled=is_full on:click=add>
                 "Add a fault"
             </button>
-            <span class="small">"Or press a lane in the picture. Drag a fault or its ends to change it."</span>
+            <span class="small">"Or click a lane in the timeline. Drag a fault to move it, or its edges to resize it."</span>
         </p>
         {bounds.is_none().then(|| view! { <Search /> <FaultTextArea editor /> })}
         <Overlay editor count />
@@ -116,24 +116,24 @@ pub fn Faults(
 fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     let run = use_run();
     let Editor { times, .. } = editor;
-    let fault = Memo::new(move |_| editor.sentence(index));
-    let who = move || fault.get().map(|fault| fault.target);
-    let all = move || times.with(fault_targets);
+    let fault = Memo::new(move |_| editor.fields(index));
+    let target = move || fault.get().map(|fault| fault.target);
+    let targets = move || times.with(fault_targets);
     let names = move || {
         times.with(|times| {
-            all()
+            targets()
                 .into_iter()
-                .map(|who| target_name(who, times.run().setup()))
+                .map(|target| target_name(target, times.run().setup()))
                 .collect::<Vec<String>>()
         })
     };
-    let choose_who = move |chosen: usize| {
-        if let Some(&who) = all().get(chosen) {
-            editor.edit(Change::Step, index, FaultEdit::Target(who));
+    let choose_target = move |chosen: usize| {
+        if let Some(&target) = targets().get(chosen) {
+            editor.edit(Change::Step, index, FaultEdit::Target(target));
         }
     };
-    let happens = move || match who() {
-        Some(who) => times.with(|times| fault_option_labels(who, times)),
+    let kind_labels = move || match target() {
+        Some(target) => times.with(|times| fault_option_labels(target, times)),
         None => Vec::new(),
     };
     let duration_range = move || match fault.get() {
@@ -141,22 +141,22 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
         Some(_) | None => ranges::FAULT,
     };
     let duration = move || fault.get().and_then(|fault| fault.extent.amount());
-    let joint = move || match fault.get().map(|fault| fault.extent) {
+    let preposition = move || match fault.get().map(|fault| fault.extent) {
         Some(Extent::For(_)) => " for ",
         Some(Extent::By(_)) => " by ",
         Some(Extent::Instant | Extent::Forever) | None => "",
     };
     // A fault has no effect if its target has already finished.
-    let late = move || {
+    let no_effect_note = move || {
         let (FaultFields { target, start, .. }, scene) = (fault.get()?, run.scene());
         let (done, name) = match target {
             Node::Client(client) => {
                 (scene.run.first_attempts.get(client.index())?.finished_at, client.to_string())
             }
-            Node::Server(_) | Node::Storage => (scene.run.end, "Everybody".into()),
+            Node::Server(_) | Node::Storage => (scene.run.end, "Every client".into()),
         };
         let is_late = start.is_none_or(|at| at > done);
-        is_late.then(|| format!(" {name} is done by then, so this changes nothing."))
+        is_late.then(|| format!(" {name} has finished by then, so this fault has no effect."))
     };
     let remove = move |_| {
         editor.apply(Change::Step, times.with_untracked(|times| times.without_fault(index)));
@@ -165,34 +165,34 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
         <li>
             <span>
                 <IndexSelect
-                    label="Who"
-                    words=Signal::derive(names)
+                    label="Fault target"
+                    labels=Signal::derive(names)
                     chosen=Signal::derive(move || {
-                        all().iter().position(|&one| Some(one) == who()).unwrap_or_default()
+                        targets().iter().position(|&other| Some(other) == target()).unwrap_or_default()
                     })
-                    choose=choose_who
+                    choose=choose_target
                 />
                 " "
                 <IndexSelect
-                    label="What happens"
-                    words=Signal::derive(happens)
+                    label="Fault type"
+                    labels=Signal::derive(kind_labels)
                     chosen=Signal::derive(move || fault.get().map_or(0, |fault| fault.kind_index))
-                    choose=move |what| editor.edit(Change::Step, index, FaultEdit::Kind(what))
+                    choose=move |kind| editor.edit(Change::Step, index, FaultEdit::Kind(kind))
                 />
                 " " <StartInput editor index fault />
-                {joint}
+                {preposition}
                 <span hidden=move || duration().is_none()>
                     <SecondsInput
                         editor
-                        label="How long, in seconds"
+                        label="Duration in seconds"
                         value=Signal::derive(duration)
                         range=move || duration_range().into_inner()
                         enter=move |duration| editor.edit(Change::Step, index, FaultEdit::Amount(duration))
                     />
                 </span> "."
-                <small>{late}</small>
+                <small>{no_effect_note}</small>
             </span>
-            <button class="out" aria-label="Remove this fault" on:click=remove>"×"</button>
+            <button class="remove" aria-label="Remove this fault" on:click=remove>"×"</button>
         </li>
     }
 }
@@ -200,28 +200,24 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
 /// The start of a fault: either a time or a point in a client's work.
 #[component]
 fn StartInput(editor: Editor, index: usize, fault: Memo<Option<FaultFields>>) -> impl IntoView {
-    let all = move || editor.times.with(|times| start_options(times, index));
+    let anchors = move || editor.times.with(|times| start_options(times, index));
     let chosen = Signal::derive(move || {
         let anchor = fault.get().and_then(|fault| fault.anchor);
-        all().iter().position(|it| it.map(|(_, other)| other) == anchor).unwrap_or_default()
+        anchors().iter().position(|it| it.map(|(_, other)| other) == anchor).unwrap_or_default()
     });
-    let words = Signal::derive(move || all().into_iter().map(anchor_label).collect());
+    let labels = Signal::derive(move || anchors().into_iter().map(anchor_label).collect());
     let choose = move |option: usize| {
-        if let Some(beginning) = all().get(option) {
-            editor.edit(
-                Change::Step,
-                index,
-                FaultEdit::Anchor(beginning.map(|(_, anchor)| anchor)),
-            );
+        if let Some(start) = anchors().get(option) {
+            editor.edit(Change::Step, index, FaultEdit::Anchor(start.map(|(_, anchor)| anchor)));
         }
     };
     view! {
-        <IndexSelect label="When it begins" words chosen choose />
+        <IndexSelect label="Fault start" labels chosen choose />
         <span hidden=move || chosen.get() != 0>
             " "
             <SecondsInput
                 editor
-                label="When, in seconds"
+                label="Start time in seconds"
                 value=Signal::derive(move || fault.get()?.start.map(|at| at.since(Time::ZERO)))
                 range=|| (Duration::ZERO, ranges::MAX_FAULT_START.since(Time::ZERO))
                 enter=move |at| editor.edit(Change::Step, index, FaultEdit::Start(Time::ZERO + at))
@@ -234,14 +230,14 @@ fn StartInput(editor: Editor, index: usize, fault: Memo<Option<FaultFields>>) ->
 #[component]
 fn IndexSelect(
     label: &'static str,
-    words: Signal<Vec<String>>,
+    labels: Signal<Vec<String>>,
     chosen: Signal<usize>,
     choose: impl Fn(usize) + 'static,
 ) -> impl IntoView {
-    let option = move |(index, word): (usize, String)| {
-        view! { <option value=index.to_string() selected=move || chosen.get() == index>{word}</option> }
+    let option = move |(index, text): (usize, String)| {
+        view! { <option value=index.to_string() selected=move || chosen.get() == index>{text}</option> }
     };
-    let options = Memo::new(move |_| words.get());
+    let options = Memo::new(move |_| labels.get());
     view! {
         <select
             aria-label=label
@@ -281,8 +277,8 @@ fn SecondsInput(
         let (min, max) = range();
         match ValueKind::Seconds(min..=max).parse_user_input(&input.value()) {
             Ok(value) => value.duration().into_iter().for_each(&enter),
-            Err(why) => {
-                editor.errors.set(vec![format!("{label}: {why} It stays at {}.", untrack(printed))])
+            Err(error) => {
+                editor.errors.set(vec![format!("{label}: {error} Using {}.", untrack(printed))])
             }
         }
         input.set_value(&untrack(printed));
@@ -319,16 +315,16 @@ fn FaultTextArea(editor: Editor) -> impl IntoView {
     };
     view! {
         <details>
-            <summary>"As text"</summary>
+            <summary>"Edit as text"</summary>
             <textarea
                 rows="3"
                 spellcheck="false"
                 autocapitalize="off"
-                aria-label="All faults, with commas between"
+                aria-label="Comma-separated list of faults"
                 prop:value=printed
                 on:change:target=move |event| enter(event.target().value())
             ></textarea>
-            <p class="small">"Each is written as in "<code>{faults::describe_allowed()}</code>"."</p>
+            <p class="small">"Examples: "<code>{faults::describe_allowed()}</code>"."</p>
         </details>
     }
 }

@@ -21,11 +21,11 @@ pub fn Log() -> impl IntoView {
             let at = format_duration(playhead.now.since(Time::ZERO));
             format!("{at}: {}", status_at(&run.scene().run, playhead.now))
         }
-        None => "Press a step to go there.".into(),
+        None => "Select a step to jump to it.".into(),
     };
     view! {
         <PlaybackOptions />
-        <p class="now">{state}</p>
+        <p class="current-state">{state}</p>
         {move || view! { <Entries scene=run.scene() /> }}
     }
 }
@@ -48,10 +48,10 @@ fn Entries(scene: Arc<Scene>) -> impl IntoView {
         let is_loss = Some(line.event_index) == loss;
         let seek = move |_| {
             playback.seek(line.at);
-            browser::scroll_into_view(".stage");
+            browser::scroll_into_view(".diagram");
         };
         let class = move || match current.get() {
-            Some(current) if current == line.at => "is",
+            Some(current) if current == line.at => "current",
             Some(current) if current < line.at => "later",
             _ if is_loss => "bad",
             _ => "",
@@ -74,7 +74,7 @@ fn Entries(scene: Arc<Scene>) -> impl IntoView {
 
 /// The playback speeds, as multiples of the normal speed.
 const SPEEDS: [(f64, &str); 5] =
-    [(0.25, "quarter"), (0.5, "half"), (1.0, "normal"), (2.0, "double"), (4.0, "4 times")];
+    [(0.25, "0.25×"), (0.5, "0.5×"), (1.0, "1×"), (2.0, "2×"), (4.0, "4×")];
 
 /// The speed and repeat controls.
 #[component]
@@ -89,7 +89,7 @@ fn PlaybackOptions() -> impl IntoView {
         player.set_speed(chosen.map_or(1.0, |(factor, _)| *factor));
     };
     view! {
-        <p class="pace">
+        <p class="playback-options">
             <label>
                 "Speed "
                 <select on:change:target=move |event| choose(event.target().value())>

@@ -14,15 +14,15 @@ use crate::app::state::url::{Change, UrlState};
 /// The settings that are not specific to a service, grouped under headings.
 static GROUPS: [(&str, &[&Key]); 4] = [
     (
-        "What do the clients do?",
+        "Client behavior",
         &[&schema::RENEW, &schema::CHECK, &schema::ABORT, &schema::RETRY_WORK, &schema::WORK],
     ),
     (
-        "How do they keep the lock?",
+        "Renewal and release",
         &[&schema::INTERVAL, &schema::DEADLINE, &schema::HOLD, &schema::UNLOCK, &schema::SHUTDOWN],
     ),
-    ("How many clients?", &[&schema::CLIENTS]),
-    ("The network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
+    ("Contention", &[&schema::CLIENTS]),
+    ("Network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
 /// Resets all settings that are not part of the sentence.
@@ -40,15 +40,15 @@ pub fn Options() -> impl IntoView {
     // Memoized, so that the controls are recreated only when the list of settings changes.
     let shown = Memo::new(move |_| {
         let params = url.query().params;
-        let matters = |key: &&&Key| (key.is_relevant)(&params);
+        let is_relevant = |key: &&&Key| (key.is_relevant)(&params);
         let groups = GROUPS
             .iter()
-            .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(matters))));
+            .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(is_relevant))));
         let is_grouped = |key: &&Key| GROUPS.iter().any(|(_, keys)| keys.contains(key));
-        let own: Vec<&Key> = options().filter(|key| !is_grouped(key)).collect();
-        let own = names(own.iter().filter(matters));
-        let own = (service_name(params.service).to_string(), own);
-        groups.chain([own]).filter(|(_, keys)| !keys.is_empty()).collect::<Vec<_>>()
+        let specific: Vec<&Key> = options().filter(|key| !is_grouped(key)).collect();
+        let specific = names(specific.iter().filter(is_relevant));
+        let specific = (service_name(params.service).to_string(), specific);
+        groups.chain([specific]).filter(|(_, keys)| !keys.is_empty()).collect::<Vec<_>>()
     });
     let group = move |(name, keys): (String, Vec<&'static str>)| {
         let keys = KEYS.iter().copied().filter(move |key| keys.contains(&key.name));
@@ -63,10 +63,10 @@ pub fn Options() -> impl IntoView {
         <div class="opts">{move || shown.get().into_iter().map(group).collect_view()}</div>
         <p class="row">
             <button class="txt line" hidden=move || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
-                "Back to the usual settings"
+                "Reset to defaults"
             </button>
             {(url.place() == Placement::Page).then(|| view! {
-                <span><a href=move || url.checker_url()>"Check these settings"</a> ", with your own work, freeze and wait."</span>
+                <span><a href=move || url.checker_url()>"Check these settings"</a> " against your own work duration, pause tolerance and failover time."</span>
             })}
         </p>
     }
@@ -83,12 +83,12 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
     let name = key.label.unwrap_or(key.name);
     let value = move || key.kind.display_text((key.get)(&url.query()));
     let class = move || {
-        if (key.get)(&url.query()) == key.default_value() { "opt" } else { "opt new" }
+        if (key.get)(&url.query()) == key.default_value() { "opt" } else { "opt changed" }
     };
-    let set = move |word: String| set_key(navigator, Change::Step, key, &word);
-    let is_possible = move |word| {
+    let set = move |keyword: String| set_key(navigator, Change::Step, key, &keyword);
+    let is_possible = move |keyword| {
         let mut params = url.query().params;
-        key.kind.parse(word).into_iter().for_each(|value| params.set(key, value));
+        key.kind.parse(keyword).into_iter().for_each(|value| params.set(key, value));
         params.resolve().params().get(key) == params.get(key)
     };
     let error = FieldError::new();
@@ -100,15 +100,15 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
                 on:change:target=move |event| set(if event.target().checked() { "on" } else { "off" }.into())
             />
         }),
-        ValueKind::Choice(words) => {
-            let option = move |&word: &&'static str| {
+        ValueKind::Choice(keywords) => {
+            let option = move |&keyword: &&'static str| {
                 view! {
-                    <option value=word disabled=move || !is_possible(word) selected=move || value() == word>{settings::choice_label(key.name, word)}</option>
+                    <option value=keyword disabled=move || !is_possible(keyword) selected=move || value() == keyword>{settings::choice_label(key.name, keyword)}</option>
                 }
             };
             EitherOf3::B(view! {
                 <select prop:value=value on:change:target=move |event| set(event.target().value())>
-                    {words.iter().map(option).collect_view()}
+                    {keywords.iter().map(option).collect_view()}
                 </select>
             })
         }
@@ -125,15 +125,15 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
     };
     let unit = move || key.kind.unit_suffix((key.get)(&url.query()));
     // A checkbox precedes its label, while other controls follow it.
-    let words = if matches!(key.kind, ValueKind::Switch) {
+    let content = if matches!(key.kind, ValueKind::Switch) {
         Either::Left(view! { {control} <span>{name}</span> })
     } else {
         Either::Right(view! { <span>{name}</span> {control} {unit} })
     };
     // The timeline does not show how the service's client library renews, so explain it here.
-    let meaning = (key.name == schema::RENEW.name).then_some(move || {
-        let meaning = renewal_description(&url.run());
-        view! { <p class="small">{meaning}</p> }
+    let description = (key.name == schema::RENEW.name).then_some(move || {
+        let description = renewal_description(&url.run());
+        view! { <p class="small">{description}</p> }
     });
-    view! { <label class=class>{words}</label> {error.view()} {meaning} }
+    view! { <label class=class>{content}</label> {error.view()} {description} }
 }

@@ -35,9 +35,9 @@ enum Format {
 impl Format {
     /// Each format with its button label and file extension.
     const ALL: [(Format, &str, &str); 5] = [
-        (Format::Png, "Picture (PNG)", "png"),
-        (Format::Svg, "Picture (SVG)", "svg"),
-        (Format::Poster, "Picture with steps (SVG)", "steps.svg"),
+        (Format::Png, "Diagram (PNG)", "png"),
+        (Format::Svg, "Diagram (SVG)", "svg"),
+        (Format::Poster, "Diagram with steps (SVG)", "steps.svg"),
         (Format::Json, "All events (JSON)", "json"),
         (Format::Log, "Steps (text)", "txt"),
     ];
@@ -78,15 +78,15 @@ pub fn Share() -> impl IntoView {
         })
     });
     let run_url = move || export::page_url(&browser::url(), &shown.get());
-    let button = |(file, name, extension): (Format, &'static str, &'static str)| {
+    let button = |(format, name, extension): (Format, &'static str, &'static str)| {
         let save = move |_| {
             let run_url = run_url();
             spawn_local(async move {
                 let (scene, query) = (run.scene_untracked(), url.query_untracked());
                 let name = export::file_name(query.run(), extension);
-                status.set(match file.export(&scene, &query, &run_url).await {
+                status.set(match format.export(&scene, &query, &run_url).await {
                     Ok(blob) => download(&name, &blob),
-                    Err(why) => why.into(),
+                    Err(error) => error.into(),
                 });
             });
         };
@@ -98,7 +98,7 @@ pub fn Share() -> impl IntoView {
     view! {
         <p class="share on-site">
             <input type="text" readonly prop:value=run_url aria-label="Link to this run" />
-            <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy the link"</button>
+            <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy link"</button>
         </p>
         // An embedded figure may be offline or unable to reach the site.
         {(url.place() == Placement::Page).then(|| view! { <Embed shown is_changing status /> })}
@@ -125,8 +125,8 @@ fn ImportRun(status: RwSignal<String>) -> impl IntoView {
                 if !at.is_zero() {
                     playback.seek(Time::ZERO + at);
                 }
-                browser::scroll_into_view(".stage");
-                "The saved run is shown.".into()
+                browser::scroll_into_view(".diagram");
+                "Loaded the saved run.".into()
             }
             Err(error) => error,
         });
@@ -153,11 +153,11 @@ fn ImportRun(status: RwSignal<String>) -> impl IntoView {
     view! {
         <p class="share">
             <label>
-                "Open a saved run: choose its JSON file, or drop it here "
+                "To open a saved run, choose its JSON file or drop it here "
                 <input type="file" accept=".json,application/json" on:change:target=move |event| choose(event.target()) />
             </label>
             <label>
-                "Or paste its text "
+                "Or paste the JSON "
                 <input type="text" autocomplete="off" on:input:target=move |event| show(&event.target().value()) />
             </label>
         </p>

@@ -25,7 +25,7 @@ pub fn Steps() -> impl IntoView {
     view! {
         <ol class="log story" hidden=shows_all>{items}</ol>
         <button class="txt line js" data-id="all" hidden=move || url.is_client_view() on:click=move |_| wants_all.update(|all| *all = !*all)>
-            {move || if shows_all.get() { "Show only the story" } else { "Show all steps" }}
+            {move || if shows_all.get() { "Show key steps only" } else { "Show all steps" }}
         </button>
         <div hidden=move || !shows_all.get()><Lazy chunk=Chunk::Log is_wanted=shows_all /></div>
         <div inner_html=include_str!("../../../../assets/legend.html")></div>
@@ -38,18 +38,18 @@ fn KeyframeItem(index: usize, keyframe: Keyframe, current: Memo<Option<usize>>) 
     let (run, player) = (use_run(), use_player());
     let is_loss = keyframe.kind == KeyframeKind::Loss;
     let class = move || match current.get() {
-        Some(current) if current == index => "is",
+        Some(current) if current == index => "current",
         Some(current) if current < index => "later",
         _ if is_loss => "bad",
         _ => "",
     };
     let seek = move |_| {
         player.seek(run.scene_untracked().story().keyframe_shown_ms(index));
-        browser::scroll_into_view(".stage");
+        browser::scroll_into_view(".diagram");
     };
     view! {
         <li class=class aria-current=move || (current.get() == Some(index)).then_some("step")>
-            <button data-id=format!("beat-{index}") on:click=seek>
+            <button data-id=format!("keyframe-{index}") on:click=seek>
                 <span>{format_duration(keyframe.at.since(Time::ZERO))}</span>
                 {keyframe.caption}
             </button>

@@ -34,7 +34,7 @@ pub fn Toolbar() -> impl IntoView {
     let faults = tools || url.offers(schema::FAULTS.name);
     let options = tools || options().any(|key| url.offers(key.name));
     view! {
-        <div class="quiet">
+        <div class="toolbar">
             {(steps && !is_page).then(|| view! { <Toggle id="Steps" is_open=shows_steps on_click=toggle_steps>"Steps"</Toggle> })}
             {tools.then(|| view! { <ClientViewSwitch /> })}
             // These would reveal what client A cannot know.

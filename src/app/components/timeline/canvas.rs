@@ -64,7 +64,9 @@ pub fn text_alternative(run: RunState, quiz: QuizState) -> String {
         return status.into();
     }
     match quiz.open_question() {
-        Some(question) => format!("Timeline, up to a question. {}", question.playhead.caption),
+        Some(question) => {
+            format!("Timeline, paused at a quiz question. {}", question.playhead.caption)
+        }
         None => run.scene().alt_text(),
     }
 }

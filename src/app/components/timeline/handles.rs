@@ -13,15 +13,15 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     let (url, drag) = (use_url(), use_drag());
     let (timeline, resizer) = (use_timeline(), use_resizer());
     let label = match kind {
-        HandleKind::Lease => "How long the lease lasts",
-        HandleKind::Pause => "How long A is away",
+        HandleKind::Lease => "Lease duration",
+        HandleKind::Pause => "Duration of A’s fault",
     };
     let (min, max, step) = slider_range(kind);
     let duration = move || duration_of(&url.query().params, kind);
-    let grip = move || {
+    let position = move || {
         timeline.frame().diagram.handle_positions.iter().copied().find(|it| it.handle.kind == kind)
     };
-    let style = move || match grip() {
+    let style = move || match position() {
         Some(HandlePosition { x, top, height, .. }) => {
             format!("left: {}px; top: {}px; height: {}px", x as i32, top as i32, height as i32 + 12)
         }
@@ -36,11 +36,11 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     let handle_x = move || Some(pointer.try_get_value()? - offset.try_get_value()?);
     let is_dragged = move || drag.handle_untracked().is_some_and(|it| it.handle.kind == kind);
     let on_down = move |event: web_sys::PointerEvent| {
-        if let Some(grip) = grip() {
+        if let Some(position) = position() {
             browser::capture_pointer(&event);
             track_pointer(&event);
-            offset.set_value(pointer.get_value() - grip.x);
-            resizer.grab(grip);
+            offset.set_value(pointer.get_value() - position.x);
+            resizer.grab(position);
         }
     };
     let on_move = move |event: web_sys::PointerEvent| {
@@ -68,22 +68,22 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
         event.stop_propagation();
         // The handle stays grabbed until it loses the focus, so that it remains visible even if the
         // new run has no such handle.
-        if let Some(grip) = grip().filter(|_| !is_dragged()) {
-            resizer.grab(grip);
+        if let Some(position) = position().filter(|_| !is_dragged()) {
+            resizer.grab(position);
         }
         resizer.set(kind, next);
         resizer.zoom_to_fit();
     };
     view! {
         <button
-            class="grip"
+            class="drag-handle"
             role="slider"
             aria-label=label
             aria-valuemin=min.to_string()
             aria-valuemax=max.to_string()
             aria-valuenow=move || duration().to_string()
             aria-valuetext=move || format!("{} seconds", duration())
-            hidden=move || grip().is_none()
+            hidden=move || position().is_none()
             style=style
             on:pointerdown=on_down
             on:pointermove=on_move

@@ -16,7 +16,7 @@ pub fn Keyframes() -> impl IntoView {
         let elapsed = player.progress().elapsed;
         let progress =
             elapsed.map_or(0.0, |elapsed| run.scene().story().keyframe_progress(elapsed));
-        format!("--told: {}", (progress * 100.0) as i32)
+        format!("--progress: {}", (progress * 100.0) as i32)
     };
     let buttons = move || {
         let scene = run.scene();
@@ -24,12 +24,12 @@ pub fn Keyframes() -> impl IntoView {
             let seek = move |_| player.seek(run.scene_untracked().story().keyframe_shown_ms(index));
             let label = format!("{}. {caption}", index + 1);
             view! {
-                <button data-id=format!("moment-{index}") title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=seek>
+                <button data-id=format!("progress-{index}") title=caption.clone() aria-label=label style=format!("--from: {}", index * 100) on:click=seek>
                     <i></i>
                 </button>
             }
         };
         scene.story().keyframes.iter().map(|it| &it.caption).enumerate().map(button).collect_view()
     };
-    view! { <div class="pips" role="group" aria-label="Moments of the story" style=style>{buttons}</div> }
+    view! { <div class="progress-bar" role="group" aria-label="Key events" style=style>{buttons}</div> }
 }

@@ -26,7 +26,7 @@ const EMBEDDED_WIDTHS: &[(f64, &str)] = &[(336.0, "phone"), (676.0, "wide")];
 
 /// The prerendered width of an inline figure.
 #[cfg(feature = "ssr")]
-const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "beside")];
+const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "sidebar")];
 
 /// The timeline of the run, with its handles.
 #[component]
@@ -47,11 +47,11 @@ pub fn Timeline() -> impl IntoView {
     let class = move || match &timeline.frame().playhead {
         Some(playhead) if playhead.impact_progress > 0.0 && playhead.impact_progress < 1.0 => {
             match run.scene().story().keyframes[playhead.keyframe].kind {
-                KeyframeKind::Loss => "stage shaken",
-                _ => "stage nudged",
+                KeyframeKind::Loss => "diagram animate-shake",
+                _ => "diagram animate-nudge",
             }
         }
-        _ => "stage",
+        _ => "diagram",
     };
     view! {
         <div class=class aria-busy=move || run.is_pending().then_some("true") style=style node_ref=stage>
@@ -104,7 +104,7 @@ fn prerendered() -> impl IntoView {
         let height =
             (url.place() != Placement::Sidebar).then(|| format!("height: {}px", diagram.height));
         let diagram = svg(&diagram, &label);
-        view! { <div class=format!("still {class}") style=height inner_html=diagram></div> }
+        view! { <div class=format!("prerendered {class}") style=height inner_html=diagram></div> }
     };
     let widths = match url.place() {
         Placement::Page => PAGE_WIDTHS,

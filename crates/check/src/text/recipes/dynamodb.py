@@ -8,7 +8,7 @@ table = boto3.resource("dynamodb", config=once).Table("report")
 key = {"id": "7"}  # Create each item with version = 0.
 old = table.get_item(Key=key, ConsistentRead=True)["Item"]
 body = change(old["body"])  # Your own function.
-# On ConditionalCheckFailedException, read again.
+# On ConditionalCheckFailedException, read again and retry.
 table.update_item(
     Key=key, ConditionExpression="version = :v",
     UpdateExpression="SET body = :b, version = :next",

@@ -9,4 +9,4 @@ WITH new_request AS (
 )
 INSERT INTO payment (invoice, amount)
 SELECT :invoice, :amount FROM new_request;
--- 0 rows means that the request is a repeat. Report success.
+-- 0 rows means a duplicate request. Report success.

@@ -1,5 +1,5 @@
 BEGIN;
--- A client that freezes loses the row and cannot commit.
+-- A paused client loses the row lock and cannot commit.
 SET LOCAL idle_in_transaction_session_timeout = '30s';
 
 -- Other writers wait here until you commit.

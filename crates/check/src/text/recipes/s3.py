@@ -8,6 +8,6 @@ s3 = boto3.client("s3", config=once)
 old = s3.get_object(Bucket="reports", Key="7")
 body = change(old["Body"].read())  # Your own function.
 
-# Error 412 or 409 means that somebody else wrote. Read again.
+# 412 or 409 means a concurrent write. Read again and retry.
 s3.put_object(Bucket="reports", Key="7", Body=body,
               IfMatch=old["ETag"])

@@ -6,11 +6,12 @@ use crate::setup::Setup;
 
 pub struct LeaseMonitor {
     is_outage: bool,
-    /// If so, the lock counts as lost when its lease expires, because a waiter could poll just then.
+    /// Whether waiters time the lease. If so, the lock counts as lost as soon as the local lease
+    /// expires, because a waiter could poll at exactly that time.
     is_timed_by_waiters: bool,
     pub has_lock: bool,
     pub renewals: u32,
-    /// `None` until the run has decided it.
+    /// Whether client A kept its lock, or `None` while that is undecided.
     pub kept_lock: Option<bool>,
 }
 
@@ -37,7 +38,7 @@ impl Observer for LeaseMonitor {
             EventKind::LockEnded { client: A, reason } => Some(reason == LockEndReason::Released),
             EventKind::LocalLeaseExpired if self.is_timed_by_waiters => Some(false),
             EventKind::ReleaseDeferred { .. } => Some(true),
-            // The work is done, whenever the release gets through.
+            // The work is complete, regardless of when the release gets through.
             EventKind::Releasing if self.is_outage => Some(true),
             EventKind::Aborted { .. }
             | EventKind::JobSkipped {

@@ -1,4 +1,4 @@
-//! The runs without faults that cover every situation of a holder, which is always client A.
+//! The fault-free runs that cover every situation of the holder, which is always client A.
 
 use crate::event::{Event, EventKind};
 use crate::fault::Fault;
@@ -11,21 +11,22 @@ use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
 use crate::world::World;
 
-/// Returns the runs with each behavior that a client of `lock` has, first and last in the queue, and
-/// at the worst offsets from the service's ticks.
+/// Returns runs that cover each client behavior in `lock`, each queue position, and the worst-case
+/// offsets from the service's ticks.
 pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let (mut run, profile) = (with_max_latency(lock), lock.profile());
     let is_leader = run.workload.kind().is_leader();
-    // Neither fault touches the storage, so a leader's many writes would only add steps.
+    // Neither disruption affects storage, so a leader's many writes would only add steps.
     if is_leader {
         run = run.with_work(profile.finite_lease());
     }
-    // A check can meet any lapse of the lease: a leader has many, and jitter can move a single one.
+    // A lease check can coincide with any local expiry: a leader checks often, and jitter can shift
+    // a single check.
     if (is_leader || !lock.jitter.is_zero()) && run.clients[A].checks_lease {
         run = run.map_clients(|_, it| ClientSetup { abort: AbortPolicy::OnLocalExpiry, ..it });
     }
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
-    // The only random wait of a holder is the one before it reconnects its session.
+    // A holder's only random backoff is the one before it reconnects its session.
     if profile.is_random && has_queue {
         run.seed = WORST_BACKOFF_SEED;
     }
@@ -34,8 +35,8 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let may_wait = has_queue && is_outage;
     let tenures =
         tenures.flat_map(|run| [run].into_iter().chain(wait_as_work(&run).filter(|_| may_wait)));
-    let places = tenures.flat_map(|run| queue_positions(run, has_queue));
-    let mut runs: Vec<Setup> = places.flat_map(|run| worst_offsets(run, is_outage)).collect();
+    let positions = tenures.flat_map(|run| queue_positions(run, has_queue));
+    let mut runs: Vec<Setup> = positions.flat_map(|run| worst_offsets(run, is_outage)).collect();
     runs.dedup();
     runs
 }
@@ -58,7 +59,7 @@ fn all_renew_until_release(run: &Setup) -> bool {
     run.clients.iter().all(|client| client.renewal == RenewalPolicy::Always)
 }
 
-/// Returns the run with longer work in place of its minimum hold, if both are renewed alike.
+/// Returns the run with its minimum hold converted to extra work, if both are renewed the same way.
 fn hold_as_work(run: &Setup) -> Option<Setup> {
     let hold = run.workload.min_hold();
     (all_renew_until_release(run) && !run.profile().enforces_min_hold() && !hold.is_zero()).then(
@@ -69,8 +70,9 @@ fn hold_as_work(run: &Setup) -> Option<Setup> {
     )
 }
 
-/// Returns the run with longer work in place of a wait. A waiter renews its session too, so it can
-/// acquire the lock just before a renewal is due. An outage then finds that much of its lease used up.
+/// Returns the run with a queue wait converted to extra work. A waiter also renews its session, so
+/// it can acquire the lock just before a renewal is due. An outage then begins with that much of
+/// the lease already used.
 fn wait_as_work(run: &Setup) -> Option<Setup> {
     let work = run.clients[B].work;
     let longer = |it: ClientSetup| ClientSetup { work: work + run.renewal_interval(), ..it };
@@ -80,8 +82,8 @@ fn wait_as_work(run: &Setup) -> Option<Setup> {
 
 /// Returns the run with A first, and the runs with A behind one or more of the others.
 fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
-    // A wait uses up a part of the session's lease, but no more than long work does. It also shifts a
-    // lease check against the renewals.
+    // Waiting uses up part of the session's lease, but no more than long work does. It also shifts
+    // a lease check relative to the renewals.
     let workload = run.workload.kind();
     let is_short = run.clients[B].work < run.granted_lease();
     let matters = has_queue
@@ -95,11 +97,12 @@ fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
     [run.with_first_clients(2)].into_iter().chain(behind)
 }
 
-/// Returns the run shifted so that the first, and then the last, lease of A expires just before a tick.
+/// Returns the run shifted twice: so that A's first lease, and then its last, expires just before a
+/// tick.
 fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     let profile = run.profile();
     let first = run.clients[A].start + profile.finite_lease();
-    // In an outage it is the client's library that checks, and it counts from the reply.
+    // During an outage, the client library detects the expiry, and it measures from the reply.
     let transit = run.latency * if is_outage { 2 } else { 1 };
     let last = (run.has_renewals() && !profile.scan_period.is_zero()).then(|| last_expiry(&run));
     [first, last.flatten().unwrap_or(first)]
@@ -121,13 +124,15 @@ fn last_expiry(run: &Setup) -> Option<Time> {
     })
 }
 
-/// Removes B if it comes after the holder: it polls all the time, but cannot change when A's lease expires.
+/// Removes client B if it starts after the holder, because its constant polling cannot affect when
+/// A's lease expires.
 pub fn without_waiter(run: &Setup) -> Setup {
     let is_waiter = run.clients[A].start < run.clients[B].start;
     if is_waiter { run.with_faults([Fault::crash(B)]) } else { *run }
 }
 
-/// Returns a run in which another client takes or releases the holder's lock, whatever its lease.
+/// Returns a run in which another client acquires or releases the holder's lock regardless of the
+/// lease, if there is one.
 pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
     if run.profile().is_pooled() {
         return Some(with_shared_connection(run));
@@ -136,8 +141,8 @@ pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
         .then(|| run.with_start(B, Time::ZERO).with_start(A, Time::ZERO + MICROSECOND))
 }
 
-/// Returns whether each holder releases only after its lease has expired, and so releases the lock of
-/// its successor.
+/// Returns whether each holder releases only after its lease has expired, thereby releasing its
+/// successor's lock.
 fn is_released_by_predecessor(run: &Setup) -> bool {
     let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.enforces_min_hold);
     let successor = run.granted_lease().max(run.workload.period().unwrap_or_default());

@@ -1,7 +1,7 @@
-//! The client's side of a lock that lives as long as its connection.
+//! The client side of a connection-based lock.
 //!
-//! A request is repeated until it is answered. That stands for the retransmissions of TCP, in both
-//! directions, so the repeats become rarer with time.
+//! A request is resent until a reply arrives. This models TCP retransmission in both directions, so
+//! the interval between resends grows over time.
 
 use crate::context::Context;
 use crate::event::{EventKind, SkipReason};
@@ -11,9 +11,9 @@ use crate::node::{ClientId, LockValue, Node, ServerId};
 use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
 use crate::time::{Duration, Time};
 
-/// The longest time between two retransmissions on Linux (`TCP_RTO_MAX`).
+/// The maximum retransmission timeout on Linux (`TCP_RTO_MAX`).
 const MAX_BACKOFF: Duration = Duration::from_secs(120);
-/// How long a waiter whose session has ended takes to connect again.
+/// How long a waiter takes to reconnect after its session has ended.
 const RECONNECT_DELAY: Duration = Duration::from_millis(100);
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -22,36 +22,36 @@ enum ConnectionState {
     Reconnecting,
     Locking,
     Holding,
-    /// Thinks that the lock is lost. The server may still have the connection.
+    /// The client considers the lock lost, although the server may still have the connection.
     Lost,
     Unlocking,
-    /// The process has ended.
+    /// The process has exited, and its kernel is closing the connection.
     Closing,
 }
 
-/// The protocol of one client.
+/// One client's state in the connection protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionLock {
     pub id: ClientId,
     pub options: LockOptions,
     state: ConnectionState,
-    /// Whether it checks now and then that it still has the lock.
+    /// Whether the client periodically checks that it still holds the lock.
     verifies_periodically: bool,
-    /// When the stage began.
+    /// When the client entered the current state.
     state_entered_at: Time,
     /// When the connection was opened.
     connected_at: Time,
-    /// When the request of the stage is sent next.
+    /// When the current state's request is next sent.
     send_at: Option<Time>,
-    /// When a leader began the check that is not answered yet.
+    /// When the outstanding lock check started.
     pending_check_started_at: Option<Time>,
-    /// When it began the last check that succeeded.
+    /// When the last successful lock check started.
     last_verified_at: Option<Time>,
     deadline: RenewalDeadline,
 }
 
 impl ConnectionLock {
-    /// The protocol of a client that has not asked yet.
+    /// Creates a client that has not requested the lock yet.
     pub fn new(id: ClientId, options: LockOptions) -> ConnectionLock {
         ConnectionLock {
             id,
@@ -67,7 +67,7 @@ impl ConnectionLock {
         }
     }
 
-    /// Connects, and asks for the lock.
+    /// Connects and requests the lock.
     pub fn acquire(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::LockRequested);
         self.connected_at = context.now;
@@ -75,13 +75,13 @@ impl ConnectionLock {
         self.send(context);
     }
 
-    /// Gives the lock back.
+    /// Releases the lock.
     pub fn release(&mut self, context: &mut Context) {
         self.enter_state(ConnectionState::Unlocking, context.now);
         self.send(context);
     }
 
-    /// The process has ended.
+    /// Closes the connection, as the kernel does when the process exits.
     pub fn close(&mut self, context: &mut Context) {
         if self.is_open() {
             self.enter_state(ConnectionState::Closing, context.now);
@@ -89,24 +89,24 @@ impl ConnectionLock {
         }
     }
 
-    /// Whether the server may still have a connection of this client.
+    /// Returns whether the server may still have a connection from this client.
     pub fn is_open(&self) -> bool {
         self.state != ConnectionState::Closed
     }
 
-    /// Begins to check the lock, if it has not done so.
+    /// Starts checking the lock periodically, unless the client already does.
     pub fn start_periodic_checks(&mut self, context: &mut Context) {
         if !std::mem::replace(&mut self.verifies_periodically, true) {
             self.enter_holding(context);
         }
     }
 
-    /// Whether the lock stays with its connection, as far as it knows.
+    /// Returns whether the connection still holds the lock, as far as the client knows.
     pub fn keeps_lock_alive(&self) -> bool {
         self.state == ConnectionState::Holding
     }
 
-    /// Whether a check that began after `at` has found the lock in place.
+    /// Returns whether a check that started after `at` confirmed that the lock is held.
     pub fn was_verified_since(&self, at: Time) -> bool {
         self.last_verified_at > Some(at)
     }
@@ -125,7 +125,7 @@ impl ConnectionLock {
         None
     }
 
-    /// Handles what the server says.
+    /// Handles a message from the server.
     pub fn on_message(&mut self, message: Message, context: &mut Context) -> Option<LockEvent> {
         let Message::Reply { reply, request_sent_at } = message else { return None };
         let now = context.now;
@@ -164,8 +164,8 @@ impl ConnectionLock {
         }
     }
 
-    fn enter_state(&mut self, stage: ConnectionState, now: Time) {
-        (self.state, self.state_entered_at, self.send_at) = (stage, now, None);
+    fn enter_state(&mut self, state: ConnectionState, now: Time) {
+        (self.state, self.state_entered_at, self.send_at) = (state, now, None);
         self.deadline.clear();
     }
 
@@ -196,8 +196,8 @@ impl ConnectionLock {
         context.send(Node::Client(self.id), Node::Server(ServerId::FIRST), message);
     }
 
-    fn send_after(&mut self, wait: Duration, context: &mut Context) {
-        self.send_at = Some(context.now + wait);
-        context.set_timer(self.id, context.now + wait, Timer::Renew);
+    fn send_after(&mut self, delay: Duration, context: &mut Context) {
+        self.send_at = Some(context.now + delay);
+        context.set_timer(self.id, context.now + delay, Timer::Renew);
     }
 }

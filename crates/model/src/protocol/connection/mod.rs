@@ -1,4 +1,4 @@
-//! A lock that lives as long as the connection of its holder.
+//! A lock that lasts as long as its holder's connection.
 
 pub mod client;
 pub mod server;

@@ -1,7 +1,7 @@
-//! A lock that lives as long as the connection of its holder.
+//! The server side of a connection-based lock.
 //!
-//! Every message of a connection carries the time at which that was opened. So a repeated request
-//! has no second effect, as with TCP.
+//! Every message carries the time at which its connection was opened. The server uses that time to
+//! deduplicate retransmitted requests, as TCP would.
 
 use crate::context::Context;
 use crate::event::{EventKind, LockEndReason, Write};
@@ -12,35 +12,35 @@ use crate::protocol::rules::ConnectionRules;
 use crate::protocol::sessions::server::SERVICE_NODE;
 use crate::time::{Duration, Time};
 
-/// What the server knows of a client.
+/// The server's state for one client.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 struct Peer {
-    /// When it opened its newest connection.
+    /// When the client opened its latest connection.
     connected_at: Option<Time>,
-    /// Whether it was given the lock there, and has not unlocked.
+    /// Whether the client acquired the lock on that connection and has not unlocked it.
     has_locked: bool,
-    /// When keepalive gives up, if the client is cut off.
+    /// When TCP keepalive times out, if the client is partitioned.
     keepalive_deadline: Option<Time>,
-    /// How many old primaries live on for it.
+    /// The number of old primaries that are still serving this client.
     old_primaries: u8,
 }
 
-/// The server, and the pool in front of it if there is one.
+/// The database server, and the connection pool in front of it if there is one.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionService {
     rules: ConnectionRules,
     /// Whether clients wait for the lock. Otherwise they call `pg_try_advisory_lock`.
     has_queue: bool,
     peers: Vec<Peer>,
-    /// Who got the lock last, unless it is free.
+    /// The client that acquired the lock last, or `None` if the lock is free.
     holder: Option<ClientId>,
-    /// How many unlocks it takes to free it. Only a pool makes that more than one.
+    /// The number of unlocks needed to free the lock. It exceeds 1 only with a pool.
     lock_count: u32,
     queue: Vec<ClientId>,
 }
 
 impl ConnectionService {
-    /// A server without connections.
+    /// Creates a server with no connections.
     pub fn new(rules: ConnectionRules, has_queue: bool) -> ConnectionService {
         ConnectionService {
             rules,
@@ -52,17 +52,17 @@ impl ConnectionService {
         }
     }
 
-    /// Handles what a client asks on the connection that it has `opened`.
+    /// Handles a request on the connection that the client opened at `opened_at`.
     pub fn handle_request(
         &mut self,
         client: ClientId,
         request: Request,
-        opened: Time,
+        opened_at: Time,
         context: &mut Context,
     ) {
         let peer = &mut self.peers[client.index()];
-        let is_new = peer.connected_at.replace(opened) != Some(opened);
-        // On an old primary, a client is alone.
+        let is_new = peer.connected_at.replace(opened_at) != Some(opened_at);
+        // A client has no competitors on an old primary, so it always holds the lock there.
         let is_holder = peer.has_locked || peer.old_primaries > 0;
         let reply = match request {
             Request::Acquire(_) if is_holder => Reply::Granted(None),
@@ -88,21 +88,21 @@ impl ConnectionService {
         self.reply(client, reply, context);
     }
 
-    /// A client's link was cut or healed, so keepalive begins or stops to count.
+    /// Starts the keepalive timer when a client is partitioned, and cancels it on healing.
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
-        let timeout = &mut self.peers[client.index()].keepalive_deadline;
+        let deadline = &mut self.peers[client.index()].keepalive_deadline;
         if !context.network.is_partitioned(client, ServerId::FIRST) {
-            *timeout = None;
+            *deadline = None;
             context
                 .event_queue
-                .cancel(|what| *what == ScheduledEvent::LeaseCheck(ServerId::FIRST, client));
-        } else if timeout.is_none() {
-            let at = *timeout.insert(context.now + self.rules.keepalive);
+                .cancel(|event| *event == ScheduledEvent::LeaseCheck(ServerId::FIRST, client));
+        } else if deadline.is_none() {
+            let at = *deadline.insert(context.now + self.rules.keepalive);
             context.schedule_lease_check(ServerId::FIRST, client, at);
         }
     }
 
-    /// Closes a client's connection if keepalive has given up.
+    /// Closes a client's connection if keepalive has timed out.
     pub fn check_keepalive(&mut self, client: ClientId, context: &mut Context) {
         if self.peers[client.index()].keepalive_deadline.is_some_and(|at| at <= context.now) {
             context.faults.record_activity(context.now);
@@ -111,28 +111,28 @@ impl ConnectionService {
         }
     }
 
-    /// When keepalive frees the lock, if its holder is cut off.
+    /// Returns when a keepalive timeout frees the lock, if the holder is partitioned.
     pub fn holder_keepalive_deadline(&self) -> Option<Time> {
         self.peers[self.holder?.index()].keepalive_deadline.filter(|_| !self.rules.is_pooled)
     }
 
-    /// Ends a client's session. A waiter's query fails, and a holder is not told.
-    pub fn terminate(&mut self, client: ClientId, why: LockEndReason, context: &mut Context) {
-        if self.dequeue(client, why, context) {
+    /// Terminates a client's session. A waiter's query fails, but a holder is not notified.
+    pub fn terminate(&mut self, client: ClientId, reason: LockEndReason, context: &mut Context) {
+        if self.dequeue(client, reason, context) {
             self.reply(client, Reply::Lost, context);
         }
         if self.holder == Some(client) || self.peers[client.index()].has_locked {
-            self.free_lock(why, context);
+            self.free_lock(reason, context);
         }
     }
 
-    /// A standby takes over. It has no sessions and no locks.
+    /// Promotes a standby, which has no sessions and no locks.
     pub fn promote_standby(&mut self, context: &mut Context) {
         context.emit(SERVICE_NODE, EventKind::ReplicaPromoted { lag: Duration::ZERO });
         self.drop_all_sessions(context);
     }
 
-    /// All sessions end, and the lock with them.
+    /// Terminates all sessions, which frees the lock.
     pub fn drop_all_sessions(&mut self, context: &mut Context) {
         for client in self.queue.clone() {
             self.dequeue(client, LockEndReason::StateLost, context);
@@ -141,7 +141,7 @@ impl ConnectionService {
         self.free_lock(LockEndReason::StateLost, context);
     }
 
-    /// The same, but the old primary lives on for one client.
+    /// Promotes a standby while the old primary keeps serving `client`.
     pub fn begin_split_brain(
         &mut self,
         client: ClientId,
@@ -153,28 +153,28 @@ impl ConnectionService {
         context.emit(SERVICE_NODE, EventKind::SplitBrainBegan { client, duration });
     }
 
-    /// Whether an old primary lives on.
+    /// Returns whether an old primary is still serving a client.
     pub fn has_split_brain(&self) -> bool {
         self.peers.iter().any(|peer| peer.old_primaries > 0)
     }
 
-    /// The primary that lived on for a client is gone.
+    /// Removes the old primary that was still serving `client`.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
         self.peers[client.index()].old_primaries -= 1;
         context.emit(SERVICE_NODE, EventKind::SplitBrainEnded { client });
     }
 
-    /// Who got the lock last, unless it is free.
+    /// Returns the client that acquired the lock last, or `None` if the lock is free.
     pub fn holder(&self) -> Option<ClientId> {
         self.holder
     }
 
-    /// Whether a client waits for the lock in the server.
+    /// Returns whether `client` is queued for the lock.
     pub fn is_queued(&self, client: ClientId) -> bool {
         self.queue.contains(&client)
     }
 
-    /// Whether the session in which a write was sent still has the lock.
+    /// Returns whether the session that sent `write` still holds the lock.
     pub fn can_commit(&self, write: &Write) -> bool {
         let peer = self.peers[write.client.index()];
         peer.has_locked && peer.connected_at <= Some(write.sent_at)
@@ -214,7 +214,8 @@ impl ConnectionService {
         }
     }
 
-    /// A pool keeps its own connection open when a client's ends.
+    /// Closes a client's connection. A pool keeps its server connection open, so the lock stays
+    /// held.
     fn disconnect(&mut self, client: ClientId, context: &mut Context) {
         self.dequeue(client, LockEndReason::Disconnected, context);
         if std::mem::take(&mut self.peers[client.index()].has_locked) && !self.rules.is_pooled {
@@ -260,7 +261,8 @@ impl ConnectionService {
     }
 }
 
-/// Other traffic decides which connection a pool hands out, so here chance does.
+/// Returns whether the pool runs a statement on the connection that holds the lock. In reality that
+/// depends on other traffic, so the model flips a coin.
 fn runs_on_locked_connection(context: &mut Context) -> bool {
     context.random.next_u16() & 1 == 0
 }

@@ -1,8 +1,8 @@
-//! How a client gets a lock for which there is no queue.
+//! The client side of a key-based lock, which has no queue.
 //!
-//! It asks all servers at once, counts the majority, and subtracts the time that took from its
-//! lease. After a failure it unlocks everywhere, and tries again after a random delay. A single
-//! server is a majority of one.
+//! The client sends its request to all servers in parallel, needs a majority of grants, and
+//! subtracts the elapsed time from its lease. After a failure, it releases the key on all servers
+//! and retries after a random delay. A single server is a majority of one.
 
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind};
@@ -23,21 +23,21 @@ enum Operation {
     Release,
 }
 
-/// One question put to all servers at once.
+/// One request, sent to all servers in parallel.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Round {
     operation: Operation,
     sent_at: Time,
-    /// One bit for each server.
+    /// The servers that have replied, as a bit mask. `succeeded` and `failed` use the same layout.
     replied: u8,
     succeeded: u8,
-    /// Servers that have sent an error do not count as having answered.
+    /// The servers that returned an error. They do not count as having replied.
     failed: u8,
-    /// The token that came with the key.
+    /// The token that was issued with the key.
     token: Option<Token>,
 }
 
-/// The protocol of one client.
+/// One client's state in the key protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct KeyLock {
     pub id: ClientId,
@@ -51,14 +51,14 @@ pub struct KeyLock {
     value: Option<LockValue>,
     round: Option<Round>,
     renew_at: Option<Time>,
-    /// How many more tries it has, if they are counted.
+    /// The number of attempts remaining, if they are limited.
     attempts_left: Option<u32>,
-    /// The period that it claims with the key, if the lock is granted only once for each.
+    /// The job period claimed along with the key, if the lock is granted only once per period.
     claimed_period: Option<Period>,
 }
 
 impl KeyLock {
-    /// The protocol of a client that has not asked yet.
+    /// Creates a client that has not requested the lock yet.
     pub fn new(id: ClientId, rules: KeyRules, servers: u8, options: LockOptions) -> KeyLock {
         let library = options.client_rules.keys();
         let rules = KeyRules {
@@ -82,40 +82,40 @@ impl KeyLock {
         }
     }
 
-    /// The time to live of a key, less the allowance for drifting clocks.
+    /// Returns the key's TTL minus the clock drift allowance.
     fn validity(&self) -> Duration {
         self.options.lease.saturating_sub(self.rules.drift_allowance)
     }
 
-    /// Its next try is for the job of this period.
+    /// Sets the job period that the next attempt is for.
     pub fn begin_period(&mut self, period: Period) {
         self.claimed_period = self.rules.is_once_per_period.then_some(period);
     }
 
-    /// Asks all servers for the lock.
+    /// Requests the lock from all servers.
     pub fn acquire(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::LockRequested);
         self.start_round(Operation::Acquire, context);
     }
 
-    /// Gives the lock back, on all servers.
+    /// Releases the lock on all servers.
     pub fn release(&mut self, context: &mut Context) {
         self.renew_at = None;
         self.deadline.clear();
         self.start_round(Operation::Release, context);
     }
 
-    /// Whether a round of questions is open.
+    /// Returns whether a round of requests is outstanding.
     pub fn awaits_reply(&self) -> bool {
         self.round.is_some()
     }
 
-    /// Whether it goes on renewing by itself.
+    /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.renew_at.is_some() || self.round.is_some_and(|it| it.operation == Operation::Renew)
     }
 
-    /// Sends no more renewals.
+    /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
         self.deadline.clear();
@@ -134,7 +134,7 @@ impl KeyLock {
                 );
                 None
             }
-            // A timer that fired during a pause is late, and counts all the same.
+            // A timer that was due during a pause is handled late, but still triggers a renewal.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= context.now) => {
                 self.renew_at = None;
                 self.deadline.start(self.id, &self.options, context);
@@ -146,15 +146,15 @@ impl KeyLock {
                 self.round = None;
                 Some(LockEvent::Lost { assumed: true })
             }
-            Timer::RequestTimeout(asked) => {
-                let round = self.round.filter(|round| round.sent_at == asked)?;
+            Timer::RequestTimeout(sent_at) => {
+                let round = self.round.filter(|round| round.sent_at == sent_at)?;
                 self.finish_round(round, context)
             }
             _ => None,
         }
     }
 
-    /// Handles what a server says.
+    /// Handles a message from a server.
     pub fn on_message(
         &mut self,
         from: ServerId,
@@ -174,7 +174,7 @@ impl KeyLock {
                 round.succeeded |= bit
             }
             (Operation::Acquire, Reply::Denied) | (Operation::Renew, Reply::Lost) => {}
-            // A release is repeated only after its timeout.
+            // A release ignores errors, so it is retried only after its timeout.
             (Operation::Acquire | Operation::Renew, Reply::Unavailable) => round.failed |= bit,
             _ => return None,
         }
@@ -190,21 +190,21 @@ impl KeyLock {
         self.round = None;
         let [replies, grants] =
             [round.replied, round.succeeded].map(|bits| bits.count_ones() as u8);
-        let all_answered = replies == self.servers;
+        let all_replied = replies == self.servers;
         let until = round.sent_at + self.validity();
         let has_majority = grants > self.servers / 2;
-        let good = has_majority && until > context.now;
+        let is_valid = has_majority && until > context.now;
         match round.operation {
-            Operation::Acquire if good => {
+            Operation::Acquire if is_valid => {
                 self.on_lease_granted(round.sent_at, context);
                 Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Operation::Acquire => {
-                // A server that did not answer may have stored the key all the same, and one that
-                // said yes has stored it, even if too late. ShedLock does not clean up after silence.
-
+                // A server that did not reply may still have stored the key, and one that granted
+                // it has stored it even if the reply came too late. ShedLock does not clean up
+                // after a timeout.
                 if self.servers > 1
-                    || !all_answered && self.rules.releases_after_timeout
+                    || !all_replied && self.rules.releases_after_timeout
                     || grants > 0
                 {
                     self.broadcast(Operation::Release, context);
@@ -217,26 +217,28 @@ impl KeyLock {
                     }
                 })
             }
-            Operation::Renew if good => {
+            Operation::Renew if is_valid => {
                 self.on_lease_granted(round.sent_at, context);
                 Some(LockEvent::Renewed { until })
             }
-            Operation::Renew if all_answered && !has_majority => {
+            Operation::Renew if all_replied && !has_majority => {
                 self.renew_at = None;
                 self.deadline.clear();
                 Some(LockEvent::Lost { assumed: false })
             }
             Operation::Renew => {
-                let wait = match self.options.client_rules.keys().renewal_retry {
+                let delay = match self.options.client_rules.keys().renewal_retry {
                     RenewalRetry::OnTimeout => reply_timeout(self.options.max_latency),
-                    RenewalRetry::After(wait) => wait,
-                    RenewalRetry::NextInterval(least) => least.max(self.options.renewal_interval),
+                    RenewalRetry::After(delay) => delay,
+                    RenewalRetry::NextInterval(min_delay) => {
+                        min_delay.max(self.options.renewal_interval)
+                    }
                     RenewalRetry::Never => return None,
                 };
-                self.schedule_renewal(round.sent_at + wait, context);
+                self.schedule_renewal(round.sent_at + delay, context);
                 None
             }
-            Operation::Release if all_answered || !self.rules.retries_release => {
+            Operation::Release if all_replied || !self.rules.retries_release => {
                 Some(LockEvent::Released)
             }
             Operation::Release => {
@@ -246,24 +248,24 @@ impl KeyLock {
         }
     }
 
-    /// The wait until its next try.
+    /// Returns the delay before the next attempt, including jitter.
     fn next_backoff(&self, context: &mut Context) -> Duration {
         let PollingPolicy { retry_delay, worst_case_backoff, .. } = self.rules.polling;
-        let (least, spread) = match self.options.client_rules.keys().retry_jitter {
+        let (min_delay, spread) = match self.options.client_rules.keys().retry_jitter {
             Some(jitter) => (retry_delay.saturating_sub(jitter), retry_delay.min(jitter) + jitter),
             None => (retry_delay, retry_delay / 4),
         };
-        least + if worst_case_backoff { spread } else { context.random.duration_up_to(spread) }
+        min_delay + if worst_case_backoff { spread } else { context.random.duration_up_to(spread) }
     }
 
-    /// A request that was sent at `asked` has brought a whole lease.
-    fn on_lease_granted(&mut self, asked: Time, context: &mut Context) {
+    /// Handles a full lease granted in response to the request sent at `sent_at`.
+    fn on_lease_granted(&mut self, sent_at: Time, context: &mut Context) {
         self.deadline.clear();
-        // Without a deadline, it gives up when its lease is over, as `using` of node-redlock does.
+        // With no renewal deadline, the client stops at lease expiry, like node-redlock's `using`.
         if self.options.holds_until_canceled && self.options.renewal_deadline.is_none() {
-            self.deadline.set(self.id, asked + self.validity(), context);
+            self.deadline.set(self.id, sent_at + self.validity(), context);
         }
-        self.schedule_renewal(asked + self.options.renewal_interval, context);
+        self.schedule_renewal(sent_at + self.options.renewal_interval, context);
     }
 
     fn schedule_renewal(&mut self, at: Time, context: &mut Context) {
@@ -287,10 +289,10 @@ impl KeyLock {
         self.broadcast(operation, context);
     }
 
-    fn broadcast(&mut self, purpose: Operation, context: &mut Context) {
+    fn broadcast(&mut self, operation: Operation, context: &mut Context) {
         let value =
             *self.value.get_or_insert_with(|| LockValue::new(context.random.next_u16(), self.id));
-        let request = match purpose {
+        let request = match operation {
             Operation::Acquire => {
                 self.claimed_period.map_or(Request::Acquire(value), |it| Request::Claim(value, it))
             }

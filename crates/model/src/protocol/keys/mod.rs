@@ -1,4 +1,4 @@
-//! A key that a server keeps for a while, and refuses to everybody else.
+//! A lock stored as a key with a TTL, which can be set only if it does not exist.
 
 pub mod client;
 pub mod server;

@@ -1,7 +1,7 @@
-//! Servers that hold one key each, for Redis, Redlock and the row of ShedLock.
+//! The server side of a key-based lock: Redis, Redlock and ShedLock's database row.
 //!
-//! The servers know nothing of each other. A client holds the lock while a majority of them store
-//! its value. A single server is a majority of one.
+//! The servers are independent of each other. A client holds the lock while a majority of them
+//! store its value. A single server is a majority of one.
 
 mod expiry;
 
@@ -19,11 +19,11 @@ use crate::time::{Duration, Time};
 struct StoredKey {
     client: ClientId,
     value: LockValue,
-    /// The first reading of a wall clock at which the key is gone.
+    /// The first wall-clock reading at which the key has expired.
     expires_at: Time,
-    /// The reading before which a release does not free it.
+    /// The clock reading before which a release does not free the key.
     min_hold_until: Time,
-    /// Why it is gone when its time is over.
+    /// The reason to report when the key expires.
     expiry_reason: LockEndReason,
 }
 
@@ -31,82 +31,82 @@ struct StoredKey {
 struct Server {
     clock: Clock,
     key: Option<StoredKey>,
-    /// How many faults keep it down.
+    /// The number of active faults that keep the server down.
     active_crashes: u8,
 }
 
-/// What a single server knows.
+/// The replicated state of a single server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Snapshot {
     key: Option<StoredKey>,
-    /// The next token of the counter, if there is one.
+    /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
-    /// The last period that was claimed.
+    /// The last job period that was claimed.
     last_claimed_period: Option<Period>,
 }
 
-/// The replica of a single server, which hears of everything some time later.
+/// The asynchronous replica of a single server.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Replica {
     lag: Duration,
     applied: Snapshot,
-    /// What it will hear, and when, the earliest first.
+    /// The snapshots not yet applied, with their arrival times, earliest first.
     in_flight: Vec<(Time, Snapshot)>,
 }
 
 impl Replica {
-    /// What it knows at `now`.
+    /// Applies the snapshots that have arrived by `now`, and returns the resulting state.
     fn catch_up(&mut self, now: Time) -> Snapshot {
-        let heard = self.in_flight.partition_point(|(at, _)| *at <= now);
-        if let Some((_, last)) = self.in_flight.drain(..heard).next_back() {
+        let arrived = self.in_flight.partition_point(|(at, _)| *at <= now);
+        if let Some((_, last)) = self.in_flight.drain(..arrived).next_back() {
             self.applied = last;
         }
         self.applied
     }
 
-    /// The primary knows this from `now` on.
-    fn enqueue(&mut self, now: Time, memory: Snapshot) {
+    /// Queues the primary's state as of `now` for delivery after the replication lag.
+    fn enqueue(&mut self, now: Time, snapshot: Snapshot) {
         self.catch_up(now);
-        self.in_flight.push((now + self.lag, memory));
+        self.in_flight.push((now + self.lag, snapshot));
     }
 }
 
-/// One or several servers, and who holds the lock according to them.
+/// One or more key servers, and the lock holder according to their majority.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct KeyService {
     servers: Vec<Server>,
     ttl: Duration,
     min_hold: Duration,
-    /// The clock of each client, if keys go by these. Otherwise it is empty.
+    /// Each client's clock if keys expire by client clocks, and empty otherwise.
     client_clocks: Vec<ClientClock>,
     holder: Option<ClientId>,
-    /// The next token of the counter, if there is one.
+    /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
-    /// The last period that was claimed.
+    /// The last job period that was claimed.
     last_claimed_period: Option<Period>,
     release: ReleaseMode,
     renew_mode: RenewMode,
     replica: Option<Replica>,
-    /// Old primaries that live on after a replica has taken their place, each with the client that
-    /// still talks to it. They make no difference to anybody else.
+    /// Old primaries that keep running after a replica was promoted, each with the client that is
+    /// still connected to it. They do not affect any other client.
     old_primaries: Vec<(ClientId, KeyService)>,
 }
 
 impl KeyService {
-    /// This many servers, without keys.
+    /// Creates `servers` servers with no keys.
     pub fn new(
         rules: KeyRules,
         servers: u8,
         clients: u8,
         ttl: Duration,
-        hold: Duration,
+        min_hold: Duration,
     ) -> KeyService {
         let next_token = rules.issues_tokens.then_some(Token::FIRST);
         let applied = Snapshot { key: None, next_token, last_claimed_period: None };
         KeyService {
             servers: vec![Server::default(); usize::from(servers)],
             ttl,
-            min_hold: if rules.enforces_min_hold { hold } else { Duration::ZERO },
+            min_hold: if rules.enforces_min_hold { min_hold } else { Duration::ZERO },
             client_clocks: vec![
                 ClientClock::default();
                 if rules.uses_client_clocks { clients.into() } else { 0 }
@@ -125,7 +125,7 @@ impl KeyService {
         }
     }
 
-    /// Handles what a client asks of a server.
+    /// Handles a client's request to server `to`.
     pub fn handle_request(
         &mut self,
         to: ServerId,
@@ -134,14 +134,14 @@ impl KeyService {
         request_sent_at: Time,
         context: &mut Context,
     ) {
-        if let Some((_, old)) = self.old_primaries.iter_mut().rfind(|(stays, _)| *stays == client) {
-            let nobody = &mut ();
+        if let Some((_, old)) = self.old_primaries.iter_mut().rfind(|(owner, _)| *owner == client) {
+            let null_observer = &mut ();
             return old.handle_request(
                 to,
                 client,
                 request,
                 request_sent_at,
-                &mut context.with_observer(nobody),
+                &mut context.with_observer(null_observer),
             );
         }
         self.check_expiry(to, context);
@@ -150,13 +150,14 @@ impl KeyService {
         if let Request::Acquire(_) | Request::Claim(..) = request {
             self.delete_if_expired(to, reading, context);
         }
-        let (gone, release, extend) = (self.expiry(reading), self.release, self.renew_mode);
+        let (new_expiry, release, renew_mode) =
+            (self.expiry(reading), self.release, self.renew_mode);
         let Some(server) =
             self.servers.get_mut(to.index()).filter(|server| server.active_crashes == 0)
         else {
             return;
         };
-        let own = |key: &StoredKey, value| key.client == client && key.value == value;
+        let owns = |key: &StoredKey, value| key.client == client && key.value == value;
         let reply = match request {
             Request::Acquire(value) | Request::Claim(value, _)
                 if server.key.is_none()
@@ -170,23 +171,23 @@ impl KeyService {
             }
             Request::Get | Request::CompareAndSwap { .. } | Request::Close => return,
             Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => Reply::Denied,
-            Request::Renew(value) if server.key.is_none() && extend == RenewMode::Naive => {
+            Request::Renew(value) if server.key.is_none() && renew_mode == RenewMode::Naive => {
                 self.set_key(to, client, value, None, context);
                 Reply::Renewed { is_holder: true }
             }
             Request::Renew(value) => {
-                let is_blind = extend == RenewMode::Blind;
+                let is_blind = renew_mode == RenewMode::Blind;
                 match server
                     .key
                     .as_mut()
-                    .filter(|key| key.expires_at > reading && (own(key, value) || is_blind))
+                    .filter(|key| key.expires_at > reading && (owns(key, value) || is_blind))
                 {
                     Some(key) => {
-                        key.expires_at = gone;
+                        key.expires_at = new_expiry;
                         let owner = key.client;
                         if owner != client {
-                            let prolonged = EventKind::RenewedByOther { client: owner, by: client };
-                            context.emit(Node::Server(to), prolonged);
+                            let event = EventKind::RenewedByOther { client: owner, by: client };
+                            context.emit(Node::Server(to), event);
                         }
                         self.schedule_expiry_check(to, context);
                         self.replicate(context);
@@ -196,8 +197,8 @@ impl KeyService {
                 }
             }
             Request::Release(value) => {
-                let present = server.key;
-                let is_own = present.as_ref().is_some_and(|key| own(key, value));
+                let stored = server.key;
+                let is_own = stored.as_ref().is_some_and(|key| owns(key, value));
                 if let Some(key) =
                     server.key.as_mut().filter(|key| is_own && reading < key.min_hold_until)
                 {
@@ -207,7 +208,7 @@ impl KeyService {
                     self.replicate(context);
                 } else if is_own {
                     self.delete_key(to, LockEndReason::Released, context);
-                } else if present.is_some() && release == ReleaseMode::Naive {
+                } else if stored.is_some() && release == ReleaseMode::Naive {
                     self.delete_key(to, LockEndReason::Deleted { by: client }, context);
                 } else if self.servers.len() == 1 {
                     context.emit(Node::Server(to), EventKind::NothingToRelease { client });
@@ -222,37 +223,38 @@ impl KeyService {
         );
     }
 
-    /// A replica takes the place of the primary. It does not have the primary's faults, such as a
-    /// wrong clock.
+    /// Promotes the replica to primary. It does not inherit the old primary's faults, such as a
+    /// skewed clock.
     pub fn promote_replica(&mut self, context: &mut Context) {
         const PRIMARY: ServerId = ServerId::FIRST;
         let (Some(replica), Some(server)) = (&mut self.replica, self.servers.first_mut()) else {
             return;
         };
-        let known = replica.catch_up(context.now);
-        // Another replica has heard as much, and goes on from there.
+        let replicated = replica.catch_up(context.now);
+        // The next replica starts from the same state as the promoted one.
         replica.in_flight.clear();
         context.emit(Node::Server(PRIMARY), EventKind::ReplicaPromoted { lag: replica.lag });
         server.clock = Clock::default();
         let was_down = std::mem::take(&mut server.active_crashes) > 0;
-        // The old primary does not come back in the replica's place.
-        let comeback = ScheduledEvent::FaultEnds(FaultKind::Restart, Target::Server(PRIMARY));
-        context.event_queue.cancel(|what| *what == comeback);
-        let lost = server.key;
-        let key = known
+        // Cancel the old primary's restart, because the replica has replaced it.
+        let restart = ScheduledEvent::FaultEnds(FaultKind::Restart, Target::Server(PRIMARY));
+        context.event_queue.cancel(|event| *event == restart);
+        let old_key = server.key;
+        let key = replicated
             .key
             .filter(|key| key.expires_at > self.slowest_clock_reading(PRIMARY, context.now));
-        if lost.map(|key| key.value) != key.map(|key| key.value) {
+        if old_key.map(|key| key.value) != key.map(|key| key.value) {
             self.delete_key(PRIMARY, LockEndReason::StateLost, context);
         }
-        (self.next_token, self.last_claimed_period) = (known.next_token, known.last_claimed_period);
+        (self.next_token, self.last_claimed_period) =
+            (replicated.next_token, replicated.last_claimed_period);
         self.restore_key(PRIMARY, key, context);
         if was_down {
             context.emit(Node::Server(PRIMARY), EventKind::ServerUp);
         }
     }
 
-    /// A replica takes over, but the primary lives on for one of the clients.
+    /// Promotes the replica while the old primary keeps serving `client`.
     pub fn begin_split_brain(
         &mut self,
         client: ClientId,
@@ -261,25 +263,25 @@ impl KeyService {
     ) {
         let primary = KeyService { replica: None, old_primaries: Vec::new(), ..self.clone() };
         self.promote_replica(context);
-        let lives_on = EventKind::SplitBrainBegan { client, duration };
-        context.emit(Node::Server(ServerId::FIRST), lives_on);
+        let event = EventKind::SplitBrainBegan { client, duration };
+        context.emit(Node::Server(ServerId::FIRST), event);
         self.old_primaries.push((client, primary));
     }
 
-    /// Whether an old primary lives on.
+    /// Returns whether an old primary is still serving a client.
     pub fn has_split_brain(&self) -> bool {
         !self.old_primaries.is_empty()
     }
 
-    /// The primary that lived on for a client is gone.
+    /// Removes the old primary that was still serving `client`.
     pub fn heal_split_brain(&mut self, client: ClientId, context: &mut Context) {
-        if let Some(index) = self.old_primaries.iter().rposition(|(stays, _)| *stays == client) {
+        if let Some(index) = self.old_primaries.iter().rposition(|(owner, _)| *owner == client) {
             self.old_primaries.remove(index);
             context.emit(Node::Server(ServerId::FIRST), EventKind::SplitBrainEnded { client });
         }
     }
 
-    /// A server has this key from now on, though its client may have given it back.
+    /// Installs a replicated key on a server, even if its client has since released it.
     fn restore_key(&mut self, id: ServerId, key: Option<StoredKey>, context: &mut Context) {
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key = key;
@@ -291,7 +293,7 @@ impl KeyService {
         self.schedule_expiry_check(id, context);
     }
 
-    /// Tells the replica, if there is one, what the primary knows now.
+    /// Sends the primary's current state to the replica, if there is one.
     fn replicate(&mut self, context: &Context) {
         let key = self.servers.first().and_then(|server| server.key);
         if let Some(replica) = &mut self.replica {
@@ -300,7 +302,7 @@ impl KeyService {
         }
     }
 
-    /// A server dies, and forgets its key and its counter.
+    /// Crashes a server, which loses its key and its token counter.
     pub fn crash_server(
         &mut self,
         id: ServerId,
@@ -318,7 +320,7 @@ impl KeyService {
         self.delete_key(id, LockEndReason::StateLost, context);
     }
 
-    /// All servers restart, and have lost their keys and their counter. A replica follows them.
+    /// Clears every server's key and the token counter, and replicates that loss.
     pub fn lose_all_data(&mut self, context: &mut Context) {
         self.reset_auxiliary_keys();
         for id in ServerId::first(self.servers.len() as u8) {
@@ -327,7 +329,7 @@ impl KeyService {
         self.replicate(context);
     }
 
-    /// Forgets what a server stores beside the lock.
+    /// Resets the state stored alongside the lock: the token counter and the claimed period.
     fn reset_auxiliary_keys(&mut self) {
         (self.next_token, self.last_claimed_period) = (self.next_token.map(|_| Token::FIRST), None);
     }
@@ -341,22 +343,22 @@ impl KeyService {
         }
     }
 
-    /// Who has a majority of the keys.
+    /// Returns the client whose key is on a majority of the servers.
     pub fn holder(&self) -> Option<ClientId> {
         self.holder
     }
 
-    /// Whether every server has a key with this value.
+    /// Returns whether every server stores a key with `value`.
     pub fn all_servers_store(&self, value: Option<LockValue>) -> bool {
         self.servers.iter().all(|server| server.key.is_some_and(|key| Some(key.value) == value))
     }
 
-    /// Whether a server runs.
+    /// Returns whether a server is running.
     pub fn is_up(&self, id: ServerId) -> bool {
         self.servers.get(id.index()).is_some_and(|server| server.active_crashes == 0)
     }
 
-    /// A server that died takes part again.
+    /// Restarts a crashed server, unless another fault keeps it down.
     pub fn restart_server(&mut self, id: ServerId, context: &mut Context) {
         if let Some(server) =
             self.servers.get_mut(id.index()).filter(|server| server.active_crashes > 0)
@@ -406,7 +408,7 @@ impl KeyService {
         let Some(StoredKey { client, .. }) = key else {
             return;
         };
-        // The replica still knows what a server forgets when it dies.
+        // A crash is not replicated, so the replica keeps the key.
         if reason != LockEndReason::StateLost {
             self.replicate(context);
         }

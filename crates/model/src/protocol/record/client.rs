@@ -1,4 +1,4 @@
-//! The client's side of a lock that is a record: read it, time it, and change it by compare-and-set.
+//! The client side of a compare-and-set record. The client polls it and times the lease locally.
 
 use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
@@ -16,7 +16,7 @@ use crate::time::{Duration, Time};
 enum Role {
     Candidate,
     Holder,
-    /// Its deadline is over, but it leads on while it reads the record for its release.
+    /// Past the renewal deadline, but still leading while it reads the record before its release.
     SteppingDown {
         until: Time,
     },
@@ -24,16 +24,16 @@ enum Role {
     Releasing,
 }
 
-/// The record as the client has last seen it.
+/// The record as the client last observed it.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct ObservedRecord {
     holder: Option<LockValue>,
     version: Version,
-    /// A whole lease after the client first saw this version.
+    /// One full lease after the client first observed this version.
     expiry: LeaseDeadline,
 }
 
-/// The protocol of one client.
+/// One client's state in the record protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RecordLock {
     pub id: ClientId,
@@ -43,20 +43,20 @@ pub struct RecordLock {
     role: Role,
     identity: Option<LockValue>,
     observed: Option<ObservedRecord>,
-    /// When the present try began.
+    /// When the current attempt started.
     attempt_started_at: Time,
-    /// Whether that try has read the record.
+    /// Whether the current attempt has read the record.
     has_read: bool,
-    /// When the request was sent that is not answered yet.
+    /// When the outstanding request was sent.
     request_sent_at: Option<Time>,
-    /// When that request times out, if the server has it and does not answer.
+    /// When the outstanding request times out, if it was delivered but has stalled on the server.
     stalled_until: Option<Time>,
     renew_at: Option<Time>,
     deadline: RenewalDeadline,
 }
 
 impl RecordLock {
-    /// The protocol of a client that has not asked yet.
+    /// Creates a client that has not requested the lock yet.
     pub fn new(id: ClientId, rules: RecordRules, options: LockOptions) -> RecordLock {
         RecordLock {
             id,
@@ -75,7 +75,7 @@ impl RecordLock {
         }
     }
 
-    /// Tries to get the lock.
+    /// Starts an attempt to acquire the lock.
     pub fn acquire(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::LockRequested);
         (self.role, self.renews, self.attempt_started_at) =
@@ -83,10 +83,10 @@ impl RecordLock {
         self.read(context);
     }
 
-    /// Tries once to clear its name, if the record had that when it last looked.
+    /// Makes one attempt to clear the holder, if the last observed record named this client.
     pub fn release(&mut self, context: &mut Context) {
-        let is_cancelled = self.options.holds_until_canceled || self.role == Role::SteppedDown;
-        let releases = !is_cancelled || self.options.releases_on_cancel;
+        let is_canceled = self.options.holds_until_canceled || self.role == Role::SteppedDown;
+        let releases = !is_canceled || self.options.releases_on_cancel;
         self.role = Role::Releasing;
         self.stop_renewing();
         match self.own_record().and(self.identity).filter(|_| releases) {
@@ -95,12 +95,12 @@ impl RecordLock {
         }
     }
 
-    /// Whether it goes on renewing by itself.
+    /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.role == Role::Holder && self.renews
     }
 
-    /// Sends no more renewals.
+    /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
         self.deadline.clear();
@@ -134,7 +134,7 @@ impl RecordLock {
         if self.stalled_until.is_some_and(|until| now < until) {
             return None;
         }
-        self.request_sent_at.take_if(|asked| timer == Timer::RequestTimeout(*asked))?;
+        self.request_sent_at.take_if(|sent_at| timer == Timer::RequestTimeout(*sent_at))?;
         if self.stalled_until.take().is_some() && self.role == Role::Holder && !self.has_read {
             self.read(context);
             return None;
@@ -142,7 +142,7 @@ impl RecordLock {
         self.on_attempt_failed(0, None, context)
     }
 
-    /// Handles what the server says.
+    /// Handles a message from the server.
     pub fn on_message(
         &mut self,
         message: Message,
@@ -150,7 +150,7 @@ impl RecordLock {
         context: &mut Context,
     ) -> Option<LockEvent> {
         let Message::Reply { reply, request_sent_at } = message else { return None };
-        // After a freeze, the answer races with the deadline. The model takes the worse order.
+        // After a pause, the reply races with the deadline. The model assumes that the reply loses.
         if self.deadline.has_passed(context.now) {
             return None;
         }
@@ -167,9 +167,9 @@ impl RecordLock {
             let is_refused = reply == Reply::Unavailable;
             return if is_refused { self.step_down_without_release() } else { self.step_down() };
         }
-        let fits = reply == Reply::Unavailable
+        let is_expected = reply == Reply::Unavailable
             || (reply == Reply::Released) == (self.role == Role::Releasing);
-        self.request_sent_at.take_if(|open| *open == request_sent_at && fits)?;
+        self.request_sent_at.take_if(|pending| *pending == request_sent_at && is_expected)?;
         let (now, lease) = (context.now, self.options.lease);
         let expiry = clock.lease_deadline(now, now + lease);
         match reply {
@@ -225,7 +225,7 @@ impl RecordLock {
         Some(LockEvent::Lost { assumed: self.own_record().is_some() })
     }
 
-    /// The read before its release has failed, and so the release has.
+    /// Steps down without releasing, because the read that precedes the release has failed.
     fn step_down_without_release(&mut self) -> Option<LockEvent> {
         let lost = self.step_down();
         self.observed = None;
@@ -236,7 +236,7 @@ impl RecordLock {
         self.observed.filter(|record| record.holder.is_some() && record.holder == self.identity)
     }
 
-    /// A try has come to nothing. `expiry` is the end of the lease that stood in its way.
+    /// Handles a failed attempt. `expiry` is when the lease that blocked the attempt expires.
     fn on_attempt_failed(
         &mut self,
         replies: u8,
@@ -264,7 +264,7 @@ impl RecordLock {
                 );
                 None
             }
-            // The message was lost, and TCP sends it again.
+            // The message was lost, so TCP retransmits it.
             Role::SteppingDown { .. } => {
                 self.read(context);
                 None
@@ -273,17 +273,17 @@ impl RecordLock {
         }
     }
 
-    /// Spreads the tries evenly, so that one comes a microsecond before `expiry`. Where no wait
-    /// that could be drawn does that, it is the longest one.
+    /// Returns a backoff that spaces attempts evenly so that one starts 1 µs before `expiry`. Falls
+    /// back to the maximum backoff if that spacing is outside the jitter range.
     fn worst_case_backoff(&self, expiry: Time, now: Time) -> Duration {
-        let (longest, round_trip) = (
+        let (max_backoff, round_trip) = (
             self.options.renewal_interval + RecordRules::max_jitter(self.options.renewal_interval),
             now.since(self.attempt_started_at),
         );
-        let left = (expiry - Duration::from_micros(1)).since(self.attempt_started_at);
-        let tries = left.as_micros().div_ceil((longest + round_trip).as_micros());
-        let even = (left / tries).saturating_sub(round_trip);
-        if even < self.options.renewal_interval { longest } else { even }
+        let remaining = (expiry - Duration::from_micros(1)).since(self.attempt_started_at);
+        let attempts = remaining.as_micros().div_ceil((max_backoff + round_trip).as_micros());
+        let even_backoff = (remaining / attempts).saturating_sub(round_trip);
+        if even_backoff < self.options.renewal_interval { max_backoff } else { even_backoff }
     }
 
     fn schedule_renewal(&mut self, at: Time, context: &mut Context) {

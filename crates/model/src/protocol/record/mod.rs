@@ -1,4 +1,4 @@
-//! A record that clients change by compare-and-set, and time by themselves.
+//! A lock stored as a record that clients update by compare-and-set and time locally.
 
 pub mod client;
 pub mod server;

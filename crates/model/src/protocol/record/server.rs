@@ -1,4 +1,4 @@
-//! A record that clients change by compare-and-set. The server has no timers.
+//! The server side of a compare-and-set record. The server never expires a lease.
 
 use crate::context::Context;
 use crate::event::{EventKind, LockEndReason};
@@ -15,21 +15,21 @@ struct Owner {
     token: Token,
 }
 
-/// The record and its server.
+/// The server that stores the lock record.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RecordService {
     release: ReleaseMode,
     owner: Option<Owner>,
     version: Version,
     next_token: Token,
-    /// How many elections are going on.
+    /// The number of leader elections in progress.
     active_elections: u8,
-    /// Requests that came meanwhile.
+    /// Requests that arrived during an election.
     buffered_requests: Vec<(ClientId, Request, Time)>,
 }
 
 impl RecordService {
-    /// A record that names nobody.
+    /// Creates a record with no holder.
     pub fn new(rules: RecordRules) -> RecordService {
         RecordService {
             release: rules.release,
@@ -41,7 +41,7 @@ impl RecordService {
         }
     }
 
-    /// Handles what a client asks.
+    /// Handles a client's request, or buffers it during an election.
     pub fn handle_request(
         &mut self,
         client: ClientId,
@@ -57,8 +57,8 @@ impl RecordService {
             Request::Get => Reply::Record { holder, version: self.version },
             Request::CompareAndSwap { version, .. } if version != self.version => Reply::Denied,
             Request::CompareAndSwap { identity, version, is_renewal } => {
-                let own = self.owner.filter(|owner| owner.identity == identity);
-                let token = own
+                let existing = self.owner.filter(|owner| owner.identity == identity);
+                let token = existing
                     .map_or_else(|| self.take_over(client, identity, context), |owner| owner.token);
                 self.version = version.next();
                 Reply::Swapped { token, is_renewal }
@@ -84,7 +84,7 @@ impl RecordService {
         context.send(SERVICE_NODE, Node::Client(client), Message::Reply { reply, request_sent_at });
     }
 
-    /// The store loses its leader. Returns how long it takes until there is another one.
+    /// Starts a leader election in the backing store, and returns its duration.
     pub fn lose_leader(&mut self, context: &mut Context) -> Duration {
         self.active_elections += 1;
         if self.active_elections == 1 {
@@ -93,25 +93,25 @@ impl RecordService {
         ELECTION_DURATION
     }
 
-    /// A new leader answers what was asked.
+    /// Completes an election. Once none is in progress, handles the buffered requests.
     pub fn elect_leader(&mut self, context: &mut Context) {
         self.active_elections = self.active_elections.saturating_sub(1);
         if self.active_elections == 0 {
             context.emit(SERVICE_NODE, EventKind::LeaderElected);
-            for (client, request, asked) in std::mem::take(&mut self.buffered_requests) {
-                self.handle_request(client, request, asked, context);
+            for (client, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
+                self.handle_request(client, request, sent_at, context);
             }
         }
     }
 
-    /// Somebody clears a client's name.
+    /// Clears the record's holder if it is `client`.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         if self.holder() == Some(client) {
             self.clear_owner(LockEndReason::Revoked, context);
         }
     }
 
-    /// Whom the record names, however old it is.
+    /// Returns the holder named in the record, even if its lease has expired.
     pub fn holder(&self) -> Option<ClientId> {
         self.owner.map(|owner| owner.client)
     }

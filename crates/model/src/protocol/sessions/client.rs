@@ -1,4 +1,4 @@
-//! The client’s side of a lock with a queue: etcd, ZooKeeper, Chubby and Consul.
+//! The client side of a session-based lock: etcd, ZooKeeper, Chubby and Consul.
 
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind, SkipReason};
@@ -11,57 +11,57 @@ use crate::time::Time;
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum SessionState {
-    /// Wants a place in the queue.
+    /// Requesting a place in the queue.
     Acquiring,
-    /// Has one, and waits to hear that its turn has come.
+    /// In the queue, waiting for a notification or a grant.
     Queued,
-    /// Was told that the client before it is gone, and asks whether it is its turn.
+    /// Confirming that the client has reached the head of the queue.
     Confirming,
     Holding,
-    /// Has lost the lock that it held, for good.
+    /// The lock was held, and has been lost.
     Lost,
     Releasing,
 }
 
-/// The protocol of one client.
+/// One client's state in the session protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SessionLock {
     pub id: ClientId,
     pub options: LockOptions,
     pub rules: SessionRules,
 
-    /// Whether it goes on renewing once it holds the lock. While it waits it always does.
+    /// Whether the client keeps renewing once it holds the lock. A waiter always renews.
     renews: bool,
 
     deadline: RenewalDeadline,
     state: SessionState,
-    /// The token that came with the place in the queue.
+    /// The token that was assigned when the client joined the queue.
     token: Option<Token>,
-    /// When the question of the present stage is repeated, should no answer come.
+    /// When the current state's request is resent if no reply arrives.
     retry_at: Option<Time>,
-    /// When the last request was sent that prolonged the session and was answered.
+    /// When the last acknowledged request that extended the session was sent.
     last_acked_sent_at: Time,
-    /// When that answer came.
+    /// When the last such acknowledgment was received.
     last_ack_received_at: Time,
-    /// When the last renewal was asked for.
+    /// When the last renewal was sent.
     renewal_sent_at: Option<Time>,
-    /// When the next renewal is due, or the repetition of one that was not answered. There is
-    /// none if the client does not look after its session any more.
+    /// When the next renewal, or the retry of an unanswered one, is due. `None` if the client is
+    /// not keeping a session alive.
     renew_at: Option<Time>,
-    /// Since when the client knows that it has lost touch.
+    /// When the client noticed that it had lost contact with the service.
     in_doubt_since: Option<Time>,
-    /// When it heard that it holds the lock.
+    /// When the client received the grant.
     held_since: Time,
-    /// When it connected to the service last.
+    /// When the client last connected to the service.
     connected_at: Time,
-    /// When it connects again, if it has no connection.
+    /// When the client reconnects, if it is disconnected.
     reconnect_at: Option<Time>,
-    /// Since when the service has only refused it.
+    /// When the current series of refused requests began.
     refused_since: Option<Time>,
 }
 
 impl SessionLock {
-    /// The protocol of a client that has not asked yet.
+    /// Creates a client that has not requested the lock yet.
     pub fn new(id: ClientId, rules: SessionRules, options: LockOptions) -> SessionLock {
         SessionLock {
             id,
@@ -84,7 +84,7 @@ impl SessionLock {
         }
     }
 
-    /// Asks the question of the present stage, for the first time or again.
+    /// Sends or resends the acquire or confirm request, depending on the current state.
     pub fn acquire(&mut self, context: &mut Context) {
         if self.retry_at.is_some_and(|at| at > context.now) || self.reconnect_at.is_some() {
             return;
@@ -110,7 +110,7 @@ impl SessionLock {
         self.send(request, context);
     }
 
-    /// Gives the lock back, and the session with it.
+    /// Releases the lock and closes the session.
     pub fn release(&mut self, context: &mut Context) {
         self.state = SessionState::Releasing;
         self.renew_at = None;
@@ -124,12 +124,12 @@ impl SessionLock {
         }
     }
 
-    /// Whether it goes on renewing by itself.
+    /// Returns whether the library keeps renewing the lease automatically.
     pub fn keeps_lock_alive(&self) -> bool {
         self.state == SessionState::Holding && self.renews
     }
 
-    /// Sends no more renewals.
+    /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
         self.deadline.clear();
@@ -151,7 +151,7 @@ impl SessionLock {
                 self.reconnect(context);
                 None
             }
-            // A timer that fired during a pause is late, and counts all the same.
+            // A timer that was due during a pause is handled late, but still triggers a renewal.
             Timer::Renew if self.renew_at.is_some_and(|at| at <= now) => {
                 self.renew(context);
                 None
@@ -181,9 +181,9 @@ impl SessionLock {
         }
     }
 
-    /// Handles what the service says.
+    /// Handles a message from the service.
     pub fn on_message(&mut self, message: Message, context: &mut Context) -> Option<LockEvent> {
-        // Nothing is heard on a connection that is closed.
+        // A closed connection delivers no messages.
         if self.reconnect_at.is_some() {
             return None;
         }
@@ -215,10 +215,15 @@ impl SessionLock {
         }
     }
 
-    fn on_reply(&mut self, reply: Reply, asked: Time, context: &mut Context) -> Option<LockEvent> {
+    fn on_reply(
+        &mut self,
+        reply: Reply,
+        sent_at: Time,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
         match (reply, self.state) {
-            // Chubby's library lets no call return while the client is in jeopardy: by then the
-            // session may be over, and the lock with it.
+            // Chubby's library blocks calls while the client is in jeopardy, because the session,
+            // and therefore the lock, may already have expired.
             (Reply::Granted(_), SessionState::Queued)
                 if self.last_acked_sent_at + self.options.lease <= context.now =>
             {
@@ -233,7 +238,7 @@ impl SessionLock {
                 self.state = SessionState::Holding;
                 self.held_since = context.now;
                 if !waited || self.in_doubt_since.is_some() {
-                    self.on_session_alive(asked, context);
+                    self.on_session_alive(sent_at, context);
                     self.schedule_renewal(context);
                 } else if self.renew_at.is_some() {
                     self.renew(context);
@@ -250,7 +255,7 @@ impl SessionLock {
             (Reply::Queued(token), SessionState::Acquiring) => {
                 self.state = SessionState::Queued;
                 self.token = token;
-                self.on_session_alive(asked, context);
+                self.on_session_alive(sent_at, context);
                 self.schedule_renewal(context);
                 None
             }
@@ -261,7 +266,7 @@ impl SessionLock {
             (
                 Reply::Renewed { is_holder },
                 SessionState::Queued | SessionState::Confirming | SessionState::Holding,
-            ) => self.on_renewed(asked, is_holder, context),
+            ) => self.on_renewed(sent_at, is_holder, context),
             (
                 Reply::Lost,
                 SessionState::Queued | SessionState::Confirming | SessionState::Holding,
@@ -271,18 +276,19 @@ impl SessionLock {
         }
     }
 
-    /// The service has closed the connection, or answered with an error.
+    /// Handles a closed connection or an error reply.
     fn on_connection_error(&mut self, context: &mut Context) -> Option<LockEvent> {
-        let is_watching = self.state == SessionState::Holding && self.renew_at.is_some();
-        let Some(patience) = self.rules.error_retry_window.filter(|_| is_watching) else {
-            // Connecting again is a part of the try to renew.
-            if is_watching && self.rules.on_leader_loss != ConnectionPolicy::KeepOpen {
+        let is_renewing_holder = self.state == SessionState::Holding && self.renew_at.is_some();
+        let Some(retry_window) = self.rules.error_retry_window.filter(|_| is_renewing_holder)
+        else {
+            // The time spent reconnecting counts toward the renewal deadline.
+            if is_renewing_holder && self.rules.on_leader_loss != ConnectionPolicy::KeepOpen {
                 self.deadline.start(self.id, &self.options, context);
             }
             return self.disconnect(context);
         };
         match self.refused_since {
-            Some(since) if context.now >= since + patience => {
+            Some(since) if context.now >= since + retry_window => {
                 return self.on_session_lost(true, context);
             }
             Some(_) => {}
@@ -294,34 +300,40 @@ impl SessionLock {
         None
     }
 
-    fn on_renewed(&mut self, asked: Time, holds: bool, context: &mut Context) -> Option<LockEvent> {
-        self.on_session_alive(self.last_acked_sent_at.max(asked), context);
-        // The answer to an older renewal plans nothing, or there would be two at a time.
-        if self.renewal_sent_at == Some(asked) {
+    fn on_renewed(
+        &mut self,
+        sent_at: Time,
+        is_holder: bool,
+        context: &mut Context,
+    ) -> Option<LockEvent> {
+        self.on_session_alive(self.last_acked_sent_at.max(sent_at), context);
+        // Only the latest renewal's reply schedules the next one, to avoid concurrent renewals.
+        if self.renewal_sent_at == Some(sent_at) {
             self.schedule_renewal(context);
         }
-        // A client that was out of touch for a moment may have missed that its turn has come.
-        if self.state == SessionState::Queued && holds {
+        // A waiter that briefly lost contact may have missed its notification.
+        if self.state == SessionState::Queued && is_holder {
             self.begin_takeover(context);
         }
-        // A client that asked for the lock again when it was gone is in the queue once more.
-        if self.state == SessionState::Holding && !holds && asked >= self.held_since {
+        // If a retried acquire arrived after the lock was lost, the client is back in the queue.
+        if self.state == SessionState::Holding && !is_holder && sent_at >= self.held_since {
             return self.on_session_lost(false, context);
         }
         let until = self.last_acked_sent_at + self.options.lease;
         (self.state == SessionState::Holding).then_some(LockEvent::Renewed { until })
     }
 
-    /// The service has answered a request sent at `asked`, which prolonged the session.
-    fn on_session_alive(&mut self, asked: Time, context: &mut Context) {
+    /// Records that the service acknowledged a request, sent at `sent_at`, that extended the
+    /// session.
+    fn on_session_alive(&mut self, sent_at: Time, context: &mut Context) {
         (self.last_acked_sent_at, self.last_ack_received_at, self.refused_since) =
-            (asked, context.now, None);
+            (sent_at, context.now, None);
         self.deadline.clear();
         if self.in_doubt_since.take().is_some() {
             context.emit(Node::Client(self.id), EventKind::SessionResumed);
         }
-        if let Some(doubt) = self.disconnect_deadline() {
-            context.set_timer(self.id, doubt.max(context.now), Timer::SuspendSession);
+        if let Some(suspend_at) = self.disconnect_deadline() {
+            context.set_timer(self.id, suspend_at.max(context.now), Timer::SuspendSession);
         }
         context.set_timer(
             self.id,
@@ -330,55 +342,61 @@ impl SessionLock {
         );
     }
 
-    /// When the library says that it has lost touch, if it ever does and hears nothing before.
+    /// Returns when the library reports a disconnection unless a reply arrives first, or `None` if
+    /// it never reports one.
     fn disconnect_deadline(&self) -> Option<Time> {
-        self.rules.disconnect_timeout.map(|doubt| {
-            doubt.deadline(self.last_acked_sent_at, self.last_ack_received_at, self.options.lease)
+        self.rules.disconnect_timeout.map(|timeout| {
+            timeout.deadline(self.last_acked_sent_at, self.last_ack_received_at, self.options.lease)
         })
     }
 
-    /// When it assumes that the session is lost.
+    /// Returns when the library assumes that the session is lost.
     fn session_loss_deadline(&self) -> Time {
-        let usual = self.rules.session_loss_timeout.deadline(
+        let from_last_ack = self.rules.session_loss_timeout.deadline(
             self.last_acked_sent_at,
             self.last_ack_received_at,
             self.options.lease,
         );
-        let counts = |since: &Time| {
-            self.options.client_rules.sessions().times_expiry_from_disconnect && *since < usual
+        let applies = |since: &Time| {
+            self.options.client_rules.sessions().times_expiry_from_disconnect
+                && *since < from_last_ack
         };
-        self.in_doubt_since.filter(counts).map_or(usual, |since| since + self.options.lease)
+        self.in_doubt_since
+            .filter(applies)
+            .map_or(from_last_ack, |since| since + self.options.lease)
     }
 
-    /// Tells a holder that it has lost touch, unless it knows that.
+    /// Marks a holder's session as in doubt, and reports that only the first time.
     fn mark_in_doubt(&mut self, context: &mut Context) -> Option<LockEvent> {
         if self.state != SessionState::Holding || self.in_doubt_since.is_some() {
             return None;
         }
-        let before = self.session_loss_deadline();
+        let previous_deadline = self.session_loss_deadline();
         self.in_doubt_since = Some(context.now);
-        if self.session_loss_deadline() != before {
+        if self.session_loss_deadline() != previous_deadline {
             context.set_timer(self.id, self.session_loss_deadline(), Timer::SessionTimeout);
         }
         Some(LockEvent::InDoubt)
     }
 
-    /// Whether a library that looks after its connection has heard nothing on it for too long. One
-    /// that was stopped notices that before anything else.
+    /// Returns whether the connection has been silent for too long, for a library that monitors it.
+    /// A client that resumes from a pause detects this timeout before it handles anything else.
     fn has_connection_timed_out(&self, now: Time) -> bool {
-        let closes = matches!(self.rules.on_leader_loss, ConnectionPolicy::Close { .. });
-        let heard = self.last_ack_received_at.max(self.connected_at);
+        let closes_connections =
+            matches!(self.rules.on_leader_loss, ConnectionPolicy::Close { .. });
+        let last_contact = self.last_ack_received_at.max(self.connected_at);
         let due = self
             .rules
             .disconnect_timeout
-            .map(|doubt| doubt.deadline(heard, heard, self.options.lease));
-        closes
+            .map(|timeout| timeout.deadline(last_contact, last_contact, self.options.lease));
+        closes_connections
             && self.renew_at.is_some()
             && self.reconnect_at.is_none()
             && due.is_some_and(|due| due <= now)
     }
 
-    /// The connection is closed, by either end. A client that looks after it connects again.
+    /// Handles a connection closed by either side. Schedules a reconnection if the library manages
+    /// its own connection.
     fn disconnect(&mut self, context: &mut Context) -> Option<LockEvent> {
         let ConnectionPolicy::Close { max_backoff } = self.rules.on_leader_loss else {
             return None;
@@ -392,7 +410,7 @@ impl SessionLock {
         self.mark_in_doubt(context)
     }
 
-    /// Connects again, and says what it could not say meanwhile.
+    /// Reconnects, and sends the request that the current state requires.
     fn reconnect(&mut self, context: &mut Context) {
         self.reconnect_at = None;
         self.connected_at = context.now;
@@ -407,7 +425,7 @@ impl SessionLock {
         }
     }
 
-    /// The session is lost: the client is told so, or its library has `assumed` it.
+    /// Handles a session loss that the service has reported or the library has `assumed`.
     fn on_session_lost(&mut self, assumed: bool, context: &mut Context) -> Option<LockEvent> {
         self.renew_at = None;
         match self.state {
@@ -415,8 +433,8 @@ impl SessionLock {
                 self.state = SessionState::Lost;
                 Some(LockEvent::Lost { assumed })
             }
-            // A client that does not look for its own key goes on waiting for its turn. It sets up
-            // its watch anew, since its turn may have come while it was out of touch.
+            // A client that does not recheck its own key keeps waiting. It sets up its watch again,
+            // because its predecessor may have left while the client was disconnected.
             SessionState::Queued if !self.rules.rechecks_ownership => {
                 self.confirm_ownership(context);
                 None
@@ -429,7 +447,7 @@ impl SessionLock {
         }
     }
 
-    /// The client before it is gone.
+    /// Starts confirming ownership, after the library's takeover delay.
     fn begin_takeover(&mut self, context: &mut Context) {
         let delay = self.options.client_rules.sessions().takeover_delay;
         if delay.is_zero() {
@@ -439,7 +457,8 @@ impl SessionLock {
         context.set_timer(self.id, context.now + delay, Timer::Acquire);
     }
 
-    /// A holder becomes a waiter again. It keeps its session alive, and asks whether it is still first.
+    /// Turns a holder back into a waiter, which keeps its session alive and checks whether it is
+    /// still at the head of the queue.
     pub fn become_standby(&mut self, context: &mut Context) {
         self.deadline.clear();
         self.begin_takeover(context);
@@ -469,7 +488,7 @@ impl SessionLock {
         self.send(Request::Renew(LockValue::default()), context);
     }
 
-    /// Plans the next renewal.
+    /// Schedules the next renewal, unless the client is a holder that does not renew.
     fn schedule_renewal(&mut self, context: &mut Context) {
         if self.state == SessionState::Holding && !self.renews {
             self.renew_at = None;

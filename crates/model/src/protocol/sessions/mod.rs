@@ -1,4 +1,4 @@
-//! A queue of clients whose sessions the service watches.
+//! A lock granted in queue order to clients that keep a session alive.
 
 pub mod client;
 pub mod server;

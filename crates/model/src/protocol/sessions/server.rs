@@ -1,4 +1,4 @@
-//! A lock service that keeps a queue of clients and watches their sessions.
+//! The server side of a session-based lock: a queue of clients whose sessions can expire.
 
 mod lock_delay;
 
@@ -13,48 +13,48 @@ use crate::time::{Duration, Time};
 
 pub const SERVICE_NODE: Node = Node::Server(ServerId::FIRST);
 
-/// How long the service answers nobody when it has lost its leader.
+/// How long the service is unavailable after it loses its leader.
 pub const ELECTION_DURATION: Duration = Duration::from_secs(1);
 
-/// A client's place in the queue, which lives as long as its session.
+/// A client's session, which is also its entry in the queue.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Session {
     client: ClientId,
-    /// When the client asked for it.
+    /// When the client sent the acquire request.
     requested_at: Time,
     token: Option<Token>,
-    /// When its session is over, by the clock of the service.
+    /// When the session expires, by the service's clock.
     deadline: Time,
-    /// When it joined the queue, by the same clock.
+    /// When the client joined the queue, by the service's clock.
     joined_at: Time,
-    /// When the client asked for a renewal that came too late. It is refused once the session is
-    /// ended.
+    /// The send time of a renewal that arrived after the deadline. That renewal fails once the
+    /// session is removed.
     late_renewal_sent_at: Option<Time>,
 }
 
-/// The queue. Its first client holds the lock, unless the lock is held back.
+/// The session queue. The client at its head holds the lock, except during the lock-delay.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SessionService {
     rules: SessionRules,
     lease: Duration,
-    /// The monotonic clock that sessions go by.
+    /// The monotonic clock that times sessions.
     clock: Clock,
     queue: Vec<Session>,
     next_token: Token,
-    /// Until when nobody gets the lock, by the clock of the service.
+    /// When the current lock-delay ends, by the service's clock.
     lock_delay_until: Option<Time>,
-    /// Clients that have lost their place but still watch another client: (watcher, watched).
+    /// The `(watcher, watched)` pairs whose watcher is no longer in the queue.
     watches: Vec<(ClientId, ClientId)>,
-    /// How many elections are going on.
+    /// The number of leader elections in progress.
     active_elections: u8,
-    /// Whether an outage keeps the service from having a leader.
+    /// Whether an outage has left the service without a leader.
     is_down: bool,
-    /// Requests that came while there was no leader.
+    /// Requests that arrived during an election.
     buffered_requests: Vec<(ClientId, Request, Time)>,
 }
 
 impl SessionService {
-    /// An empty queue.
+    /// Creates a service with an empty queue.
     pub fn new(rules: SessionRules, lease: Duration) -> SessionService {
         SessionService {
             rules,
@@ -70,8 +70,8 @@ impl SessionService {
         }
     }
 
-    /// Handles what a client asks. Without a leader it is kept for the next one, or the client's
-    /// connection is closed.
+    /// Handles a client's request. During an election, either buffers the request for the next
+    /// leader or closes the client's connection.
     pub fn handle_request(
         &mut self,
         client: ClientId,
@@ -98,8 +98,8 @@ impl SessionService {
             }
             Request::Renew(_) => self.renew(client, request_sent_at, context),
             Request::Release(_) => {
-                let had = self.remove_session(client, LockEndReason::Released, context);
-                if !had {
+                let was_removed = self.remove_session(client, LockEndReason::Released, context);
+                if !was_removed {
                     context.emit(SERVICE_NODE, EventKind::NothingToRelease { client });
                 }
                 Some(Reply::Released)
@@ -114,8 +114,8 @@ impl SessionService {
         }
     }
 
-    /// Ends a client's session if it is over, and the delay of the lock. Without a leader nothing
-    /// ends.
+    /// Ends the lock-delay and removes the client's session, if either has expired. Nothing expires
+    /// while there is no leader.
     pub fn check_expiry(&mut self, client: ClientId, context: &mut Context) {
         if !self.has_leader() {
             return;
@@ -125,32 +125,32 @@ impl SessionService {
             self.lock_delay_until = None;
             self.hand_over(context);
         }
-        let over = self
+        let expired = self
             .session(client)
-            .filter(|place| self.rules.expiry_detected_at(place.deadline) <= now);
-        let Some(place) = over else {
+            .filter(|session| self.rules.expiry_detected_at(session.deadline) <= now);
+        let Some(session) = expired else {
             return;
         };
-        let waits = place.late_renewal_sent_at;
+        let late_renewal = session.late_renewal_sent_at;
         self.remove_session(client, LockEndReason::Expired, context);
-        if let Some(request_sent_at) = waits {
+        if let Some(request_sent_at) = late_renewal {
             let lost = Message::Reply { reply: Reply::Lost, request_sent_at };
             context.send(SERVICE_NODE, Node::Client(client), lost);
         }
     }
 
-    /// Sets the clock of the service forward. Nobody can step a monotonic clock, but one that is
-    /// slewed runs faster.
+    /// Moves the service's clock forward. A monotonic clock cannot be stepped, so only slewing has
+    /// an effect.
     pub fn advance_clock(&mut self, by: Duration, slew: Option<Ppm>, context: &mut Context) {
         let Some(rate) = slew else { return };
         self.clock.slew(context.now, by, rate);
-        for place in &self.queue {
-            self.schedule_expiry_check(place.client, place.deadline, context);
+        for session in &self.queue {
+            self.schedule_expiry_check(session.client, session.deadline, context);
         }
         self.schedule_lock_delay_check(context);
     }
 
-    /// The service loses its leader. Returns how long it takes until there is another one.
+    /// Starts a leader election, and returns its duration.
     pub fn lose_leader(&mut self, context: &mut Context) -> Duration {
         self.active_elections += 1;
         if self.active_elections == 1 {
@@ -162,7 +162,7 @@ impl SessionService {
         ELECTION_DURATION
     }
 
-    /// A new leader is there, gives every session more time, and answers what was asked.
+    /// Completes an election. The new leader extends every session and handles buffered requests.
     pub fn elect_leader(&mut self, context: &mut Context) {
         self.active_elections = self.active_elections.saturating_sub(1);
         if self.active_elections > 0 {
@@ -172,37 +172,37 @@ impl SessionService {
         self.resume_serving(context);
     }
 
-    /// An outage begins. A service that refuses requests has closed its connections too.
-    pub fn begin_outage(&mut self, form: OutageMode, context: &mut Context) {
+    /// Begins an outage. A service that refuses requests also closes its connections.
+    pub fn begin_outage(&mut self, mode: OutageMode, context: &mut Context) {
         self.is_down = true;
-        if form != OutageMode::Hang {
+        if mode != OutageMode::Hang {
             self.close_connections(context);
         }
     }
 
-    /// An outage ends, like an election.
+    /// Ends an outage, with the same effect on sessions as an election.
     pub fn end_outage(&mut self, context: &mut Context) {
         self.is_down = false;
         self.resume_serving(context);
     }
 
     fn close_connections(&self, context: &mut Context) {
-        for place in &self.queue {
-            context.send(SERVICE_NODE, Node::Client(place.client), Message::ConnectionClosed);
+        for session in &self.queue {
+            context.send(SERVICE_NODE, Node::Client(session.client), Message::ConnectionClosed);
         }
     }
 
-    /// Kills a client's session.
+    /// Revokes a client's session.
     pub fn revoke(&mut self, client: ClientId, context: &mut Context) {
         self.remove_session(client, LockEndReason::Revoked, context);
     }
 
-    /// Who holds the lock.
+    /// Returns the current lock holder.
     pub fn holder_id(&self) -> Option<ClientId> {
         self.holder_session().map(|session| session.client)
     }
 
-    /// Whether the next client that asks gets the lock.
+    /// Returns whether the next client to request the lock would acquire it immediately.
     pub fn is_free(&self) -> bool {
         self.queue.is_empty() && self.lock_delay_until.is_none()
     }
@@ -220,14 +220,14 @@ impl SessionService {
             self.extend_session(client, self.rules.election_extension, context);
         }
         self.schedule_lock_delay_check(context);
-        for (client, request, asked) in std::mem::take(&mut self.buffered_requests) {
-            self.handle_request(client, request, asked, context);
+        for (client, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
+            self.handle_request(client, request, sent_at, context);
         }
     }
 
-    /// Whether a client holds the lock with this token. Without a leader nobody can tell.
+    /// Returns whether `client` holds the lock with `token`, or `None` while there is no leader.
     pub fn validate_token(&self, client: ClientId, token: Option<Token>) -> Option<bool> {
-        let holds = |place: &Session| place.client == client && place.token == token;
+        let holds = |session: &Session| session.client == client && session.token == token;
         self.has_leader().then(|| self.holder_session().is_some_and(holds))
     }
 
@@ -236,7 +236,7 @@ impl SessionService {
     }
 
     fn session(&self, client: ClientId) -> Option<&Session> {
-        self.queue.iter().find(|place| place.client == client)
+        self.queue.iter().find(|session| session.client == client)
     }
 
     fn acquire(
@@ -246,8 +246,8 @@ impl SessionService {
         context: &mut Context,
     ) -> Option<Reply> {
         if self.session(client).is_some() {
-            // A client that got no answer asks again. It still has the place it got then, unless
-            // that is about to be taken away, and its session starts afresh.
+            // The client is retrying an unanswered request. It keeps its place in the queue and its
+            // session is renewed, unless the session has already expired.
             self.renew(client, requested_at, context)?;
         } else {
             let token = (!self.rules.token_comes_with_grant).then(|| {
@@ -284,35 +284,35 @@ impl SessionService {
     ) -> Reply {
         self.touch_session(client, context);
         match self.status_reply(client) {
-            // A client that only looks for older keys does not notice that its own key is gone.
+            // A client that checks only for older keys does not notice that its own key is gone.
             Reply::Lost if !self.rules.rechecks_ownership => {
-                let before = self.queue.iter().rev().find(|place| place.token < token);
-                match before.map(|place| place.client) {
+                let predecessor = self.queue.iter().rev().find(|session| session.token < token);
+                match predecessor.map(|session| session.client) {
                     None => Reply::Granted(token),
-                    Some(before) => {
-                        self.watches.push((client, before));
+                    Some(predecessor) => {
+                        self.watches.push((client, predecessor));
                         Reply::Queued(token)
                     }
                 }
             }
-            standing => standing,
+            status => status,
         }
     }
 
     fn status_reply(&self, client: ClientId) -> Reply {
         match (self.holder_session(), self.session(client)) {
             (Some(holder), _) if holder.client == client => Reply::Granted(holder.token),
-            (_, Some(place)) => Reply::Queued(place.token),
+            (_, Some(session)) => Reply::Queued(session.token),
             (_, None) => Reply::Lost,
         }
     }
 
-    fn renew(&mut self, client: ClientId, asked: Time, context: &mut Context) -> Option<Reply> {
-        let Some(place) = self.queue.iter_mut().find(|place| place.client == client) else {
+    fn renew(&mut self, client: ClientId, sent_at: Time, context: &mut Context) -> Option<Reply> {
+        let Some(session) = self.queue.iter_mut().find(|session| session.client == client) else {
             return Some(Reply::Lost);
         };
-        if place.deadline <= self.clock.reading_at(context.now) {
-            place.late_renewal_sent_at = Some(asked);
+        if session.deadline <= self.clock.reading_at(context.now) {
+            session.late_renewal_sent_at = Some(sent_at);
             return None;
         }
         self.extend_session(client, Duration::ZERO, context);
@@ -326,41 +326,41 @@ impl SessionService {
         }
     }
 
-    /// When a session ends if its client is heard from now.
+    /// Returns the deadline of a session that is renewed now.
     fn new_session_deadline(&self, context: &Context) -> Time {
         self.rules.session_deadline(self.clock.reading_at(context.now), self.lease)
     }
 
-    /// Gives a client's session its full time again, and some more.
-    fn extend_session(&mut self, client: ClientId, more: Duration, context: &mut Context) {
-        let deadline = self.new_session_deadline(context) + more;
-        if let Some(place) = self.queue.iter_mut().find(|place| place.client == client) {
-            place.deadline = deadline;
+    /// Resets a client's session to its full timeout plus `extra`.
+    fn extend_session(&mut self, client: ClientId, extra: Duration, context: &mut Context) {
+        let deadline = self.new_session_deadline(context) + extra;
+        if let Some(session) = self.queue.iter_mut().find(|session| session.client == client) {
+            session.deadline = deadline;
             self.schedule_expiry_check(client, deadline, context);
         }
     }
 
-    /// Has the service look at a session when it notices that its time is over.
+    /// Schedules a check for the time at which the service detects that `deadline` has passed.
     fn schedule_expiry_check(&self, client: ClientId, deadline: Time, context: &mut Context) {
         let at = self.clock.time_of_reading(self.rules.expiry_detected_at(deadline));
         context.schedule_lease_check(ServerId::FIRST, client, at);
     }
 
-    /// Takes a client out of the queue, and tells those that wait for that. Returns false if it was
-    /// not there.
+    /// Removes a client from the queue and notifies its watchers. Returns `false` if the client had
+    /// no session.
     fn remove_session(
         &mut self,
         client: ClientId,
         reason: LockEndReason,
         context: &mut Context,
     ) -> bool {
-        let Some(index) = self.queue.iter().position(|place| place.client == client) else {
+        let Some(index) = self.queue.iter().position(|session| session.client == client) else {
             return false;
         };
-        let held = self.holder_session().is_some_and(|holder| holder.client == client);
+        let was_holder = self.holder_session().is_some_and(|holder| holder.client == client);
         let Session { requested_at, .. } = self.queue.remove(index);
         self.reschedule_lock_delay_check(context);
-        if held {
+        if was_holder {
             context.emit(SERVICE_NODE, EventKind::LockEnded { client, reason });
             if self.rules.holder_watches && reason != LockEndReason::Released {
                 context.send(
@@ -373,11 +373,11 @@ impl SessionService {
         } else {
             context.emit(SERVICE_NODE, EventKind::WaiterRemoved { client, reason });
         }
-        let before = index.checked_sub(1).and_then(|before| self.queue.get(before));
-        if let Some(before) = before
+        let predecessor = index.checked_sub(1).and_then(|previous| self.queue.get(previous));
+        if let Some(predecessor) = predecessor
             .filter(|_| reason != LockEndReason::Released && self.rules.watch_outlives_session)
         {
-            self.watches.push((client, before.client));
+            self.watches.push((client, predecessor.client));
         }
         if !self.rules.token_comes_with_grant {
             self.notify_watchers(client, index, context);
@@ -385,8 +385,8 @@ impl SessionService {
         true
     }
 
-    /// Gives the lock to the first client in the queue. If the client need not ask again, it hears
-    /// of that: the call in which it asked for the lock returns.
+    /// Grants the lock to the head of the queue. If the token comes with the grant, also replies to
+    /// that client's blocked acquire request.
     fn hand_over(&mut self, context: &mut Context) {
         self.grant(context);
         if let Some(first) = self.queue.first()
@@ -401,7 +401,7 @@ impl SessionService {
         }
     }
 
-    /// The first client in the queue holds the lock from now on.
+    /// Makes the head of the queue the holder, and assigns its token if that comes with the grant.
     fn grant(&mut self, context: &mut Context) {
         let gets_token = self.rules.token_comes_with_grant;
         let next = self.next_token;
@@ -416,14 +416,15 @@ impl SessionService {
         context.emit(SERVICE_NODE, granted);
     }
 
-    /// Tells the client behind one that is gone, and those that watched it without a place.
-    fn notify_watchers(&mut self, gone: ClientId, index: usize, context: &mut Context) {
-        let behind = self.queue.get(index).map(|place| place.client);
-        let watching = |&&(_, watched): &&(ClientId, ClientId)| watched == gone;
+    /// Notifies the successor of a removed client, and any of its watchers that have left the
+    /// queue.
+    fn notify_watchers(&mut self, removed: ClientId, index: usize, context: &mut Context) {
+        let successor = self.queue.get(index).map(|session| session.client);
+        let watching = |&&(_, watched): &&(ClientId, ClientId)| watched == removed;
         let others: Vec<ClientId> =
             self.watches.iter().filter(watching).map(|&(watcher, _)| watcher).collect();
-        self.watches.retain(|&(_, watched)| watched != gone);
-        for watcher in behind.into_iter().chain(others) {
+        self.watches.retain(|&(_, watched)| watched != removed);
+        for watcher in successor.into_iter().chain(others) {
             context.send(SERVICE_NODE, Node::Client(watcher), Message::PredecessorGone);
         }
     }

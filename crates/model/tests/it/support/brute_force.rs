@@ -1,5 +1,5 @@
-//! All schedules of faults, tried one by one: each is a list of faults that is run from the
-//! beginning. Nothing is shared, and nothing is skipped.
+//! A brute-force oracle for the search. It enumerates every fault schedule and runs each from the
+//! beginning as a list of faults, without sharing state or pruning.
 
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{
@@ -8,86 +8,90 @@ use locksim_model::{
 };
 use locksim_params::{Params, Resolved, ranges};
 
-/// The size of a schedule: the sum of the lengths of its faults, and when each begins.
-pub type Size = (Duration, Vec<Time>);
+/// The size of a schedule: the total duration of its faults, and their start times.
+pub type ScheduleSize = (Duration, Vec<Time>);
 
-/// The results of all schedules that were tried.
+/// The results of running all enumerated schedules.
 #[derive(Debug, Default)]
-pub struct Tried {
-    /// For each schedule when its last fault begins.
-    begun: Vec<Time>,
-    /// For each kind of harm the size of the smallest schedule that does it, if there is one.
-    best: [Option<Size>; Property::SEARCHABLE.len()],
+pub struct Enumeration {
+    /// The start time of each schedule's last fault.
+    last_starts: Vec<Time>,
+    /// For each property, the size of the smallest schedule that violates it, if any.
+    best: [Option<ScheduleSize>; Property::SEARCHABLE.len()],
 }
 
-impl Tried {
-    /// The size of the smallest schedule that does this harm, if there is one.
-    pub fn best(&self, bad: Property) -> Option<&Size> {
-        self.best[bad as usize].as_ref()
+impl Enumeration {
+    /// Returns the size of the smallest schedule that violates `property`, if any.
+    pub fn best(&self, property: Property) -> Option<&ScheduleSize> {
+        self.best[property as usize].as_ref()
     }
 
-    /// How many schedules there are.
+    /// Returns the number of schedules.
     pub fn schedules(&self) -> u64 {
-        self.begun.len() as u64
+        self.last_starts.len() as u64
     }
 
-    /// How many schedules have all their faults begin by this time.
-    pub fn begun_by(&self, time: Time) -> u64 {
-        self.begun.iter().filter(|at| **at <= time).count() as u64
+    /// Returns the number of schedules whose faults all start by `time`.
+    pub fn started_by(&self, time: Time) -> u64 {
+        self.last_starts.iter().filter(|at| **at <= time).count() as u64
     }
 }
 
-/// The size of the first `added` faults of a run, or `None` if one of them does not begin.
-pub fn size(setup: Setup, added: usize) -> Option<Size> {
-    let mut record = Record::default();
+/// Returns the size of the first `added` faults of a run, or `None` if one of them never starts.
+pub fn schedule_size(setup: Setup, added: usize) -> Option<ScheduleSize> {
+    let mut record = RunRecord::default();
     let mut world = World::new(setup);
     while world.step(&mut record) {}
-    let mut begun: Vec<Time> =
-        record.begun.iter().filter(|(number, _)| *number < added).map(|(_, at)| *at).collect();
-    begun.sort();
+    let mut starts: Vec<Time> = record
+        .fault_starts
+        .iter()
+        .filter(|(fault_index, _)| *fault_index < added)
+        .map(|(_, at)| *at)
+        .collect();
+    starts.sort();
     let faults = setup.faults.iter().take(added);
-    let length = faults.fold(Duration::ZERO, |sum, fault| sum + extent(fault));
-    (begun.len() == added).then_some((length, begun))
+    let duration = faults.fold(Duration::ZERO, |sum, fault| sum + fault_size(fault));
+    (starts.len() == added).then_some((duration, starts))
 }
 
-/// Tries all schedules that add exactly this many faults of these kinds to the base.
-pub fn try_all(base: Resolved, kinds: FaultKinds, faults: usize) -> Tried {
-    let mut all = All { base, kinds, tried: Tried::default() };
-    all.go_on(&[], Time::ZERO, faults);
-    all.tried
+/// Runs every schedule that adds exactly `faults` faults of the given kinds to `base`.
+pub fn enumerate_schedules(base: Resolved, kinds: FaultKinds, faults: usize) -> Enumeration {
+    let mut enumerator = Enumerator { base, kinds, results: Enumeration::default() };
+    enumerator.explore(&[], Time::ZERO, faults);
+    enumerator.results
 }
 
-/// A fault that may still be without an end, in which case it lasts as long as it can.
+/// A fault in a schedule. While it is open, no end has been chosen and it has its maximum duration.
 #[derive(Clone, Copy)]
-struct Added {
+struct AddedFault {
     fault: Fault,
     is_open: bool,
-    /// The fault before an end was chosen for it, and that end.
+    /// The fault's extent before it was closed, and the chosen end time.
     closed: Option<(Extent, Time)>,
 }
 
-struct All {
+struct Enumerator {
     base: Resolved,
     kinds: FaultKinds,
-    tried: Tried,
+    results: Enumeration,
 }
 
-/// What the tests need to know of a run.
+/// The parts of a run that the enumerator needs.
 #[derive(Default)]
-struct Record {
-    /// When something happened.
+struct RunRecord {
+    /// The distinct times of the run's steps.
     times: Vec<Time>,
-    begun: Vec<(usize, Time)>,
+    fault_starts: Vec<(usize, Time)>,
     writes: Vec<(ClientId, Time)>,
     /// When clients sent a write that was not their first.
     retries: Vec<(ClientId, Time)>,
     senders: Vec<ClientId>,
 
-    /// When each client was done or dead.
-    over: Vec<(ClientId, Time)>,
+    /// When each client finished or terminated.
+    terminations: Vec<(ClientId, Time)>,
 }
 
-impl Observer for Record {
+impl Observer for RunRecord {
     fn observe(&mut self, event: Event) {
         if let EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } =
             event.kind
@@ -102,10 +106,12 @@ impl Observer for Record {
             Some(client),
         ) = (event.kind, event.client())
         {
-            self.over.push((client, event.at));
+            self.terminations.push((client, event.at));
         }
         match (event.kind, event.client()) {
-            (EventKind::Releasing, Some(client)) => self.over.retain(|(over, _)| *over != client),
+            (EventKind::Releasing, Some(client)) => {
+                self.terminations.retain(|(id, _)| *id != client)
+            }
             (EventKind::WriteSent { .. }, Some(client)) if self.senders.contains(&client) => {
                 self.retries.push((client, event.at))
             }
@@ -114,22 +120,22 @@ impl Observer for Record {
         }
     }
 
-    fn on_fault_start(&mut self, number: usize, at: Time) {
-        self.begun.push((number, at));
+    fn on_fault_start(&mut self, fault_index: usize, at: Time) {
+        self.fault_starts.push((fault_index, at));
     }
 }
 
-impl All {
-    fn setup(&self, added: &[Added]) -> Setup {
-        let own = self.base.setup().faults;
-        let faults = added.iter().map(|added| added.fault).chain(own.iter().copied());
-        let faults = FaultList::of(faults).expect("there is room");
+impl Enumerator {
+    fn setup(&self, added: &[AddedFault]) -> Setup {
+        let base_faults = self.base.setup().faults;
+        let faults = added.iter().map(|added| added.fault).chain(base_faults.iter().copied());
+        let faults = FaultList::of(faults).expect("fault list should have room");
         let run = Params { faults, ..*self.base.params() }.try_resolve();
-        *run.expect("the schedule is possible").setup()
+        *run.expect("schedule should be valid").setup()
     }
 
-    fn record(&self, added: &[Added]) -> Record {
-        let mut record = Record::default();
+    fn record(&self, added: &[AddedFault]) -> RunRecord {
+        let mut record = RunRecord::default();
         let mut world = World::new(self.setup(added));
         while world.step(&mut record) {
             if record.times.last() != Some(&world.now()) {
@@ -139,46 +145,49 @@ impl All {
         record
     }
 
-    /// Tries every way to continue a schedule in which nothing more begins or ends before `from`.
-    fn go_on(&mut self, added: &[Added], from: Time, left: usize) {
-        if left == 0 && added.iter().all(|added| !added.is_open) {
-            self.judge(added);
+    /// Explores every continuation of a schedule in which no further fault starts or ends before
+    /// `from`.
+    fn explore(&mut self, added: &[AddedFault], from: Time, remaining: usize) {
+        if remaining == 0 && added.iter().all(|added| !added.is_open) {
+            self.evaluate(added);
             return;
         }
         let record = self.record(added);
-        let longest = self.scope().max_duration();
-        // The first fault without an end ends at every later time of the run.
-        for (number, one) in added.iter().enumerate().filter(|(_, one)| one.is_open) {
-            let Some((_, begun)) = record.begun.iter().find(|(index, _)| *index == number) else {
-                // It never begins, so this is a schedule with one fault fewer.
+        let max_duration = self.search_space().max_duration();
+        // Try ending each open fault at every later step of the run.
+        for (fault_index, entry) in added.iter().enumerate().filter(|(_, entry)| entry.is_open) {
+            let Some((_, start)) =
+                record.fault_starts.iter().find(|(index, _)| *index == fault_index)
+            else {
+                // The fault never starts, so this is effectively a schedule with one fewer fault.
                 continue;
             };
-            let begun = match one.fault.target.writer() {
+            let start = match entry.fault.target.writer() {
                 Some(client) => {
                     let arrived =
-                        record.writes.iter().find(|(writer, at)| *writer == client && at > begun);
+                        record.writes.iter().find(|(writer, at)| *writer == client && at > start);
                     match arrived {
-                        Some((_, at)) => *at - longest,
+                        Some((_, at)) => *at - max_duration,
                         None => continue,
                     }
                 }
-                None => *begun,
+                None => *start,
             };
-            let ends = record.times.iter().filter(|at| **at >= from && **at > begun);
-            // It can also outlast the run.
-            let last = Some(begun + longest).filter(|last| *last >= from);
-            for end in ends.copied().filter(|at| *at < begun + longest).chain(last) {
+            let ends = record.times.iter().filter(|at| **at >= from && **at > start);
+            // The fault can also outlast the run.
+            let last = Some(start + max_duration).filter(|last| *last >= from);
+            for end in ends.copied().filter(|at| *at < start + max_duration).chain(last) {
                 let mut added = added.to_vec();
-                added[number] = closed(*one, begun, end);
-                self.go_on(&added, end, left);
+                added[fault_index] = close_fault(*entry, start, end);
+                self.explore(&added, end, remaining);
             }
         }
-        if left == 0 {
+        if remaining == 0 {
             return;
         }
-        for fault in self.faults(longest) {
+        for fault in self.faults(max_duration) {
             let clashes =
-                |added: &Added| added.is_open && added.fault.with_start(fault.start) == fault;
+                |added: &AddedFault| added.is_open && added.fault.with_start(fault.start) == fault;
             if added.iter().any(clashes) {
                 continue;
             }
@@ -193,79 +202,83 @@ impl All {
             let at_write =
                 stopped.or(writer).map(|client| (Start::at_anchor(client, Anchor::Write), from));
             let only_at_write = writer.is_some();
-            // Nothing happens to a client that is done.
-            let is_over = |at: Time| {
-                record.over.iter().any(|&(client, over)| over < at && stopped == Some(client))
+            // Faults cannot affect a client that has terminated.
+            let has_terminated = |at: Time| {
+                record.terminations.iter().any(|&(client, end)| end < at && stopped == Some(client))
             };
             let is_retry = |at| writer.is_some_and(|client| record.retries.contains(&(client, at)));
             let starts = starts
-                .filter(|(_, at)| (!only_at_write || is_retry(*at)) && !is_over(*at))
+                .filter(|(_, at)| (!only_at_write || is_retry(*at)) && !has_terminated(*at))
                 .chain(at_write);
             for (start, at) in starts.collect::<Vec<_>>() {
                 let fault = fault.with_start(start);
                 let is_open = fault.has_variable_duration();
                 let mut added = added.to_vec();
-                added.push(Added { fault, is_open, closed: None });
-                self.go_on(&added, at, left - 1);
+                added.push(AddedFault { fault, is_open, closed: None });
+                self.explore(&added, at, remaining - 1);
             }
         }
     }
 
-    /// Whether all faults begin at steps of the run. A fault that begins with a write can come
-    /// before another one, and remove the step at which the other was to begin.
-    fn begins_at_steps(&self, added: &[Added]) -> bool {
-        added.iter().enumerate().all(|(number, one)| match one.fault.start {
+    /// Returns whether all faults start at steps of the run. A fault anchored to a write can
+    /// precede another fault and remove the step at which that fault was to start.
+    fn starts_at_steps(&self, added: &[AddedFault]) -> bool {
+        added.iter().enumerate().all(|(fault_index, entry)| match entry.fault.start {
             Start::At(at) => {
                 let mut others = added.to_vec();
-                others.remove(number);
+                others.remove(fault_index);
                 self.record(&others).times.contains(&at)
             }
             Start::After { .. } => true,
         })
     }
 
-    /// Whether all faults end at steps of the run. A fault that begins later can remove the step at
-    /// which another one was to end.
-    fn ends_at_steps(&self, added: &[Added]) -> bool {
-        let mut ends = added.iter().filter_map(|one| one.closed).map(|(_, end)| end);
+    /// Returns whether all faults end at steps of the run. A fault that starts later can remove the
+    /// step at which an earlier fault was to end.
+    fn ends_at_steps(&self, added: &[AddedFault]) -> bool {
+        let mut ends = added.iter().filter_map(|entry| entry.closed).map(|(_, end)| end);
         ends.all(|end| {
-            // The steps up to there are the same if nothing ends there, and no end is among them.
-            let lasting = added.iter().map(|one| match one.closed {
-                Some((extent, its_end)) if its_end >= end => {
-                    Added { fault: Fault { extent, ..one.fault }, ..*one }
+            // Reopening the faults that end at or after `end` keeps the earlier steps, and removes
+            // the steps that those ends would add.
+            let reopened = added.iter().map(|entry| match entry.closed {
+                Some((extent, fault_end)) if fault_end >= end => {
+                    AddedFault { fault: Fault { extent, ..entry.fault }, ..*entry }
                 }
-                _ => *one,
+                _ => *entry,
             });
-            self.record(&lasting.collect::<Vec<Added>>()).times.contains(&end)
+            self.record(&reopened.collect::<Vec<AddedFault>>()).times.contains(&end)
         })
     }
 
-    fn judge(&mut self, added: &[Added]) {
-        if added.len() > 1 && !(self.begins_at_steps(added) && self.ends_at_steps(added)) {
+    fn evaluate(&mut self, added: &[AddedFault]) {
+        if added.len() > 1 && !(self.starts_at_steps(added) && self.ends_at_steps(added)) {
             return;
         }
         let setup = self.setup(added);
-        // If a fault does not begin, this is a schedule with one fault fewer.
-        let Some(size) = size(setup, added.len()) else {
+        // If a fault never starts, this is effectively a schedule with one fewer fault.
+        let Some(size) = schedule_size(setup, added.len()) else {
             return;
         };
-        self.tried.begun.push(size.1.last().copied().unwrap_or_default());
+        self.results.last_starts.push(size.1.last().copied().unwrap_or_default());
         let outcome = Outcome::of(setup);
-        for bad in Property::SEARCHABLE.iter().copied().filter(|bad| bad.occurred_in(&outcome)) {
-            let best = &mut self.tried.best[bad as usize];
+        for property in
+            Property::SEARCHABLE.iter().copied().filter(|property| property.occurred_in(&outcome))
+        {
+            let best = &mut self.results.best[property as usize];
             if best.as_ref().is_none_or(|best| size < *best) {
                 *best = Some(size.clone());
             }
         }
     }
 
-    fn scope(&self) -> SearchSpace {
+    fn search_space(&self) -> SearchSpace {
         self.base.search_space(Bounds::default())
     }
 
-    /// All that can begin. It leaves out no clock that can be set, even if the search does.
-    fn faults(&self, longest: Duration) -> Vec<Fault> {
-        let (setup, scope) = (self.base.setup(), self.scope());
+    /// Returns every fault that can be injected. Unlike the search, it includes every clock that
+    /// can be adjusted.
+    fn faults(&self, max_duration: Duration) -> Vec<Fault> {
+        let (setup, space) = (self.base.setup(), self.search_space());
         let by_wall_clock =
             setup.profile().has_lock_values || matches!(setup.service, Service::ShedLock(_));
         let has_clocks = by_wall_clock || setup.slew.is_some();
@@ -280,10 +293,11 @@ impl All {
                     FaultKind::ClockRollback => has_clocks,
                     _ => true,
                 };
-                let trials = kind.rules().search_extents.iter().filter(|_| is_within_bounds);
-                let extents = trials.flat_map(|trial| match trial {
-                    SearchExtent::AnyDuration => vec![Extent::For(longest)],
-                    other => scope.extents(*other),
+                let search_extents =
+                    kind.rules().search_extents.iter().filter(|_| is_within_bounds);
+                let extents = search_extents.flat_map(|search_extent| match search_extent {
+                    SearchExtent::AnyDuration => vec![Extent::For(max_duration)],
+                    other => space.extents(*other),
                 });
                 faults.extend(extents.map(|extent| Fault::new(kind, target, extent)));
             }
@@ -292,16 +306,16 @@ impl All {
     }
 }
 
-fn closed(added: Added, begun: Time, end: Time) -> Added {
-    Added {
-        fault: added.fault.with_amount(end.since(begun)),
+fn close_fault(added: AddedFault, start: Time, end: Time) -> AddedFault {
+    AddedFault {
+        fault: added.fault.with_amount(end.since(start)),
         is_open: false,
         closed: Some((added.fault.extent, end)),
     }
 }
 
-/// How long a fault is, as far as that makes one run smaller than another.
-pub fn extent(fault: &Fault) -> Duration {
+/// Returns a fault's contribution to the size of a schedule.
+pub fn fault_size(fault: &Fault) -> Duration {
     if fault.extent == Extent::Forever {
         *ranges::FAULT.end()
     } else {

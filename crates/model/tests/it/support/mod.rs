@@ -12,22 +12,24 @@ use locksim_test_support::{
     FAST_EXPIRY_SERVICES, at_millis, first_event_time, sample, seconds, small_setups_with,
 };
 
-/// Random runs with every key that are short enough for a search without shortcuts.
+/// Returns random runs that vary the keys of the schema and are short enough for an exhaustive
+/// search.
 pub fn search_bases() -> impl Iterator<Item = Resolved> {
-    // A search leaves out the fault of a scenario, and with it the form of an outage.
-    // `search_agrees.rs` has links of its own for the keys of libraries.
+    // A search drops the scenario's fault, and with it the outage mode. `search_agrees.rs` has its
+    // own queries for the library-specific keys.
     let is_drawn = |key: &Key| !["outage-mode", "max-session", "tries", "once"].contains(&key.name);
     let bases = sample(small_setups_with(is_drawn)).map(|params| {
         let run = params.resolve();
         run.to_custom().edit(|it| it.faults = run.search_base().faults)
     });
-    // A job or a leader goes on working during a fault, so its faults have to be short too.
+    // Jobs and leaders keep working during a fault, so their faults must be short too.
     let is_brief = |run: &Resolved| {
-        // The same goes for services whose takeover takes many steps.
-        let (setup, longest) = (run.setup(), run.search_space(Bounds::default()).max_duration());
+        // The same applies to services whose failover takes many steps.
+        let (setup, max_duration) =
+            (run.setup(), run.search_space(Bounds::default()).max_duration());
         setup.workload.kind() == WorkloadKind::Update
-            && (FAST_EXPIRY_SERVICES.contains(&setup.service.kind()) || longest <= seconds(15))
-            || setup.jitter.is_zero() && longest <= seconds(10)
+            && (FAST_EXPIRY_SERVICES.contains(&setup.service.kind()) || max_duration <= seconds(15))
+            || setup.jitter.is_zero() && max_duration <= seconds(10)
     };
     bases.filter(is_brief).filter(|run| {
         let trace = Trace::of(*run.setup());
@@ -35,12 +37,12 @@ pub fn search_bases() -> impl Iterator<Item = Resolved> {
     })
 }
 
-/// The third client.
-pub fn c() -> ClientId {
-    ClientId::first(3).last().expect("there are three")
+/// Returns the ID of the third client.
+pub fn client_c() -> ClientId {
+    ClientId::first(3).last().expect("there should be three clients")
 }
 
-/// Every service with every policy that it can have.
+/// Returns every supported combination of service and storage policy.
 pub fn services_and_policies() -> impl Iterator<Item = Params> {
     let all = ServiceKind::ALL.iter().flat_map(|&service| {
         StorageCheckKind::ALL.iter().map(move |&storage| Params {
@@ -52,21 +54,21 @@ pub fn services_and_policies() -> impl Iterator<Item = Params> {
     all.filter(|params| params.supports_policy(params.storage))
 }
 
-/// When an event of this kind first happens to a client.
-pub fn when(trace: &Trace, me: ClientId, kind: EventKind) -> Time {
+/// Returns the time of a client's first event of the given kind.
+pub fn event_time(trace: &Trace, me: ClientId, kind: EventKind) -> Time {
     first_event_time(trace, |event| event.client() == Some(me) && event.kind == kind)
 }
 
 /// Returns when the service first grants the lock to a client.
-pub fn granted(trace: &Trace, me: ClientId) -> Time {
+pub fn grant_time(trace: &Trace, me: ClientId) -> Time {
     first_event_time(
         trace,
         |event| matches!(event.kind, EventKind::Granted { client, .. } if client == me),
     )
 }
 
-/// When the first write of a client came to the storage.
-pub fn arrived(trace: &Trace, me: ClientId) -> Time {
+/// Returns when a client's first write arrives at storage.
+pub fn write_arrival_time(trace: &Trace, me: ClientId) -> Time {
     first_event_time(trace, |event| match event.kind {
         EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } => {
             write.client == me

@@ -1,7 +1,7 @@
-//! The leader election of client-go, which controller-runtime uses too.
+//! Leader election in client-go, which controller-runtime also uses.
 //!
-//! It defines the protocol, so `crates/model/src/service/kubernetes.rs` has its timing. Its rules are those of
-//! `NewLeaderElector`.
+//! This library defines the protocol, so its timing is in `crates/model/src/service/kubernetes.rs`.
+//! The validation rules come from `NewLeaderElector`.
 
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
@@ -13,7 +13,7 @@ use super::{
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
 use crate::{Params, ShutdownMode};
 
-/// The fields of `LeaderElectionConfig`. `None` stands for `auto` in a URL.
+/// The fields of `LeaderElectionConfig`. `None` corresponds to `auto` in a URL.
 struct Settings {
     lease_duration: Duration,
     renew_deadline: Option<Duration>,
@@ -50,9 +50,9 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "controller-runtime has the same settings. The leader renews after \
-    each RetryPeriod, and stops if that fails for RenewDeadline. With ReleaseOnCancel it first \
-    tries to release, and leads on meanwhile.";
+const BEHAVIOR: &str = "controller-runtime has the same settings. The leader renews every \
+    RetryPeriod and steps down if renewals fail for RenewDeadline. With ReleaseOnCancel, it first \
+    tries to release the Lease and keeps leading in the meantime.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ClientGo,
@@ -62,7 +62,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/kubernetes/client-go/tree/master/tools/leaderelection",
     behavior: BEHAVIOR,
     service: ServiceKind::Kubernetes,
-    // The timing is that of the core Kubernetes components.
+    // These are the timing defaults of the core Kubernetes components.
     defaults: &[
         (&WORKLOAD, "leader"),
         (&LEASE, "15"),
@@ -104,18 +104,18 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     notes: &[
         Note {
             topic: NoteTopic::Change(&STORAGE),
-            text: "An Update of a Kubernetes object does that already, by its resourceVersion. If you \
-                write nothing else, say that your storage checks a version.",
+            text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
+                you write nothing else, set “Storage checks” to “a version”.",
         },
         Note {
             topic: NoteTopic::Change(&LEASE),
-            text: "In controller-runtime, these are options of the manager, with the same \
-                names. Give all replicas the same values.",
+            text: "In controller-runtime, these are manager options with the same names. Use the \
+                same values on all replicas.",
         },
         Note {
             topic: NoteTopic::Outage,
-            text: "A request that hangs uses up half of RenewDeadline. So the deadline has \
-                to be twice the outage. With ReleaseOnCancel, the lease needs half a deadline more.",
+            text: "A hung request consumes half of RenewDeadline, so the deadline must be twice \
+                as long as the outage. With ReleaseOnCancel, add half a deadline to the lease.",
         },
     ],
 };

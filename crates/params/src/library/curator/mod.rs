@@ -1,9 +1,10 @@
-//! `InterProcessMutex` and `LeaderLatch` of Apache Curator.
+//! Apache Curator's `InterProcessMutex` and `LeaderLatch`.
 //!
-//! ZooKeeper's client sleeps for a second before it tries the same server again (`StaticHostProvider`).
-//! A latch stops leading when the connection is suspended, and keeps its znode (`LeaderLatch`,
-//! `handleStateChange`). The state LOST comes a whole session after SUSPENDED
-//! (`ConnectionStateManager`), so work that waits for it overlaps with the next holder's.
+//! The ZooKeeper client sleeps for a second before it retries the same server
+//! (`StaticHostProvider`). A latch gives up leadership when the connection is suspended, but keeps
+//! its znode (`LeaderLatch`, `handleStateChange`). The LOST state follows SUSPENDED by a full
+//! session timeout (`ConnectionStateManager`), so work that continues until LOST overlaps with the
+//! next holder's.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup,
@@ -52,10 +53,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "The server cuts the session to maxSessionTimeout, by default to 20 \
-    ticks. isAcquiredInThisProcess() stays true after the session has expired, so listen for the \
-    state LOST. A LeaderLatch stops as soon as its connection drops, and leads again if its \
-    session is still there.";
+const BEHAVIOR: &str = "The server caps the session timeout at maxSessionTimeout, which defaults \
+    to 20 ticks. isAcquiredInThisProcess() still returns true after the session has expired, so \
+    listen for the LOST state. A LeaderLatch steps down as soon as its connection drops, and \
+    regains leadership if its session survives.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Curator,
@@ -97,8 +98,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     outage_remedy: None,
     notes: &[Note {
         topic: NoteTopic::Change(&MAX_SESSION),
-        text: "Set maxSessionTimeout in zoo.cfg on every server, and restart them. \
-                Otherwise they cut the session short.",
+        text: "Set maxSessionTimeout in zoo.cfg on every server and restart the servers. \
+            Otherwise they cap the session timeout.",
     }],
 };
 

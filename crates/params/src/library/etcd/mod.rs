@@ -1,8 +1,8 @@
-//! The mutex and the election of etcd's Go client.
+//! The mutex and the election in etcd's Go client.
 //!
-//! A renewal is due a third of the TTL after the last answer, and is sent at the next tick of 500 ms
-//! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not look for its own key after
-//! its wait (`concurrency/election.go`), so the program does that.
+//! A renewal is due a third of the TTL after the last reply, and is sent at the next 500 ms tick
+//! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not check that its own key
+//! still exists after waiting (`concurrency/election.go`), so the example client does.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup,
@@ -38,10 +38,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "A session renews its lease after each third, up to 0.5 s late. \
-    Session.Done() can come a second after the next client has the lock. Mutex.Lock checks its own \
-    key after a wait. Election.Campaign does not. By default, gRPC waits ever longer before it connects again. \
-    The model, like our code, limits that wait.";
+const BEHAVIOR: &str = "A session renews its lease every third of the TTL, up to 0.5 s late. \
+    Session.Done() can fire a second after the next client has acquired the lock. Mutex.Lock \
+    rechecks its own key after waiting, but Election.Campaign does not. By default, gRPC’s \
+    reconnect backoff keeps growing; the model and our example code cap it.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Etcd,

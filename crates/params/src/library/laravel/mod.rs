@@ -1,7 +1,9 @@
-//! The scheduler of Laravel, with Redis as its cache. It is not run, so all of this is from its source.
+//! Laravel's task scheduler, with Redis as the cache. The harness does not run it, so this spec is
+//! based only on its source code.
 //!
-//! `withoutOverlapping` releases without looking at the owner (`CacheEventMutex::forget`). `onOneServer`
-//! takes a second lock for each due minute, and keeps it for an hour (`CacheSchedulingMutex`).
+//! `withoutOverlapping` releases the lock without checking the owner (`CacheEventMutex::forget`).
+//! `onOneServer` acquires a second lock for each scheduled minute and holds it for an hour
+//! (`CacheSchedulingMutex`).
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup};
 
@@ -31,9 +33,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "withoutOverlapping() skips a task while its lock exists, and nothing \
-    renews it. A task that ends frees the lock, whoever has it. schedule:clear-cache frees it too. \
-    onOneServer() lets only one server start the task in each due minute.";
+const BEHAVIOR: &str = "withoutOverlapping() skips a task while its lock exists, and the lock is \
+    never renewed. A finishing task releases the lock regardless of who holds it, as does \
+    schedule:clear-cache. onOneServer() lets only one server start the task in each scheduled \
+    minute.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Laravel,
@@ -70,16 +73,16 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Note::LOCK_LOSS_UNREPORTED,
         Note {
             topic: NoteTopic::Skew,
-            text: "onOneServer() forgets a due minute after an hour. The model leaves that out.",
+            text: "The onOneServer() lock expires after an hour, which is not modeled.",
         },
-        Note { topic: NoteTopic::Change(&ONCE), text: "All servers need the same cache." },
+        Note { topic: NoteTopic::Change(&ONCE), text: "All servers must share one cache." },
         Note {
             topic: NoteTopic::Change(&LEASE),
             text: "The argument of withoutOverlapping() is in minutes.",
         },
         Note {
             topic: NoteTopic::ManualUnlock,
-            text: "Run php artisan schedule:clear-cache. It frees the locks of all tasks.",
+            text: "Run php artisan schedule:clear-cache, which releases every task’s lock.",
         },
     ],
 };

@@ -1,7 +1,8 @@
-//! The package `redlock` for Node.js.
+//! The `redlock` package for Node.js.
 //!
-//! `using` extends a lock `automaticExtensionThreshold` before its end. It counts the lock from its
-//! first try (`src/index.ts`), so the program makes each try a call of its own.
+//! `using` extends a lock `automaticExtensionThreshold` before it expires. It measures the lease
+//! from its first attempt (`src/index.ts`), so the example client makes a separate call for each
+//! attempt.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
@@ -18,7 +19,7 @@ use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
 /// The options of `Redlock`, and how the application acquires the lock.
 struct Settings {
     duration: Duration,
-    /// The number of attempts after the first. `None` is unlimited.
+    /// The number of attempts after the first. `None` means unlimited.
     retry_count: Option<u32>,
     retry_delay: Duration,
     /// The remaining lease at which `using()` renews the lock. It has no URL key.
@@ -65,10 +66,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "A waiter throws after retryCount retries, by default after about 2 s. \
-    acquire() does not renew the lock. using() does, but only 0.5 s before its end. It counts the \
-    duration from its first try, and so aborts after a long wait. Our code and the model retry \
-    outside of using().";
+const BEHAVIOR: &str = "A waiter throws after retryCount retries, which takes about 2 s by \
+    default. acquire() does not renew the lock. using() does, but only 0.5 s before it expires. \
+    using() also measures the duration from its first attempt, so it aborts after a long wait. Our \
+    example code and the model retry outside using().";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::NodeRedlock,
@@ -108,7 +109,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     remedies: &[
         Remedy {
-            name: "Use using()",
+            name: "Switch to using()",
             problem_query: "lease=3&work=4&tries=100&scenario=normal",
             change: &[(&RENEW, "on")],
         },

@@ -1,11 +1,11 @@
-//! Patroni, whose leader key in etcd says which PostgreSQL is the primary.
+//! Patroni, which uses a leader key in etcd to determine which PostgreSQL instance is the primary.
 //!
-//! It renews once in each loop, and demotes when etcd fails for `retry_timeout` (`ha.py`,
-//! `_handle_dcs_error`). It sleeps for up to 1.8 s between two tries, and makes none with less than
-//! 1 s left (`dcs/etcd.py`, `api_execute`). In real runs it also demotes after a freeze that began
-//! in a renewal and outlasted that time. Before a replica takes the key, it waits up to 2 s for the
-//! old primary's API (`ha.py`, `fetch_node_status`). Its rules are those of `config.py`,
-//! `_validate_and_adjust_timeouts`.
+//! Patroni renews once per loop and demotes the primary if etcd fails for `retry_timeout` (`ha.py`,
+//! `_handle_dcs_error`). It sleeps for up to 1.8 s between attempts, and does not start one with
+//! less than 1 s left (`dcs/etcd.py`, `api_execute`). In real runs it also demotes after a pause
+//! that starts during a renewal and outlasts that timeout. Before a replica acquires the key, it
+//! waits up to 2 s for the old primary's API (`ha.py`, `fetch_node_status`). The validation rules
+//! come from `_validate_and_adjust_timeouts` in `config.py`.
 
 use locksim_model::{AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup};
 
@@ -17,7 +17,7 @@ use super::{
 use crate::Params;
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
 
-/// The timeouts in Patroni's dynamic configuration. `None` stands for `auto` in a URL.
+/// The timeouts in Patroni's dynamic configuration. `None` corresponds to `auto` in a URL.
 struct Settings {
     ttl: Duration,
     loop_wait: Option<Duration>,
@@ -57,11 +57,11 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "The primary renews after each loop_wait, and demotes if that fails \
-    for retry_timeout, or up to 3 s less. \
-    Patroni adjusts settings that break its rules, with a warning. If only \
-    Patroni dies or freezes, its PostgreSQL takes writes beside the new primary. Set watchdog.mode \
-    to required against that. The model leaves out failsafe_mode.";
+const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if renewals fail \
+    for retry_timeout, or up to 3 s sooner. Patroni adjusts settings that violate its rules and \
+    logs a warning. If only the Patroni process crashes or pauses, its PostgreSQL keeps accepting \
+    writes alongside the new primary. To prevent that, set watchdog.mode to required. \
+    failsafe_mode is not modeled.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Patroni,
@@ -102,40 +102,39 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     }],
     outage_remedy: Some(ManualRemedy {
         action: "Turn on failsafe_mode.",
-        explanation: "The primary then stays through an outage of any length, as long as it \
-            reaches every member. If that is enough for you, keep your settings. The next change \
-            also covers a member that is down.",
+        explanation: "The primary then survives an outage of any duration, as long as it can \
+            reach every member. If that is enough for you, keep your settings. The next change \
+            also covers the case where a member is down.",
     }),
     notes: &[
         Note {
             topic: NoteTopic::Change(&STORAGE),
-            text: "That is for data outside of this PostgreSQL. If there is none, choose “only work” \
-                for what it guards: only Patroni’s watchdog protects the database itself.",
+            text: "This applies to data outside this PostgreSQL cluster. If there is none, set \
+                “It protects” to “against duplicate work”, because only Patroni’s watchdog \
+                protects the database itself.",
         },
         Note {
             topic: NoteTopic::Change(&LEASE),
-            text: "In a running cluster, set them with patronictl edit-config. The file \
-                counts only when the cluster is created.",
+            text: "In a running cluster, set these with patronictl edit-config. The values in the \
+                file apply only when the cluster is created.",
         },
-        Note { topic: NoteTopic::Outage, text: "The model leaves out failsafe_mode." },
-        Note {
-            topic: NoteTopic::FailoverField,
-            text: "your limit, less the time to promote and reroute",
-        },
+        Note { topic: NoteTopic::Outage, text: "failsafe_mode is not modeled." },
+        Note { topic: NoteTopic::FailoverField, text: "your limit, minus promotion and rerouting" },
         Note {
             topic: NoteTopic::Failover,
-            text: "This ends when a replica has the leader key. Its promotion and the rerouting of \
-                clients come on top. Take their time off the wait that you enter.",
+            text: "This is the time until a replica holds the leader key. Promotion and client \
+                rerouting take additional time, so subtract them from the limit that you enter.",
         },
         Note {
             topic: NoteTopic::ResidualRisk,
-            text: "If only PostgreSQL crashes, Patroni first tries to restart it, for \
-                primary_start_timeout. That is 300 s by default. Lower it to fit your wait.",
+            text: "If only PostgreSQL crashes, Patroni first tries to restart it for \
+                primary_start_timeout (300 s by default). Lower that to fit your failover time.",
         },
         Note {
             topic: NoteTopic::ResidualRisk,
-            text: "If only Patroni dies or freezes, its PostgreSQL takes writes beside the \
-                new primary, until somebody stops it. Set watchdog.mode to required.",
+            text: "If only the Patroni process crashes or pauses, its PostgreSQL keeps accepting \
+                writes alongside the new primary until someone stops it. Set watchdog.mode to \
+                required.",
         },
     ],
 };

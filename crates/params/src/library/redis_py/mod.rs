@@ -1,7 +1,7 @@
-//! The `Lock` of redis-py.
+//! redis-py's `Lock`.
 //!
-//! It asks again after exactly `sleep` (`lock.py`, `acquire`). The program renews from a thread of its
-//! own.
+//! A waiter retries after exactly `sleep` (`lock.py`, `acquire`). The example client renews from a
+//! separate thread.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
@@ -42,10 +42,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "Without a timeout, the lock never expires. Only your own calls of \
-    reacquire() renew it. From another thread, they need thread_local=False. A scheduled job needs \
-    blocking=False, or the second instance waits and does the job too. A waiter raises while Redis \
-    is away. In the model, it is called again.";
+const BEHAVIOR: &str = "Without a timeout, the lock never expires. It is renewed only when you \
+    call reacquire(), which requires thread_local=False if you call it from another thread. A \
+    scheduled job needs blocking=False, or the second instance waits and then runs the job too. A \
+    waiter raises an exception while Redis is unavailable; the model assumes that you retry.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::RedisPy,

@@ -1,8 +1,9 @@
-//! The `RLock` of Redisson.
+//! Redisson's `RLock`.
 //!
-//! Its watchdog runs on a timer with ticks of 100 ms. A command that fails is repeated four times, up to
-//! 2 s apart (`BaseConfig`). Then the watchdog waits for another third. The model counts only on that.
-//! After a freeze, a renewal can time out and be repeated up to a second later, as a real run shows.
+//! The watchdog runs on a timer with 100 ms ticks. A failed command is retried four times, up to 2
+//! s apart (`BaseConfig`), after which the watchdog waits another third of the lease. The model
+//! relies only on that next renewal, not on the retries. A real run shows that after a process
+//! pause, a renewal can time out and be retried up to a second later.
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup};
 
@@ -40,10 +41,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "Without a lease time, a watchdog renews the lock after each third, \
-    even if your thread hangs. Only unlock() tells you that the lock was lost. With Sentinel or a \
-    replica in its configuration, lock() waits for that replica, unless it is disconnected. The \
-    model has a client with a single address, which never waits.";
+const BEHAVIOR: &str = "Without a lease time, a watchdog renews the lock every third of \
+    lockWatchdogTimeout, even if your thread hangs. Only unlock() tells you that the lock was \
+    lost. If Sentinel or a replica is configured, lock() waits for the replica unless it is \
+    disconnected. The model simulates a client with a single address, which never waits.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Redisson,
@@ -78,7 +79,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     ],
     remedies: &[
         Remedy {
-            name: "Leave out the lease time",
+            name: "Omit the lease time",
             problem_query: "renew=off&lease=3&work=5&scenario=normal",
             change: &[(&RENEW, "on")],
         },
@@ -93,12 +94,12 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Note::LOCK_LOSS_UNREPORTED,
         Note {
             topic: NoteTopic::Change(&RENEW),
-            text: "Any lease time would turn that watchdog off.",
+            text: "Passing any lease time disables the watchdog.",
         },
         Note {
             topic: NoteTopic::Outage,
-            text: "Redisson repeats a failed renewal a few times, so it often survives \
-                more. The model does not count on that.",
+            text: "Redisson retries a failed renewal a few times, so it often survives longer \
+                outages. The model does not rely on those retries.",
         },
     ],
 };

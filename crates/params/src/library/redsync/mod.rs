@@ -1,8 +1,8 @@
-//! redsync, the Redlock of Go.
+//! redsync, a Redlock implementation for Go.
 //!
-//! It makes 32 tries, 50 to 250 ms apart (`redsync.go`, `NewMutex`). The program renews from a goroutine
-//! of its own, and repeats a failure after 0.5 s. After many failures, go-redis dials only once a
-//! second (`internal/pool`, `tryDial`).
+//! A waiter makes 32 attempts, 50 to 250 ms apart (`redsync.go`, `NewMutex`). The example client
+//! renews from a separate goroutine and retries a failed renewal after 0.5 s. After many failures,
+//! go-redis dials only once per second (`internal/pool`, `tryDial`).
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup,
@@ -19,7 +19,7 @@ use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
 /// The options of `NewMutex`, and the number of Redis servers.
 struct Settings {
     expiry: Duration,
-    /// `None` is unlimited.
+    /// `None` means unlimited.
     tries: Option<u32>,
     /// The mean of the random delay between two attempts.
     retry_delay: Duration,
@@ -54,8 +54,8 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "A waiter returns an error after its tries, by default after about 5 \
-    s. Only your own calls of Extend() renew the lock.";
+const BEHAVIOR: &str = "A waiter returns an error when it runs out of attempts, after about 5 s \
+    by default. The lock is renewed only when you call Extend().";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Redsync,

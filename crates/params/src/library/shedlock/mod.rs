@@ -1,7 +1,8 @@
-//! ShedLock for Spring, with a row in PostgreSQL.
+//! ShedLock for Spring, with the lock stored as a row in PostgreSQL.
 //!
-//! It defines the protocol, so `crates/model/src/service/shedlock.rs` has its timing. An exception ends the task that
-//! renews (`KeepAliveLockProvider`). Its rules are those of that class and of `LockConfiguration`.
+//! This library defines the protocol, so its timing is in `crates/model/src/service/shedlock.rs`.
+//! An exception terminates the renewal task (`KeepAliveLockProvider`). The validation rules come
+//! from that class and from `LockConfiguration`.
 
 use locksim_model::{
     ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Workload,
@@ -61,10 +62,10 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "Each instance tries once when its timer fires. Only \
-    KeepAliveLockProvider renews the lock, and it stops for good after one failure. Set \
-    usingDbTime(), or a fast clock can end the lock early. The model assumes that a statement \
-    fails within a second if the database is away.";
+const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires. Only \
+    KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
+    usingDbTime(), or a fast clock can expire the lock early. The model assumes that a statement \
+    fails within a second if the database is unavailable.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ShedLock,

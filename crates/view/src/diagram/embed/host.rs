@@ -1,35 +1,35 @@
-//! The kinds of page that there are snippets for.
+//! The platforms for which embed snippets are available.
 
 use locksim_params::keyword_enum;
 
 keyword_enum! {
-    /// A kind of page. Its word is the name that authors know it by.
+    /// A platform that can host a figure. Its keyword is the name that authors know it by.
     Host {
-        /// Any page that may load a script.
+        /// Any page that is allowed to load a script.
         Html = "plain HTML",
         /// Markdown, MDX or a component.
         Astro = "Astro",
-        /// MDX, in which a style is an object.
+        /// MDX, where `style` must be an object.
         Docusaurus = "Docusaurus",
-        /// It drops HTML from Markdown, so it needs a shortcode.
+        /// Hugo strips HTML from Markdown, so it needs a shortcode.
         Hugo = "Hugo",
         /// Markdown with Liquid.
         Jekyll = "Jekyll",
-        /// A cell of a notebook.
+        /// A notebook cell.
         Jupyter = "Jupyter",
-        /// A book in Markdown.
+        /// A Markdown book.
         MdBook = "mdBook",
-        /// A site in Markdown.
+        /// A Markdown site.
         MkDocs = "MkDocs Material",
-        /// It removes scripts, so it gets an iframe.
+        /// Moodle strips scripts, so it needs an iframe.
         Moodle = "Moodle",
-        /// JSX, in which an element needs a type.
+        /// JSX, where a custom element needs a type declaration.
         Next = "Next.js with TypeScript",
         /// A slide.
         Reveal = "reveal.js",
-        /// Vue refuses script tags and unknown elements, unless they are a `component`.
+        /// Vue rejects script tags and unknown elements unless they are written as `<component>`.
         VitePress = "VitePress",
-        /// Any page that may not load a script.
+        /// Any page that is not allowed to load a script.
         Iframe = "an iframe",
         /// Markdown without HTML.
         Readme = "a README",
@@ -37,7 +37,7 @@ keyword_enum! {
 }
 
 impl Host {
-    /// The snippet, with placeholders such as `@title@`.
+    /// Returns the snippet template, with placeholders such as `@title@`.
     pub(super) fn template(self) -> &'static str {
         match self {
             Host::Html | Host::Astro | Host::Jekyll | Host::MdBook | Host::MkDocs => {
@@ -54,34 +54,34 @@ impl Host {
         }
     }
 
-    /// Where the snippet goes.
+    /// Returns instructions for using the snippet.
     pub fn hint(self) -> &'static str {
         match self {
-            Host::Html => "Paste it into your page. The figure is as light or dark as the page.",
+            Host::Html => {
+                "Paste it into your page. The figure follows the page’s light or dark theme."
+            }
             Host::Astro
             | Host::Docusaurus
             | Host::Jekyll
             | Host::MdBook
             | Host::MkDocs
-            | Host::VitePress => {
-                "Paste it into your Markdown, with an empty line before and after."
-            }
+            | Host::VitePress => "Paste it into your Markdown, with a blank line before and after.",
             Host::Hugo => "Paste it into your Markdown. Add the file below to your site once.",
             Host::Jupyter => "Paste it into a code cell, and run the cell.",
             Host::Next => {
                 "Paste it into your JSX (React 19). Add the file below to your site once."
             }
             Host::Reveal => {
-                "Paste it between your slides. It also works in Marp, if you start that with --html."
+                "Paste it between your slides. It also works in Marp with the --html flag."
             }
             Host::Moodle => {
-                "Paste it into the editor’s source view. Or save the figure as one HTML file, and upload that."
+                "Paste it into the editor’s source view, or save the figure as a single HTML file and upload it."
             }
             Host::Iframe => {
-                "It needs no script in your page. It cannot see your page’s colours, so it follows the reader’s system."
+                "An iframe needs no script on your page. It can’t detect your page’s theme, so it uses the system theme."
             }
             Host::Readme => {
-                "Save the story as a GIF, and put it beside your README. A question gets only a link."
+                "Save the animation as a GIF next to your README. With a quiz, the snippet is only a link."
             }
         }
     }

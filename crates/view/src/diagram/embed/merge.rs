@@ -1,28 +1,28 @@
-//! Combines the changes of a figure's author with those of its reader.
+//! Merges an author's changes to a figure's query with the user's changes.
 
 use std::borrow::Cow;
 
 use locksim_params::Query;
 use locksim_params::alias::Scope;
 
-/// The query of a figure after its author's query has changed from `before` to `after`. The reader's
-/// changes in `shown` stay, except for keys that the author has changed.
+/// Returns a figure's query after the author changes it from `before` to `after`. The user's
+/// changes in `shown` are kept, except for keys that the author also changed.
 pub fn merge_queries(before: &str, after: &str, shown: &Query) -> String {
-    // An answer to one exercise does not fit another.
+    // An answer to one exercise does not apply to another.
     if value(before, "exercise") != value(after, "exercise") {
         return after.into();
     }
-    let (first, shown) = (Query::parse(before).0.print(), shown.print());
-    let is_readers = |key: &str| {
-        value(before, key) == value(after, key) && value(&first, key) != value(&shown, key)
+    let (initial, shown) = (Query::parse(before).0.print(), shown.print());
+    let is_user_change = |key: &str| {
+        value(before, key) == value(after, key) && value(&initial, key) != value(&shown, key)
     };
     form_urlencoded::Serializer::new(String::new())
-        .extend_pairs(pairs(after).filter(|(key, _)| !is_readers(key)))
-        .extend_pairs(pairs(&shown).filter(|(key, _)| is_readers(key)))
+        .extend_pairs(pairs(after).filter(|(key, _)| !is_user_change(key)))
+        .extend_pairs(pairs(&shown).filter(|(key, _)| is_user_change(key)))
         .finish()
 }
 
-/// Returns the pairs of a query string, with every key in its current spelling.
+/// Returns the key-value pairs of a query string, with aliases replaced by canonical keys.
 fn pairs(query: &str) -> impl Iterator<Item = (String, Cow<'_, str>)> {
     form_urlencoded::parse(query.as_bytes())
         .map(|(key, value)| (Scope::Key.canonical(&key).to_owned(), value))
@@ -41,7 +41,7 @@ mod tests {
     }
 
     #[test]
-    fn the_readers_changes_stay_unless_the_author_changes_the_same_key() {
+    fn keeps_user_changes_unless_author_changes_same_key() {
         assert_eq!(merge("", "storage=fencing", "pause=3"), "storage=fencing&pause=3");
         assert_eq!(merge("pause=3", "pause=3&lease=2", ""), "lease=2");
         assert_eq!(merge("pause=3", "pause=4", "pause=9"), "pause=4");
@@ -55,7 +55,7 @@ mod tests {
     }
 
     #[test]
-    fn a_value_that_was_not_possible_is_read_again() {
+    fn keeps_previously_invalid_author_value() {
         assert_eq!(
             merge("service=redis&storage=fencing", "storage=fencing", "service=redis"),
             "storage=fencing"

@@ -1,6 +1,6 @@
-//! Snippets that show a run on another page.
+//! Snippets that embed a run in another page.
 //!
-//! Everything here is a function of a query, of the choices, and of the site's address.
+//! Every snippet depends only on the query, the embed options and the site URL.
 
 mod escape;
 mod host;

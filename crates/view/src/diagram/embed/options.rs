@@ -1,4 +1,4 @@
-//! The options for embedding a run.
+//! Options for embedding a run.
 
 use locksim_params::{
     Controls, EXTRA_CONTROLS, Query, Quiz, QuizSubject, Resolved, ResolvedQuery, ThemeChoice,
@@ -8,42 +8,42 @@ use locksim_params::{
 use super::host::Host;
 use crate::text::{scenario_clause, service_name};
 
-/// The keys that the sentence above the picture has controls for.
+/// The keys that have controls in the summary sentence above the diagram.
 const SENTENCE_KEYS: [&str; 6] =
     ["service", "scenario", "storage", "fence-reads", "lease", "pause"];
 
-/// What an embedder has chosen.
+/// The options that an author chooses when embedding a figure.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct EmbedOptions {
-    /// For which kind of page.
+    /// The target platform.
     pub host: Host,
-    /// The npm package that the script comes from. Without one, it comes from the site.
+    /// The npm package to load the script from, or `None` to load it from the site.
     pub package: Option<&'static str>,
-    /// The colours.
+    /// The color theme.
     pub theme: ThemeChoice,
-    /// What readers can change.
+    /// The settings that users can change.
     pub editable: EditScope,
-    /// What readers are asked before the run goes on.
+    /// The quiz to show before the run continues, if any.
     pub question: Option<QuizSubject>,
-    /// The title of the figure. If it is empty, the figure is named after its run.
+    /// The figure title. If it is empty, the title is derived from the run.
     pub title: String,
 }
 
-/// What readers of a figure can change.
+/// The settings that users can change in a figure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum EditScope {
-    /// Readers can change nothing.
+    /// No settings.
     Nothing,
-    /// How long the lease and the fault last.
+    /// The lease and fault durations.
     Numbers,
-    /// Every word of the sentence above the picture.
+    /// Every setting in the summary sentence above the diagram.
     Sentence,
-    /// All that readers of the simulator's own page can.
+    /// Everything that can be changed on the simulator's own page.
     Everything,
 }
 
 impl EditScope {
-    /// Each with the words for it.
+    /// Every scope with its label.
     pub const ALL: [(EditScope, &str); 4] = [
         (EditScope::Numbers, "the numbers"),
         (EditScope::Sentence, "the whole sentence"),
@@ -51,7 +51,7 @@ impl EditScope {
         (EditScope::Nothing, "nothing"),
     ];
 
-    /// The controls that a link lists for it.
+    /// Returns the `controls` query value for this scope.
     fn controls(self) -> Controls {
         let names: Vec<&str> = match self {
             EditScope::Nothing => Vec::new(),
@@ -65,7 +65,7 @@ impl EditScope {
 }
 
 impl EmbedOptions {
-    /// The default choices for a kind of page.
+    /// Returns the default options for a platform.
     pub fn new(host: Host) -> EmbedOptions {
         let theme = ThemeChoice::Auto;
         EmbedOptions {
@@ -78,7 +78,7 @@ impl EmbedOptions {
         }
     }
 
-    /// The query of the figure that shows a run in this way.
+    /// Returns the query for a figure that shows `run` with these options.
     pub fn query(&self, run: &Query) -> ResolvedQuery {
         let quiz = self.question.map(|subject| Quiz { subject, at: None });
         let (theme, controls) = (self.theme, self.editable.controls());
@@ -86,11 +86,11 @@ impl EmbedOptions {
         Query { view, ..*run }.resolve()
     }
 
-    /// What the figure of a run is called.
+    /// Returns the custom title, or else a title derived from the run.
     pub fn figure_title(&self, run: &Resolved) -> String {
-        let given = self.title.split_whitespace().collect::<Vec<&str>>().join(" ");
+        let custom = self.title.split_whitespace().collect::<Vec<&str>>().join(" ");
         let params = run.params();
-        match given.is_empty() {
+        match custom.is_empty() {
             true => {
                 format!(
                     "{}: {}",
@@ -98,7 +98,7 @@ impl EmbedOptions {
                     scenario_clause(params.scenario, run)
                 )
             }
-            false => given,
+            false => custom,
         }
     }
 }
@@ -107,40 +107,40 @@ impl EmbedOptions {
 mod tests {
     use super::*;
 
-    fn run(link: &str) -> ResolvedQuery {
-        Query::parse(link).0
+    fn run(query: &str) -> ResolvedQuery {
+        Query::parse(query).0
     }
 
     #[test]
-    fn a_run_is_shown_as_it_is_unless_something_is_chosen() {
-        for link in ["", "service=redlock&t=3", "compare=storage:fencing"] {
-            assert_eq!(EmbedOptions::new(Host::Iframe).query(&run(link)), run(link), "{link}");
+    fn default_options_leave_query_unchanged() {
+        for query in ["", "service=redlock&t=3", "compare=storage:fencing"] {
+            assert_eq!(EmbedOptions::new(Host::Iframe).query(&run(query)), run(query), "{query}");
         }
     }
 
     #[test]
-    fn readers_can_change_what_the_author_lets_them() {
-        let of = |editable| {
-            let usual = EmbedOptions::new(Host::Iframe);
-            EmbedOptions { editable, ..usual }.query(&run("")).print()
+    fn edit_scope_determines_controls() {
+        let query_for = |editable| {
+            let defaults = EmbedOptions::new(Host::Iframe);
+            EmbedOptions { editable, ..defaults }.query(&run("")).print()
         };
-        assert_eq!(of(EditScope::Nothing), "controls=none");
-        assert_eq!(of(EditScope::Numbers), "");
+        assert_eq!(query_for(EditScope::Nothing), "controls=none");
+        assert_eq!(query_for(EditScope::Numbers), "");
         assert_eq!(
-            of(EditScope::Sentence),
+            query_for(EditScope::Sentence),
             "controls=service,scenario,storage,fence-reads,lease,pause"
         );
-        assert!(of(EditScope::Everything).ends_with("pause,steps,tools"));
+        assert!(query_for(EditScope::Everything).ends_with("pause,steps,tools"));
     }
 
     #[test]
-    fn a_figure_is_called_after_its_run_unless_it_has_a_title() {
+    fn blank_title_is_derived_from_run() {
         let run = run("service=redlock&scenario=clock-jump");
-        let usual = EmbedOptions::new(Host::Iframe);
-        let called = |title: &str| {
-            EmbedOptions { title: title.into(), ..usual.clone() }.figure_title(run.run())
+        let defaults = EmbedOptions::new(Host::Iframe);
+        let title_for = |title: &str| {
+            EmbedOptions { title: title.into(), ..defaults.clone() }.figure_title(run.run())
         };
-        assert_eq!(called(" "), "Redlock: a clock jumps ahead");
-        assert_eq!(called(" A \n lock\tfails "), "A lock fails");
+        assert_eq!(title_for(" "), "Redlock: a clock jumps ahead");
+        assert_eq!(title_for(" A \n lock\tfails "), "A lock fails");
     }
 }

@@ -1,4 +1,4 @@
-//! Writes the snippet for each kind of page.
+//! Generates the embed snippet for each platform.
 
 use locksim_params::{Query, ResolvedQuery, schema};
 
@@ -11,42 +11,42 @@ use crate::diagram::palette::Theme;
 use crate::diagram::scene::{Placement, Scene};
 use crate::text::{describe_non_defaults, scenario_suffix};
 
-/// The folder with everything that embedding pages rely on, below the site's address.
+/// The directory that contains everything embedding pages depend on, relative to the site URL.
 const VERSION_DIR: &str = "v1/";
 
-/// A file that a snippet needs in the embedder's site.
+/// A file that must be added to the embedding site for a snippet to work.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SupportFile {
-    /// Where it goes in the embedder's site.
+    /// The file's path within the embedding site.
     pub name: &'static str,
-    /// What is in it.
+    /// The file's contents.
     pub text: String,
 }
 
-/// The address of the site, from that of one of its pages.
+/// Returns the site URL, given the URL of one of its pages.
 pub fn site_url(page: &str) -> &str {
     let page = page.split(['?', '#']).next().unwrap_or_default();
     page.rfind('/').map_or(page, |last| &page[..=last])
 }
 
-/// The address of a figure, below the address of the site, which ends with a slash.
+/// Returns the URL of a figure. `site` must end with a slash.
 pub fn figure_url(site: &str, query: &Query) -> String {
     let query = query.print();
-    let mark = if query.is_empty() { "" } else { "?" };
-    [site, VERSION_DIR, mark, &query].concat()
+    let separator = if query.is_empty() { "" } else { "?" };
+    [site, VERSION_DIR, separator, &query].concat()
 }
 
-/// A run as a snippet.
-pub fn snippet(site: &str, run: &Query, choices: &EmbedOptions) -> String {
-    // The animation would give the answer away.
-    let is_link = choices.host == Host::Readme && choices.question.is_some();
+/// Returns the snippet that embeds a run.
+pub fn snippet(site: &str, run: &Query, options: &EmbedOptions) -> String {
+    // The animation would reveal the quiz answer.
+    let is_link = options.host == Host::Readme && options.question.is_some();
     let template =
-        if is_link { include_str!("templates/link.md") } else { choices.host.template() };
-    fill_template(template, site, run, choices)
+        if is_link { include_str!("templates/link.md") } else { options.host.template() };
+    fill_template(template, site, run, options)
 }
 
-/// The file that the host needs once, if it needs one.
-pub fn support_file(site: &str, choices: &EmbedOptions) -> Option<SupportFile> {
+/// Returns the support file that the platform needs, if any.
+pub fn support_file(site: &str, options: &EmbedOptions) -> Option<SupportFile> {
     let files = [
         (
             Host::Hugo,
@@ -55,43 +55,44 @@ pub fn support_file(site: &str, choices: &EmbedOptions) -> Option<SupportFile> {
         ),
         (Host::Next, "lock-simulator.d.ts", include_str!("templates/next.d.ts")),
     ];
-    let (_, name, template) = files.into_iter().find(|(host, ..)| *host == choices.host)?;
-    Some(SupportFile { name, text: fill_template(template, site, &Query::default(), choices) })
+    let (_, name, template) = files.into_iter().find(|(host, ..)| *host == options.host)?;
+    Some(SupportFile { name, text: fill_template(template, site, &Query::default(), options) })
 }
 
-/// A figure as one HTML file. `blank` is the site's `v1/single.html`; nothing, if it is another page.
-pub fn single_file(blank: &str, site: &str, run: &Query, choices: &EmbedOptions) -> Option<String> {
-    let (start, rest) = blank.split_once("<title>")?;
-    let (middle, end) = rest.split_once("</title>")?.1.split_once("<!--picture-->")?;
-    let head = fill_template(include_str!("templates/saved-head.html"), site, run, choices);
-    let body = fill_template(include_str!("templates/saved-body.html"), site, run, choices);
+/// Returns a figure as a single HTML file. `shell` must be the contents of the site's
+/// `v1/single.html`; returns `None` for any other page.
+pub fn single_file(shell: &str, site: &str, run: &Query, options: &EmbedOptions) -> Option<String> {
+    let (start, rest) = shell.split_once("<title>")?;
+    let (middle, end) = rest.split_once("</title>")?.1.split_once("<!--diagram-->")?;
+    let head = fill_template(include_str!("templates/saved-head.html"), site, run, options);
+    let body = fill_template(include_str!("templates/saved-body.html"), site, run, options);
     Some([start, &head, middle, &body, end].concat())
 }
 
-/// Replaces the placeholders of a template. It reads the template once, so that no title is taken
-/// for a placeholder.
-fn fill_template(template: &str, site: &str, run: &Query, choices: &EmbedOptions) -> String {
-    let query = choices.query(run);
-    let title = choices.figure_title(query.run());
+/// Replaces the placeholders in a template. This takes a single pass, so that text in a title is
+/// never mistaken for a placeholder.
+fn fill_template(template: &str, site: &str, run: &Query, options: &EmbedOptions) -> String {
+    let query = options.query(run);
+    let title = options.figure_title(query.run());
     let printed = query.print();
-    // No character of a printed query needs escaping.
+    // A printed query contains no characters that need escaping.
     let attributes = |quoted_title: String| -> String {
         let keys = printed.split('&').filter_map(|pair| pair.split_once('='));
-        let title = (!choices.title.trim().is_empty()).then(|| format!(" title={quoted_title}"));
+        let title = (!options.title.trim().is_empty()).then(|| format!(" title={quoted_title}"));
         keys.map(|(name, value)| format!(" {name}=\"{value}\"")).chain(title).collect()
     };
     let part = |part: &str| match part {
-        "address" => escape::attribute(&figure_url(site, &query)),
+        "url" => escape::attribute(&figure_url(site, &query)),
         "animation" => export::file_name(query.run(), "gif"),
         "attributes" => attributes(format!("\"{}\"", escape::text(&title))),
         "height" => figure_height(&query).to_string(),
         "parameters" => attributes(escape::shortcode(&title)),
-        "picture" => diagram::svg_file(
+        "diagram" => diagram::svg_file(
             &diagram::titled_diagram(&Scene::of(&query, Placement::Embedded), query.view.quiz),
             Theme::Light,
         ),
         "query" => escape::attribute(&printed),
-        "script" => escape::attribute(&script_url(site, choices)),
+        "script" => escape::attribute(&script_url(site, options)),
         "site" => escape::attribute(site),
         "title" => escape::text(&title),
         text => text.into(),
@@ -99,9 +100,9 @@ fn fill_template(template: &str, site: &str, run: &Query, choices: &EmbedOptions
     template.split('@').map(part).collect()
 }
 
-/// The address of the script that defines the element.
-fn script_url(site: &str, choices: &EmbedOptions) -> String {
-    match choices.package {
+/// Returns the URL of the script that defines the custom element.
+fn script_url(site: &str, options: &EmbedOptions) -> String {
+    match options.package {
         Some(name) => {
             format!("https://cdn.jsdelivr.net/npm/{name}@{}/embed.js", env!("CARGO_PKG_VERSION"))
         }
@@ -109,19 +110,20 @@ fn script_url(site: &str, choices: &EmbedOptions) -> String {
     }
 }
 
-/// The height that a figure needs at any width, in pixels. It is at least `LEAST`, which is enough
-/// for the default run.
+/// Returns the height that a figure needs at any width, in pixels. The result is at least
+/// `MIN_HEIGHT`, which fits the default run.
 pub fn figure_height(query: &ResolvedQuery) -> u32 {
-    /// The widths of a wide and of a narrow figure, each with the height of all that is above and
-    /// below its picture, in pixels, and with the letters that fit a line of small print.
+    /// For a wide and a narrow figure: the width, the height of the content above and below the
+    /// diagram (both in pixels), and the number of characters per line of small text.
     const BREAKPOINTS: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
     const MIN_HEIGHT: u32 = 420;
     let (scene, controls) = (Scene::of(query, Placement::Embedded), query.view.controls);
-    // Faults and options make the sentence longer.
-    let letters =
+    // Faults and non-default options lengthen the summary sentence.
+    let characters =
         [describe_non_defaults(query.run()), scenario_suffix(query.run())].concat().chars().count();
-    let heights = BREAKPOINTS.map(|(width, around, line)| {
-        (scene.static_diagram(width).height + around) as u32 + 24 * letters.div_ceil(line) as u32
+    let heights = BREAKPOINTS.map(|(width, chrome_height, line_length)| {
+        (scene.static_diagram(width).height + chrome_height) as u32
+            + 24 * characters.div_ceil(line_length) as u32
     });
     let sentence = if controls.has(schema::SERVICE.name) { 60 } else { 0 };
     let tools = if controls.has("tools") { 90 } else { 0 };

@@ -1,19 +1,20 @@
-//! Opens a saved run.
+//! Imports a run from a JSON export.
 
 use locksim_params::{Query, ResolvedQuery};
 use serde_json::Value;
 
-/// The longest file that is read, in bytes.
+/// The maximum size of an imported file, in bytes.
 pub const MAX_FILE_SIZE: usize = 5_000_000;
 
-/// The end of each message, which says what would have been right.
-const EXPECTED_FORMAT: &str = "A file that was taken along as JSON is expected.";
+/// The hint that ends every error message.
+const EXPECTED_FORMAT: &str = "Expected a run exported as JSON.";
 
-/// The query of an exported run.
+/// Parses an exported run and returns its query.
 ///
 /// # Errors
 ///
-/// Says in a sentence or two what is wrong with the text, and what is expected.
+/// Returns a user-facing message if the text is too large, is not an exported run or contains an
+/// invalid query.
 pub fn import_json(text: &str) -> Result<ResolvedQuery, String> {
     check_file_size(text.len())?;
     let json: Value = serde_json::from_str(text.trim_start_matches('\u{feff}'))
@@ -21,36 +22,36 @@ pub fn import_json(text: &str) -> Result<ResolvedQuery, String> {
     let (true, true, Some(query)) =
         (json["outcome"].is_object(), json["events"].is_array(), json["query"].as_str())
     else {
-        return Err(format!("This is JSON, but no run. {EXPECTED_FORMAT}"));
+        return Err(format!("The JSON does not contain a run. {EXPECTED_FORMAT}"));
     };
     let (query, notices) = Query::parse(query);
     match notices.iter().find(|notice| notice.is_error()) {
         None => Ok(query),
         Some(notice) => Err(format!(
-            "The query in this file is not in order. {} {EXPECTED_FORMAT}",
+            "The query in this file is invalid. {} {EXPECTED_FORMAT}",
             notice.message()
         )),
     }
 }
 
-/// Checks that a file of this length, in bytes, is not too long.
+/// Checks a file size against [`MAX_FILE_SIZE`].
 ///
 /// # Errors
 ///
-/// Says that they are too many, and what is expected.
+/// Returns a user-facing message if the file is too large.
 pub fn check_file_size(bytes: usize) -> Result<(), String> {
     if bytes <= MAX_FILE_SIZE {
         return Ok(());
     }
-    let most = MAX_FILE_SIZE / 1_000_000;
-    Err(format!("This has more than {most} MB, which is not read. {EXPECTED_FORMAT}"))
+    let max_mb = MAX_FILE_SIZE / 1_000_000;
+    Err(format!("The input exceeds the {max_mb} MB limit. {EXPECTED_FORMAT}"))
 }
 
 fn syntax_error_message(text: &str, error: &serde_json::Error) -> String {
     match text.trim() {
-        "" => format!("There is nothing in this. {EXPECTED_FORMAT}"),
+        "" => format!("The input is empty. {EXPECTED_FORMAT}"),
         _ => format!(
-            "This is not JSON, or not all of it, from line {}, column {} on. {EXPECTED_FORMAT}",
+            "Invalid or incomplete JSON at line {}, column {}. {EXPECTED_FORMAT}",
             error.line(),
             error.column()
         ),

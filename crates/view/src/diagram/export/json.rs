@@ -1,4 +1,4 @@
-//! A run as JSON.
+//! Exports a run as JSON.
 
 use locksim_analysis::{Run, explain};
 use locksim_model::{Event, EventKind, Trace};
@@ -7,8 +7,8 @@ use serde_json::{Map, Value, json as value};
 
 use crate::text::{LogLine, Verdict, actor_name, step_log, verdict};
 
-/// A run as JSON: its query, verdict and outcome, the places of the events that prove each fact, and the
-/// events, with a sentence where the log tells of them.
+/// Serializes a run: its query, verdict and outcome, the indices of the events that prove each
+/// property, and all events, each with its step log text if it has any.
 pub fn json(run: &Run, query: &str) -> String {
     let trace = &run.trace;
     let lines = step_log(run);
@@ -31,7 +31,7 @@ pub fn json(run: &Run, query: &str) -> String {
     value!({ "query": query, "verdict": verdict, "outcome": outcome, "proofs": proofs, "events": events }).to_string()
 }
 
-/// The kind of an event is its name; what belongs to it follows as `details`.
+/// Serializes an event, with its variant name as `kind` and its payload as `details`.
 fn event_json(trace: &Trace, event: &Event, text: Option<&String>) -> Value {
     let (kind, details) = name_and_details(&event.kind);
     value!({
@@ -44,7 +44,7 @@ fn event_json(trace: &Trace, event: &Event, text: Option<&String>) -> Value {
     })
 }
 
-/// The name of a kind of event, and what belongs to it.
+/// Splits an event kind into its variant name and payload.
 fn name_and_details(kind: &EventKind) -> (String, Value) {
     match value!(kind) {
         Value::Object(map) => map.into_iter().next().unwrap_or_default(),
@@ -52,7 +52,7 @@ fn name_and_details(kind: &EventKind) -> (String, Value) {
     }
 }
 
-/// The step that tells of an event. Steps are in the order of what they tell.
+/// Returns the log line that describes an event. `lines` must be sorted by event index.
 fn line_for_event(lines: &[LogLine], event: usize) -> Option<&LogLine> {
-    lines.binary_search_by_key(&event, |line| line.event_index).ok().map(|place| &lines[place])
+    lines.binary_search_by_key(&event, |line| line.event_index).ok().map(|index| &lines[index])
 }

@@ -1,4 +1,4 @@
-//! Saves the steps of a run as text.
+//! Exports the step log as text.
 
 use locksim_analysis::{Run, explain};
 use locksim_params::ResolvedQuery;
@@ -6,8 +6,7 @@ use locksim_params::ResolvedQuery;
 use super::settings::settings;
 use crate::text::{Verdict, log_text, verdict};
 
-/// The steps of a run as plain text, below its settings, its outcome and the address at which the
-/// page shows it.
+/// Returns a run's step log as plain text, preceded by its URL, settings and verdict.
 pub fn log(query: &ResolvedQuery, href: &str) -> String {
     let run = Run::of(query.run());
     let settings: String =

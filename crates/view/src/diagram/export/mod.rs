@@ -1,7 +1,7 @@
-//! The files of a run: its story as a GIF, its steps as text, and its events as JSON .
-//! The JSON can be opened again.
+//! Exports a run: its story as a GIF, its step log as text and its events as JSON. The JSON export
+//! can be imported again.
 //!
-//! Everything here is a function of a query, and of the address at which the page shows it.
+//! Every export depends only on the query and the page URL.
 
 mod animation;
 mod import;
@@ -21,16 +21,16 @@ pub use log::log;
 pub use raster::rasterize;
 pub use settings::{Setting, settings};
 
-/// The address of a query on a page, made from the present address of that page. It leads to the
-/// whole page, and not to an embedded figure.
+/// Returns the URL that shows `query`, given the current URL `page`. The result opens the full page
+/// rather than an embedded figure.
 pub fn page_url(page: &str, query: &Query) -> String {
     let page = page.split(['?', '#']).next().unwrap_or_default();
-    let link = Query { view: query.view.for_full_page(), ..*query }.print();
-    if link.is_empty() { page.into() } else { format!("{page}?{link}") }
+    let printed = Query { view: query.view.for_full_page(), ..*query }.print();
+    if printed.is_empty() { page.into() } else { format!("{page}?{printed}") }
 }
 
-/// A name for a file that says which run is in it, such as `lock-etcd-pause.svg`.
-pub fn file_name(run: &Resolved, ending: &str) -> String {
+/// Returns a file name that identifies the run, such as `lock-etcd-pause.svg`.
+pub fn file_name(run: &Resolved, extension: &str) -> String {
     let params = *run.params();
     let (service, scenario) = (params.service.keyword(), params.scenario.keyword());
     let storage = match params.storage {
@@ -41,8 +41,8 @@ pub fn file_name(run: &Resolved, ending: &str) -> String {
         | StorageCheckKind::IdempotencyKey
         | StorageCheckKind::Transaction => ["-", params.storage.keyword()].concat(),
     };
-    // Two runs in one folder must not share a name, or a README would show the wrong one.
-    let usual = Params {
+    // Different runs need different file names, or a README could show the wrong run.
+    let baseline = Params {
         service: params.service,
         scenario: params.scenario,
         storage: params.storage,
@@ -52,6 +52,6 @@ pub fn file_name(run: &Resolved, ending: &str) -> String {
         .print()
         .bytes()
         .fold(0_u32, |hash, byte| hash.wrapping_mul(31).wrapping_add(byte.into()));
-    let rest = if params == usual { String::new() } else { format!("-{hash:08x}") };
-    format!("lock-{service}-{scenario}{storage}{rest}.{ending}")
+    let suffix = if params == baseline { String::new() } else { format!("-{hash:08x}") };
+    format!("lock-{service}-{scenario}{storage}{suffix}.{extension}")
 }

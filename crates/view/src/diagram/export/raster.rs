@@ -1,4 +1,4 @@
-//! Draws pictures as pixels, without a browser.
+//! Rasterizes diagrams without a browser.
 
 use std::sync::Arc;
 
@@ -6,21 +6,21 @@ use resvg::tiny_skia::{Pixmap, Transform};
 use resvg::usvg::fontdb::Database;
 use resvg::usvg::{Options, Tree};
 
-/// An SVG as pixels, with the fonts of a crate, so that every machine draws the same.
+/// Rasterizes an SVG using bundled fonts, so that the output is identical on every machine.
 ///
 /// # Panics
 ///
-/// If the text is not SVG, or the size is zero.
+/// Panics if `svg` is invalid or either dimension is zero.
 pub fn rasterize(svg: &str, (width, height): (u32, u32)) -> Pixmap {
     let mut fonts = Database::new();
     fonts.load_font_data(dejavu::sans::regular().into());
     fonts.load_font_data(dejavu::sans::bold().into());
     fonts.set_sans_serif_family("DejaVu Sans");
     let options = Options { fontdb: Arc::new(fonts), ..Options::default() };
-    let tree = Tree::from_str(svg, &options).expect("the picture is SVG");
-    let mut pixels = Pixmap::new(width, height).expect("the picture has a size");
-    let across = width as f32 / tree.size().width();
-    let scale = Transform::from_scale(across, height as f32 / tree.size().height());
+    let tree = Tree::from_str(svg, &options).expect("the SVG is valid");
+    let mut pixels = Pixmap::new(width, height).expect("the size is nonzero");
+    let scale_x = width as f32 / tree.size().width();
+    let scale = Transform::from_scale(scale_x, height as f32 / tree.size().height());
     resvg::render(&tree, scale, &mut pixels.as_mut());
     pixels
 }

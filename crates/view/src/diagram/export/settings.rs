@@ -1,4 +1,4 @@
-//! The settings of a run as text.
+//! Lists a run's settings as text.
 
 use std::fmt;
 
@@ -6,12 +6,12 @@ use locksim_params::{KEYS, Key, Resolved, schema};
 
 use crate::text::settings::format_value;
 
-/// A setting of a run.
+/// A run setting, formatted for display.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Setting {
-    /// What is set.
+    /// The setting's label.
     pub name: &'static str,
-    /// What it is set to.
+    /// The formatted value.
     pub value: String,
 }
 
@@ -21,7 +21,7 @@ impl fmt::Display for Setting {
     }
 }
 
-/// What a reader has to know of a setup in any case.
+/// The keys that are listed even when they have their default values.
 static ALWAYS_LISTED_KEYS: [&Key; 6] = [
     &schema::SERVICE,
     &schema::SCENARIO,
@@ -31,16 +31,16 @@ static ALWAYS_LISTED_KEYS: [&Key; 6] = [
     &schema::CLIENTS,
 ];
 
-/// The settings that make a run what it is: the usual ones, and whatever else differs from its
-/// default and makes a difference.
+/// Returns the settings that affect a run: the basic ones, plus any others that differ from their
+/// defaults.
 pub fn settings(run: &Resolved) -> Vec<Setting> {
     let params = run.params();
-    let told = |key: &&&Key| {
-        let usual = ALWAYS_LISTED_KEYS.contains(key);
-        (key.is_relevant)(params) && (usual || params.get(key) != key.default_value())
+    let is_listed = |key: &&&Key| {
+        let is_always_listed = ALWAYS_LISTED_KEYS.contains(key);
+        (key.is_relevant)(params) && (is_always_listed || params.get(key) != key.default_value())
     };
     KEYS.iter()
-        .filter(told)
+        .filter(is_listed)
         .filter_map(|key| Some(Setting { name: key.label?, value: format_value(key, run) }))
         .collect()
 }
@@ -51,52 +51,52 @@ mod tests {
 
     use super::*;
 
-    fn settings_text(link: &str) -> String {
-        let (query, notices) = Query::parse(link);
+    fn settings_text(query: &str) -> String {
+        let (query, notices) = Query::parse(query);
         assert!(notices.is_empty(), "{notices:?}");
         settings(query.run()).iter().map(Setting::to_string).collect::<Vec<String>>().join("; ")
     }
 
     #[test]
-    fn the_usual_settings_are_always_told_and_others_where_they_differ() {
+    fn lists_basic_and_non_default_settings() {
         assert_eq!(
             settings_text(""),
-            "Lock service: etcd; Scenario: A freezes; The storage checks: nothing; Lease: 5 s; \
+            "Lock service: etcd; Scenario: A pauses; Storage check: nothing; Lease: 5 s; \
              Pause: 8 s; Clients: 2"
         );
         assert_eq!(
             settings_text(
                 "service=redlock&scenario=clock-jump&jitter=2.5&retry=300&clock=slew&slew=800&nodes=7&seed=9"
             ),
-            "Lock service: Redlock; Scenario: One server’s clock jumps; The storage checks: nothing; Lease: 5 s; \
+            "Lock service: Redlock; Scenario: One server’s clock jumps; Storage check: nothing; Lease: 5 s; \
              Clients: 2; Jitter: 2.5 ms; Random seed: 9; Servers: 7; \
-             Delay between tries: 300 ms; Clocks are set: Little by little; \
-             A clock runs too fast by: 800 ppm"
+             Retry delay: 300 ms; Clocks are adjusted: Slew (gradual); \
+             A slewed clock runs fast by: 800 ppm"
         );
     }
 
     #[test]
-    fn another_lease_than_the_one_asked_for_is_told() {
-        assert!(settings_text("lease=0.5").contains("Lease: 0.5 s, of which etcd makes 2 s"));
+    fn lists_granted_lease_if_different_from_requested() {
+        assert!(settings_text("lease=0.5").contains("Lease: 0.5 s (etcd grants 2 s)"));
     }
 
     #[test]
-    fn when_clients_ask_is_told_of_those_who_take_part() {
+    fn lists_start_times_of_participating_clients() {
         assert!(
             settings_text("starts=0,2.5")
-                .ends_with("Clients ask for the lock: A at 0 s, B at 2.5 s")
+                .ends_with("Clients request the lock: A at 0 s, B at 2.5 s")
         );
     }
 
     #[test]
-    fn a_job_that_differs_is_told() {
-        let said = settings_text("scenario=custom&client-a=works&pause=3");
-        assert!(said.contains("Pause: 3 s"), "{said}");
-        assert!(said.ends_with("A’s job: Works as long as the pause"), "{said}");
+    fn lists_non_default_client_a_behavior() {
+        let text = settings_text("scenario=custom&client-a=works&pause=3");
+        assert!(text.contains("Pause: 3 s"), "{text}");
+        assert!(text.ends_with("Client A’s behavior: Works for the pause duration"), "{text}");
     }
 
     #[test]
-    fn what_makes_no_difference_is_not_told() {
+    fn omits_irrelevant_settings() {
         assert!(!settings_text("tick=3&t=4&theme=dark").contains("tick"));
         assert!(!settings_text("scenario=crash&pause=3").contains("Pause"));
     }

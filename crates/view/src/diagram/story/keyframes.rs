@@ -1,4 +1,4 @@
-//! Chooses the turning points of a story among the moments of a run, and says how much each matters.
+//! Selects a story's keyframes from a run's annotated events and ranks them by importance.
 
 use locksim_analysis::annotation::{
     Annotation, FaultAnnotation, Grant, GrantEffect, Handover, LockAnnotation, PausePhase,
@@ -17,52 +17,56 @@ use crate::text::{
     token_or_version,
 };
 
-/// After so many turning points of a job or a leader, only the first harm is still told.
+/// The keyframe limit for recurring workloads. Beyond it, only the first violating write and work
+/// overlaps are added.
 const MAX_KEYFRAMES: usize = 16;
 
-/// A length that only separates two things that happen at once.
+/// A short duration that separates otherwise simultaneous events.
 const EPSILON: Duration = Duration::from_millis(1);
 
-/// The turning points of a run, in order, without their times.
+/// Returns the keyframes of a run in chronological order, without playback timing.
 pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
-    let harm = run.first_violating_write().map(|saved| saved.event);
-    let mut beats: Vec<Keyframe> = Vec::new();
-    // Captions tell what decides a run. A cannot know that, so behind the veil each step is told.
-    let voice = if run.is_client_view { NarrationStyle::Log } else { NarrationStyle::Caption };
-    for moment in annotate(run) {
-        let Some(caption) = describe_event(&moment, voice, run.setup()) else { continue };
-        let is_full = beats.len() >= MAX_KEYFRAMES
-            && Some(moment.event) != harm
-            && !matches!(moment.annotation, Annotation::WorkOverlap(_));
-        if !run.is_recurring() || !is_full && beats.iter().all(|told| told.caption != caption) {
-            beats.push(classify(
-                Keyframe::new(moment.at, caption),
-                &moment.annotation,
+    let violation = run.first_violating_write().map(|accepted| accepted.event);
+    let mut keyframes: Vec<Keyframe> = Vec::new();
+    // Captions cover what decides the outcome. Client A cannot know that, so the client view
+    // narrates every step instead.
+    let style = if run.is_client_view { NarrationStyle::Log } else { NarrationStyle::Caption };
+    for annotated in annotate(run) {
+        let Some(caption) = describe_event(&annotated, style, run.setup()) else { continue };
+        let is_full = keyframes.len() >= MAX_KEYFRAMES
+            && Some(annotated.event) != violation
+            && !matches!(annotated.annotation, Annotation::WorkOverlap(_));
+        if !run.is_recurring()
+            || !is_full && keyframes.iter().all(|existing| existing.caption != caption)
+        {
+            keyframes.push(classify(
+                Keyframe::new(annotated.at, caption),
+                &annotated.annotation,
                 run.setup(),
             ));
         }
     }
     let waiting = &run.trace.outcome.waiting;
     if !waiting.is_empty() {
-        beats.push(
+        keyframes.push(
             Keyframe::new(run.end, never_acquires_clause(run, waiting) + ".")
                 .highlighted(KeyframeKind::NeverAcquired),
         );
     }
-    beats.sort_by_key(|beat| beat.at);
-    beats.insert(
+    keyframes.sort_by_key(|keyframe| keyframe.at);
+    keyframes.insert(
         0,
         Keyframe::new(Time::ZERO, intro_caption(run.workload()).into())
             .major_priority(KeyframeKind::Intro),
     );
-    beats
+    keyframes
 }
 
-/// Gives a turning point its kind, its weight and its message.
-fn classify(beat: Keyframe, meaning: &Annotation, setup: &Setup) -> Keyframe {
-    match *meaning {
+/// Assigns a keyframe its kind, importance and in-flight message.
+fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyframe {
+    match *annotation {
         Annotation::Lock(_, LockAnnotation::Renewed(_)) => {
-            beat.minor_priority(KeyframeKind::Client)
+            keyframe.minor_priority(KeyframeKind::Client)
         }
         Annotation::Lock(_, LockAnnotation::LeaseChecked { is_clock_correct: false, .. })
         | Annotation::Work(_, WorkAnnotation::Read { .. })
@@ -70,22 +74,22 @@ fn classify(beat: Keyframe, meaning: &Annotation, setup: &Setup) -> Keyframe {
             _,
             TenureAnnotation::LockDelayBegan { .. } | TenureAnnotation::RenewedByOther { .. },
         )
-        | Annotation::Repetition(_) => beat.major_priority(KeyframeKind::Client),
+        | Annotation::Repetition(_) => keyframe.major_priority(KeyframeKind::Client),
         Annotation::Work(_, WorkAnnotation::WriteSent { .. }) => {
-            Keyframe { to: beat.at + EPSILON, ..beat.major_priority(KeyframeKind::Client) }
+            Keyframe { to: keyframe.at + EPSILON, ..keyframe.major_priority(KeyframeKind::Client) }
         }
         Annotation::Work(_, WorkAnnotation::Aborted { .. }) | Annotation::WorkOverlap(_) => {
-            beat.highlighted(KeyframeKind::Client)
+            keyframe.highlighted(KeyframeKind::Client)
         }
-        Annotation::Fault(_, ref fault) => classify_fault(beat, fault),
+        Annotation::Fault(_, ref fault) => classify_fault(keyframe, fault),
         Annotation::Tenure(client, TenureAnnotation::Granted(grant)) => {
-            classify_grant(beat, client, grant, setup)
+            classify_grant(keyframe, client, grant, setup)
         }
         Annotation::Tenure(_, TenureAnnotation::Ended(end)) => {
-            classify_tenure_end(beat, end, setup)
+            classify_tenure_end(keyframe, end, setup)
         }
         Annotation::Server(_, ServerAnnotation::LeaderElected { .. }) => {
-            beat.minor_priority(KeyframeKind::Fault)
+            keyframe.minor_priority(KeyframeKind::Fault)
         }
         Annotation::Server(
             _,
@@ -93,51 +97,53 @@ fn classify(beat: Keyframe, meaning: &Annotation, setup: &Setup) -> Keyframe {
             | ServerAnnotation::ReplicaPromoted { .. }
             | ServerAnnotation::SplitBrainBegan { .. }
             | ServerAnnotation::OutageBegan { .. },
-        ) => beat.major_priority(KeyframeKind::Fault),
+        ) => keyframe.major_priority(KeyframeKind::Fault),
         Annotation::Tenure(..) | Annotation::Server(..) => {
-            beat.normal_priority(KeyframeKind::Fault)
+            keyframe.normal_priority(KeyframeKind::Fault)
         }
-        Annotation::Storage(StorageAnnotation::Accepted(save)) => {
-            with_write_message(classify_write(beat, save, setup), &save.write, save.is_slow, setup)
-        }
+        Annotation::Storage(StorageAnnotation::Accepted(accepted)) => with_write_message(
+            classify_write(keyframe, accepted, setup),
+            &accepted.write,
+            accepted.is_slow,
+            setup,
+        ),
         Annotation::Storage(StorageAnnotation::Rejected(WriteRejection {
             write, is_slow, ..
         })) => {
-            let beat = Keyframe {
+            let keyframe = Keyframe {
                 in_flight_caption: Some(in_flight_write_caption(write.client)),
-                ..beat.highlighted(KeyframeKind::Rejection)
+                ..keyframe.highlighted(KeyframeKind::Rejection)
             };
-            with_write_message(beat, &write, is_slow, setup)
+            with_write_message(keyframe, &write, is_slow, setup)
         }
         Annotation::Lock(..)
         | Annotation::Work(..)
         | Annotation::Storage(_)
         | Annotation::StepsOmitted
-        | Annotation::Truncated => beat,
+        | Annotation::Truncated => keyframe,
     }
 }
 
-fn classify_fault(beat: Keyframe, fault: &FaultAnnotation) -> Keyframe {
+fn classify_fault(keyframe: Keyframe, fault: &FaultAnnotation) -> Keyframe {
     match *fault {
         FaultAnnotation::Paused {
-            phase: freeze @ (PausePhase::FirstWhileHolding | PausePhase::LaterWhileHolding),
+            phase: phase @ (PausePhase::FirstWhileHolding | PausePhase::LaterWhileHolding),
             ..
         } => {
-            let min_caption_ms =
-                if freeze == PausePhase::FirstWhileHolding { 2_000.0 } else { 0.0 };
+            let min_caption_ms = if phase == PausePhase::FirstWhileHolding { 2_000.0 } else { 0.0 };
             Keyframe {
-                to: beat.at + EPSILON,
+                to: keyframe.at + EPSILON,
                 min_caption_ms,
-                ..beat.normal_priority(KeyframeKind::Fault)
+                ..keyframe.normal_priority(KeyframeKind::Fault)
             }
         }
         FaultAnnotation::Resumed(
             ResumeState::LossDetected
             | ResumeState::UnawareOfLoss
             | ResumeState::AboutToAbort { is_lost: true },
-        ) => beat.highlighted(KeyframeKind::Client),
-        FaultAnnotation::Resumed(_) => beat.minor_priority(KeyframeKind::Client),
-        FaultAnnotation::HangEnded => beat,
+        ) => keyframe.highlighted(KeyframeKind::Client),
+        FaultAnnotation::Resumed(_) => keyframe.minor_priority(KeyframeKind::Client),
+        FaultAnnotation::HangEnded => keyframe,
         FaultAnnotation::Crashed { .. }
         | FaultAnnotation::Hung
         | FaultAnnotation::ReleaseFailed { .. }
@@ -145,24 +151,29 @@ fn classify_fault(beat: Keyframe, fault: &FaultAnnotation) -> Keyframe {
         | FaultAnnotation::MessageDelayed {
             message: DelayedMessage { route: Route::ToStorage, .. },
             ..
-        } => beat.major_priority(KeyframeKind::Fault),
-        _ => beat.normal_priority(KeyframeKind::Fault),
+        } => keyframe.major_priority(KeyframeKind::Fault),
+        _ => keyframe.normal_priority(KeyframeKind::Fault),
     }
 }
 
-fn classify_grant(beat: Keyframe, client: ClientId, grant: Grant, setup: &Setup) -> Keyframe {
-    let (heard, handover) = match grant.effect {
+fn classify_grant(keyframe: Keyframe, client: ClientId, grant: Grant, setup: &Setup) -> Keyframe {
+    let (received_at, handover) = match grant.effect {
         Some(GrantEffect::WorkStarted { at, handover, .. }) => (at, handover),
         Some(GrantEffect::ReplyDelayed(_)) => {
-            return Keyframe { client: Some(client), ..beat.major_priority(KeyframeKind::Grant) };
+            return Keyframe {
+                client: Some(client),
+                ..keyframe.major_priority(KeyframeKind::Grant)
+            };
         }
-        Some(GrantEffect::Reacquired) | None => return beat.major_priority(KeyframeKind::Client),
+        Some(GrantEffect::Reacquired) | None => {
+            return keyframe.major_priority(KeyframeKind::Client);
+        }
     };
     let token = grant.token.filter(|_| setup.check.kind() == StorageCheckKind::Fencing);
     let label = token.map(|token| token.to_string()).unwrap_or_default();
     Keyframe {
         client: Some(client),
-        to: heard.min(beat.at + setup.latency * 3 + EPSILON).max(beat.at),
+        to: received_at.min(keyframe.at + setup.latency * 3 + EPSILON).max(keyframe.at),
         message: Some(InFlightMessage { client, is_grant: true, label }),
         importance: if handover == Handover::FirstGrant {
             Importance::Major
@@ -170,50 +181,51 @@ fn classify_grant(beat: Keyframe, client: ClientId, grant: Grant, setup: &Setup)
             Importance::Normal
         },
         follows_lock_loss: matches!(handover, Handover::Lost { .. }),
-        ..beat.normal_priority(KeyframeKind::Grant)
+        ..keyframe.normal_priority(KeyframeKind::Grant)
     }
 }
 
 fn classify_tenure_end(
-    beat: Keyframe,
+    keyframe: Keyframe,
     TenureEnd { reason, kind, .. }: TenureEnd,
     setup: &Setup,
 ) -> Keyframe {
     match (reason, kind) {
         (_, Some(TenureEndKind::Expired { at, .. })) => Keyframe {
             min_caption_ms: 1_300.0,
-            ..Keyframe::new(at, beat.caption).normal_priority(KeyframeKind::LeaseExpiry)
+            ..Keyframe::new(at, keyframe.caption).normal_priority(KeyframeKind::LeaseExpiry)
         },
-        (LockEndReason::Released, _) if setup.workload.kind().repeats() => beat,
+        (LockEndReason::Released, _) if setup.workload.kind().repeats() => keyframe,
         (LockEndReason::Released | LockEndReason::Deleted { .. }, _) => {
-            beat.major_priority(KeyframeKind::Client)
+            keyframe.major_priority(KeyframeKind::Client)
         }
         (LockEndReason::Expired | LockEndReason::Disconnected, _) => {
-            beat.major_priority(KeyframeKind::LeaseExpiry)
+            keyframe.major_priority(KeyframeKind::LeaseExpiry)
         }
         (
             LockEndReason::Revoked | LockEndReason::ConnectionReused | LockEndReason::StateLost,
             _,
-        ) => beat.major_priority(KeyframeKind::Fault),
+        ) => keyframe.major_priority(KeyframeKind::Fault),
     }
 }
 
-fn classify_write(beat: Keyframe, save: WriteAcceptance, setup: &Setup) -> Keyframe {
-    match save.write.period {
-        Some(_) if save.is_duplicate => beat.highlighted(KeyframeKind::Loss),
-        Some(_) => beat.major_priority(KeyframeKind::Client),
-        None if save.overwritten_client.is_some() => Keyframe {
-            in_flight_caption: Some(in_flight_write_caption(save.write.client)),
-            ..beat.highlighted(KeyframeKind::Loss)
+fn classify_write(keyframe: Keyframe, accepted: WriteAcceptance, setup: &Setup) -> Keyframe {
+    match accepted.write.period {
+        Some(_) if accepted.is_duplicate => keyframe.highlighted(KeyframeKind::Loss),
+        Some(_) => keyframe.major_priority(KeyframeKind::Client),
+        None if accepted.overwritten_client.is_some() => Keyframe {
+            in_flight_caption: Some(in_flight_write_caption(accepted.write.client)),
+            ..keyframe.highlighted(KeyframeKind::Loss)
         },
-        None if save.is_late => beat.major_priority(KeyframeKind::Write),
-        None if setup.workload.kind().repeats() => beat,
-        None => beat.normal_priority(KeyframeKind::Write),
+        None if accepted.is_late => keyframe.major_priority(KeyframeKind::Write),
+        None if setup.workload.kind().repeats() => keyframe,
+        None => keyframe.normal_priority(KeyframeKind::Write),
     }
 }
 
-/// Time stands still while a write flies. One that is slow is seen on its way anyhow.
-fn with_write_message(beat: Keyframe, write: &Write, is_slow: bool, setup: &Setup) -> Keyframe {
+/// Attaches a write to a keyframe, which stops simulation time while the write is animated. A slow
+/// write needs no animation because it is already visible in flight.
+fn with_write_message(keyframe: Keyframe, write: &Write, is_slow: bool, setup: &Setup) -> Keyframe {
     let message = InFlightMessage {
         client: write.client,
         is_grant: false,
@@ -221,14 +233,14 @@ fn with_write_message(beat: Keyframe, write: &Write, is_slow: bool, setup: &Setu
     };
     Keyframe {
         client: Some(write.client),
-        from: if is_slow { beat.at - EPSILON } else { write.sent_at },
+        from: if is_slow { keyframe.at - EPSILON } else { write.sent_at },
         message: (!is_slow).then_some(message),
-        ..beat
+        ..keyframe
     }
 }
 
 impl Keyframe {
-    /// Something of usual weight that a client does.
+    /// Creates a client keyframe of normal importance.
     fn new(at: Time, caption: String) -> Keyframe {
         Keyframe {
             at,

@@ -1,6 +1,6 @@
-//! A run told in 8 to 14 seconds: its turning points, what is said at each, and how time passes.
+//! An 8- to 14-second animation of a run: its keyframes, captions and playback timing.
 //!
-//! `beats` chooses the turning points among the moments of the run, and `timing` gives each its time.
+//! `keyframes` selects keyframes from the run's annotated events, and `timing` schedules them.
 
 mod keyframes;
 mod timing;
@@ -11,68 +11,68 @@ use locksim_params::QuizSubject;
 
 use super::axis::TimeAxis;
 
-/// A turning point.
+/// A significant event in a story.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Keyframe {
-    /// When it happens.
+    /// The simulation time of the event.
     pub at: Time,
-    /// What it is about.
+    /// The kind of event.
     pub kind: KeyframeKind,
-    /// What is said when it has happened.
+    /// The caption shown after the event.
     pub caption: String,
-    /// What is said while its message is on its way, if not the caption.
+    /// The caption shown while the message is in flight, if it differs from `caption`.
     pub in_flight_caption: Option<String>,
-    /// Who is in it.
+    /// The client involved, if any.
     pub client: Option<ClientId>,
-    /// From when to when time stands still for it.
+    /// The start of the interval `from..to` that playback skips while it shows this keyframe.
     from: Time,
     to: Time,
-    /// A message that travels meanwhile.
+    /// The message to animate while simulation time is stopped.
     message: Option<InFlightMessage>,
-    /// How much it matters: of a long story, those that matter little are left out.
+    /// The least important keyframes are dropped from long stories.
     importance: Importance,
-    /// Whether it is worth a longer look.
+    /// Whether playback dwells longer on this keyframe.
     is_highlighted: bool,
-    /// Whether a client gets the lock because the one before has lost it.
+    /// Whether a client acquires the lock because the previous holder lost it.
     follows_lock_loss: bool,
-    /// For how long its caption has to stay, in milliseconds.
+    /// The minimum time to show the caption, in milliseconds.
     min_caption_ms: f64,
-    /// When it begins, and for how long time runs, the message flies, and one can read. All in
-    /// milliseconds of the story.
+    /// The playback start time, followed by the durations of three phases: advancing simulation
+    /// time, animating the message and dwelling on the caption. All are in milliseconds.
     start_ms: f64,
     advance_ms: f64,
     flight_ms: f64,
     dwell_ms: f64,
-    /// From when on time runs before it.
+    /// The simulation time at which the advance phase starts.
     advance_from: Time,
 }
 
-/// What a turning point is about.
+/// The kind of event that a keyframe shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum KeyframeKind {
-    /// Nothing has happened yet.
+    /// The start of the story, before any event.
     Intro,
-    /// A client gets the lock.
+    /// A client acquires the lock.
     Grant,
-    /// A lease is over.
+    /// A lease expires.
     LeaseExpiry,
-    /// Something fails.
+    /// A fault occurs.
     Fault,
-    /// Anything else that a client does or learns.
+    /// Any other client event.
     Client,
-    /// Data is saved.
+    /// Storage accepts a write.
     Write,
-    /// One or more clients have got the lock in turn, and saved their data.
+    /// One or more clients in a row acquire the lock and write, merged into a single keyframe.
     Tenure,
-    /// Data is lost, or an e-mail is sent twice.
+    /// A write is lost, or an email is sent twice.
     Loss,
-    /// A write is refused.
+    /// Storage rejects a write.
     Rejection,
-    /// Somebody never gets the lock.
+    /// A client never acquires the lock.
     NeverAcquired,
 }
 
-/// How much a turning point matters.
+/// A keyframe's priority when a story must be shortened.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Importance {
     Minor,
@@ -80,187 +80,211 @@ enum Importance {
     Major,
 }
 
-/// A message that travels while time stands still.
+/// A message that is animated while simulation time is stopped.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct InFlightMessage {
-    /// The client that sends or gets it.
+    /// The client that sends or receives the message.
     pub client: ClientId,
-    /// Whether it brings the lock; otherwise it takes data to the storage.
+    /// Whether the message is a lock grant rather than a write to storage.
     pub is_grant: bool,
-    /// The number on it.
+    /// The token or version shown on the message.
     pub label: String,
 }
 
-/// What there is to see at a moment of the story.
+/// The state of a story at one playback position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Playhead {
-    /// The moment of the run.
+    /// The simulation time.
     pub now: Time,
-    /// The place of the turning point in the story.
+    /// The index of the current keyframe.
     pub keyframe: usize,
-    /// What is said.
+    /// The current caption.
     pub caption: String,
-    /// Whether nothing has happened yet.
+    /// Whether the current keyframe is the intro.
     pub is_intro: bool,
-    /// Whether the caption tells of lost data, or of a duplicate.
+    /// Whether the caption describes a lost update or a duplicate.
     pub describes_loss: bool,
-    /// A message on its way, and how much of its way lies behind it, from 0 to 1.
+    /// The message in flight and its progress, from 0 to 1.
     pub message: Option<(InFlightMessage, f64)>,
-    /// How far the data that was hit last has fallen apart, from 0 to 1.
+    /// The progress of the latest loss or rejection animation, from 0 to 1.
     pub impact_progress: f64,
-    /// What is left open, if something is asked.
+    /// The region to hide during a quiz.
     pub mask: Option<AnswerMask>,
 }
 
-/// What a picture leaves open.
+/// The region of a diagram that is hidden because it shows the quiz answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AnswerMask {
-    /// The lane with the gap.
+    /// The quiz subject, which determines the masked lane.
     pub subject: QuizSubject,
-    /// When it begins.
+    /// The time at which the mask starts.
     pub from: Time,
 }
 
-/// A run as it is told.
+/// An animated narration of a run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Story {
-    /// The turning points, of which the first is the beginning.
+    /// The keyframes, starting with the intro.
     pub keyframes: Vec<Keyframe>,
-    /// How long it takes, in milliseconds.
+    /// The playback duration, in milliseconds.
     pub duration_ms: f64,
 }
 
-/// How long data that is hit takes to fall apart, in milliseconds.
+/// The duration of a loss or rejection animation, in milliseconds.
 const IMPACT_MS: f64 = 720.0;
 
 impl Story {
-    /// Finds the turning points of a run, and gives each its time.
+    /// Selects and schedules the keyframes of a run.
     pub fn new(run: &Run) -> Story {
         timing::schedule(run, keyframes::select_keyframes(run))
     }
 
-    /// What there is to see after so many milliseconds. Time runs evenly along the axis of the
-    /// picture, torn or not.
-    pub fn playhead_at(&self, after: f64, axis: &TimeAxis) -> Playhead {
-        let index = self.keyframes.iter().rposition(|beat| beat.start_ms <= after).unwrap_or(0);
-        let beat = &self.keyframes[index];
-        let since = after - beat.start_ms;
-        let between = |from: Time, to: Time, part: f64| {
+    /// Returns the playhead after `elapsed_ms` of playback. Progress is interpolated in pixels
+    /// along `axis`, so axis breaks do not affect the playhead's speed.
+    pub fn playhead_at(&self, elapsed_ms: f64, axis: &TimeAxis) -> Playhead {
+        let index = self
+            .keyframes
+            .iter()
+            .rposition(|keyframe| keyframe.start_ms <= elapsed_ms)
+            .unwrap_or(0);
+        let keyframe = &self.keyframes[index];
+        let offset_ms = elapsed_ms - keyframe.start_ms;
+        let between = |from: Time, to: Time, progress: f64| {
             let (from, to) = (axis.x(from), axis.x(to));
-            axis.time(from + (to - from) * part)
+            axis.time(from + (to - from) * progress)
         };
         let at = |now: Time| Playhead {
             now,
             keyframe: index,
-            caption: beat.caption.clone(),
-            is_intro: beat.kind == KeyframeKind::Intro,
-            describes_loss: beat.kind == KeyframeKind::Loss,
+            caption: keyframe.caption.clone(),
+            is_intro: keyframe.kind == KeyframeKind::Intro,
+            describes_loss: keyframe.kind == KeyframeKind::Loss,
             message: None,
             impact_progress: 1.0,
             mask: None,
         };
-        if since < beat.advance_ms {
-            // On the way there, the last caption still holds.
+        if offset_ms < keyframe.advance_ms {
+            // Keep the previous caption while advancing to this keyframe.
             let caption = self.keyframes[index.saturating_sub(1)].caption.clone();
             return Playhead {
                 caption,
                 describes_loss: false,
-                ..at(between(beat.advance_from, beat.from, ease(since / beat.advance_ms)))
+                ..at(between(
+                    keyframe.advance_from,
+                    keyframe.from,
+                    ease(offset_ms / keyframe.advance_ms),
+                ))
             };
         }
-        let since = since - beat.advance_ms;
-        if since < beat.flight_ms
-            && let Some(message) = &beat.message
+        let offset_ms = offset_ms - keyframe.advance_ms;
+        if offset_ms < keyframe.flight_ms
+            && let Some(message) = &keyframe.message
         {
-            let part = since / beat.flight_ms;
-            let part = if beat.is_loss_or_rejection() { part * part } else { ease(part) };
-            let caption = beat.in_flight_caption.as_ref().unwrap_or(&beat.caption).clone();
-            let message = Some((message.clone(), part));
+            let progress = offset_ms / keyframe.flight_ms;
+            let progress =
+                if keyframe.is_loss_or_rejection() { progress * progress } else { ease(progress) };
+            let caption = keyframe.in_flight_caption.as_ref().unwrap_or(&keyframe.caption).clone();
+            let message = Some((message.clone(), progress));
             let describes_loss =
-                beat.kind == KeyframeKind::Loss && beat.in_flight_caption.is_none();
+                keyframe.kind == KeyframeKind::Loss && keyframe.in_flight_caption.is_none();
             return Playhead {
                 caption,
                 message,
                 describes_loss,
-                ..at(beat.from.max(beat.advance_from))
+                ..at(keyframe.from.max(keyframe.advance_from))
             };
         }
-        let since = since - beat.flight_ms;
+        let offset_ms = offset_ms - keyframe.flight_ms;
         let is_last = index + 1 == self.keyframes.len();
-        let rest = if is_last { ease(((since - 350.0) / 600.0).clamp(0.0, 1.0)) } else { 0.0 };
+        let outro_progress =
+            if is_last { ease(((offset_ms - 350.0) / 600.0).clamp(0.0, 1.0)) } else { 0.0 };
         let impact_progress =
-            if beat.is_loss_or_rejection() { (since / IMPACT_MS).min(1.0) } else { 1.0 };
+            if keyframe.is_loss_or_rejection() { (offset_ms / IMPACT_MS).min(1.0) } else { 1.0 };
         Playhead {
             impact_progress,
-            ..at(between(beat.to.max(beat.advance_from), axis.end(), rest))
+            ..at(between(keyframe.to.max(keyframe.advance_from), axis.end(), outro_progress))
         }
     }
 
-    /// After how many milliseconds all of a turning point can be seen.
-    pub fn keyframe_shown_ms(&self, beat: usize) -> f64 {
-        let is_last = beat + 1 >= self.keyframes.len();
-        self.keyframes.get(beat).map_or(self.duration_ms, |beat| {
-            let shown = if is_last { beat.dwell_ms.min(340.0) } else { beat.dwell_ms * 0.99 };
-            beat.start_ms + beat.advance_ms + beat.flight_ms + shown
+    /// Returns the playback time at which keyframe `index` is fully shown, in milliseconds.
+    pub fn keyframe_shown_ms(&self, index: usize) -> f64 {
+        let is_last = index + 1 >= self.keyframes.len();
+        self.keyframes.get(index).map_or(self.duration_ms, |keyframe| {
+            let shown =
+                if is_last { keyframe.dwell_ms.min(340.0) } else { keyframe.dwell_ms * 0.99 };
+            keyframe.start_ms + keyframe.advance_ms + keyframe.flight_ms + shown
         })
     }
 
-    /// The first turning point that an earlier story does not have. If there is none,
-    /// the first after the beginning.
+    /// Returns the index of the first keyframe that is not in `earlier`, or else of the first
+    /// keyframe after the intro.
     pub fn first_new_keyframe(&self, earlier: &Story) -> usize {
-        let is_news =
-            |beat: &Keyframe| earlier.keyframes.iter().all(|known| known.caption != beat.caption);
-        let first = self.keyframes.iter().position(is_news);
+        let is_new = |keyframe: &Keyframe| {
+            earlier.keyframes.iter().all(|known| known.caption != keyframe.caption)
+        };
+        let first = self.keyframes.iter().position(is_new);
         first.unwrap_or(1).min(self.keyframes.len() - 1)
     }
 
-    /// After how many milliseconds the decisive turn begins.
+    /// Returns the playback time of the first loss or rejection in milliseconds, or 0 if there is
+    /// none.
     pub fn decisive_keyframe_ms(&self) -> f64 {
-        let decisive = self.keyframes.iter().skip(2).find(|beat| beat.is_loss_or_rejection());
-        decisive.map_or(0.0, |beat| beat.start_ms)
+        let decisive =
+            self.keyframes.iter().skip(2).find(|keyframe| keyframe.is_loss_or_rejection());
+        decisive.map_or(0.0, |keyframe| keyframe.start_ms)
     }
 
-    /// After how many milliseconds the story has come to a moment of the run.
+    /// Returns the playback time at which the story reaches simulation time `at`, in milliseconds.
     pub fn ms_to_reach(&self, at: Time, axis: &TimeAxis) -> f64 {
-        let mut after = 0.0;
-        while after < self.duration_ms - 20.0 && self.playhead_at(after, axis).now < at {
-            after += 20.0;
+        let mut elapsed_ms = 0.0;
+        while elapsed_ms < self.duration_ms - 20.0 && self.playhead_at(elapsed_ms, axis).now < at {
+            elapsed_ms += 20.0;
         }
-        (after + 1.0).min(self.duration_ms - 1.0)
+        (elapsed_ms + 1.0).min(self.duration_ms - 1.0)
     }
 
-    /// For how many milliseconds the story says and shows nothing of a moment, or of a later one.
+    /// Returns how many milliseconds can be played before the diagram or a caption reveals anything
+    /// from simulation time `at` onward.
     pub fn ms_before_reveal(&self, at: Time, axis: &TimeAxis) -> f64 {
-        let first = self.keyframes.iter().skip(1).find(|beat| beat.at >= at);
+        let first = self.keyframes.iter().skip(1).find(|keyframe| keyframe.at >= at);
         first
-            .map_or(self.duration_ms, |beat| beat.start_ms + beat.advance_ms)
+            .map_or(self.duration_ms, |keyframe| keyframe.start_ms + keyframe.advance_ms)
             .min(self.ms_to_reach(at, axis))
     }
 
-    /// How many turning points have been told after so many milliseconds, with a part of the
-    /// present one.
-    pub fn keyframe_progress(&self, after: f64) -> f64 {
-        let index = self.keyframes.iter().rposition(|beat| beat.start_ms <= after).unwrap_or(0);
-        let part = self.keyframes.get(index).map_or(0.0, |beat| {
-            ((after - beat.start_ms) / (beat.advance_ms + beat.flight_ms + beat.dwell_ms))
+    /// Returns the number of keyframes played after `elapsed_ms`, including a fraction for the
+    /// current keyframe.
+    pub fn keyframe_progress(&self, elapsed_ms: f64) -> f64 {
+        let index = self
+            .keyframes
+            .iter()
+            .rposition(|keyframe| keyframe.start_ms <= elapsed_ms)
+            .unwrap_or(0);
+        let progress = self.keyframes.get(index).map_or(0.0, |keyframe| {
+            ((elapsed_ms - keyframe.start_ms)
+                / (keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms))
                 .clamp(0.0, 1.0)
         });
-        index as f64 + part
+        index as f64 + progress
     }
 }
 
 impl Keyframe {
-    /// When it begins, in milliseconds of the story.
+    /// Returns the playback time at which the keyframe starts, in milliseconds.
     pub fn start_ms(&self) -> f64 {
         self.start_ms
     }
 
-    /// Whether data is lost, or a write is refused.
+    /// Returns whether the keyframe shows a lost update, a duplicate or a rejected write.
     pub(crate) fn is_loss_or_rejection(&self) -> bool {
         matches!(self.kind, KeyframeKind::Loss | KeyframeKind::Rejection)
     }
 }
 
-fn ease(part: f64) -> f64 {
-    if part < 0.5 { 2.0 * part * part } else { 1.0 - (2.0 - 2.0 * part).powi(2) / 2.0 }
+fn ease(progress: f64) -> f64 {
+    if progress < 0.5 {
+        2.0 * progress * progress
+    } else {
+        1.0 - (2.0 - 2.0 * progress).powi(2) / 2.0
+    }
 }

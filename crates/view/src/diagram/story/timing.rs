@@ -1,4 +1,4 @@
-//! How long each turning point takes.
+//! Computes the playback timing of keyframes.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Time};
@@ -7,116 +7,120 @@ use super::{Importance, Keyframe, KeyframeKind, Story};
 use crate::diagram::axis::TimeAxis;
 use crate::text::uneventful_tenures_caption;
 
-/// The shortest and the longest story, in milliseconds.
+/// The bounds on a story's duration, in milliseconds.
 const MIN_DURATION_MS: f64 = 8_000.0;
 const MAX_DURATION_MS: f64 = 14_000.0;
-/// If a story is longer than this, in milliseconds, minor points are left out.
+/// The unscaled story duration above which keyframes are merged or dropped, in milliseconds.
 const PRUNE_THRESHOLD_MS: f64 = 16_500.0;
-/// The width of the axis by which distances are measured, in pixels.
+/// The width of the reference axis used to measure distances between keyframes, in pixels.
 const AXIS_WIDTH: f64 = 1_000.0;
 
-/// Gives each turning point its time. If the story gets too long, minor points are merged or left
-/// out.
+/// Schedules keyframes, merging or dropping less important ones if the story is too long.
 pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
     let axis = TimeAxis::new(&[run], AXIS_WIDTH);
-    let mut length = assign_times(&mut keyframes, &axis);
-    if length > PRUNE_THRESHOLD_MS {
+    let mut total_ms = assign_times(&mut keyframes, &axis);
+    if total_ms > PRUNE_THRESHOLD_MS {
         merge_tenures(&mut keyframes);
-        length = assign_times(&mut keyframes, &axis);
-        for weight in [Importance::Minor, Importance::Normal] {
-            while length > PRUNE_THRESHOLD_MS {
-                let is_minor = |beat: &Keyframe| {
-                    beat.importance == weight && beat.kind != KeyframeKind::Tenure
+        total_ms = assign_times(&mut keyframes, &axis);
+        for importance in [Importance::Minor, Importance::Normal] {
+            while total_ms > PRUNE_THRESHOLD_MS {
+                let is_droppable = |keyframe: &Keyframe| {
+                    keyframe.importance == importance && keyframe.kind != KeyframeKind::Tenure
                 };
-                let Some(minor) = keyframes.iter().position(is_minor) else {
+                let Some(index) = keyframes.iter().position(is_droppable) else {
                     break;
                 };
-                keyframes.remove(minor);
-                length = assign_times(&mut keyframes, &axis);
+                keyframes.remove(index);
+                total_ms = assign_times(&mut keyframes, &axis);
             }
         }
     }
-    scale_to_fit(&mut keyframes, length);
-    let duration_ms = keyframes
-        .last()
-        .map_or(0.0, |beat| beat.start_ms + beat.advance_ms + beat.flight_ms + beat.dwell_ms);
+    scale_to_fit(&mut keyframes, total_ms);
+    let duration_ms = keyframes.last().map_or(0.0, |keyframe| {
+        keyframe.start_ms + keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms
+    });
     Story { keyframes, duration_ms }
 }
 
-/// Sets when each turning point begins, and how long it takes: time runs to it, its message flies,
-/// and its caption can be read. Returns the length of the story in milliseconds.
-fn assign_times(beats: &mut [Keyframe], axis: &TimeAxis) -> f64 {
+/// Sets each keyframe's start time and the durations of its advance, flight and dwell phases.
+/// Returns the total duration in milliseconds.
+fn assign_times(keyframes: &mut [Keyframe], axis: &TimeAxis) -> f64 {
     let (mut start, mut at) = (0.0, Time::ZERO);
-    for beat in beats {
-        let route = (axis.x(beat.from) - axis.x(at)).max(0.0) / AXIS_WIDTH;
-        let least = if beat.kind == KeyframeKind::LeaseExpiry { 300.0 } else { 160.0 };
-        beat.advance_from = at;
-        beat.start_ms = start;
-        beat.advance_ms = if route > 0.0 { least + 900.0 * (route * 2.2).min(1.0) } else { 0.0 };
-        beat.flight_ms = match (&beat.message, beat.is_loss_or_rejection()) {
+    for keyframe in keyframes {
+        let distance = (axis.x(keyframe.from) - axis.x(at)).max(0.0) / AXIS_WIDTH;
+        let min_ms = if keyframe.kind == KeyframeKind::LeaseExpiry { 300.0 } else { 160.0 };
+        keyframe.advance_from = at;
+        keyframe.start_ms = start;
+        keyframe.advance_ms =
+            if distance > 0.0 { min_ms + 900.0 * (distance * 2.2).min(1.0) } else { 0.0 };
+        keyframe.flight_ms = match (&keyframe.message, keyframe.is_loss_or_rejection()) {
             (None, _) => 0.0,
             (Some(_), true) => 950.0,
             (Some(_), false) => 500.0,
         };
-        let letters = beat.caption.chars().count() as f64;
-        beat.dwell_ms = 350.0 + 13.0 * letters + if beat.is_highlighted { 600.0 } else { 0.0 };
-        start += beat.advance_ms + beat.flight_ms + beat.dwell_ms;
-        at = at.max(beat.to);
+        let characters = keyframe.caption.chars().count() as f64;
+        keyframe.dwell_ms =
+            350.0 + 13.0 * characters + if keyframe.is_highlighted { 600.0 } else { 0.0 };
+        start += keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms;
+        at = at.max(keyframe.to);
     }
     start
 }
 
-/// A client that gets the lock and saves its data, with nothing between, is one turning point; and
-/// so are several such clients in a row.
-fn merge_tenures(beats: &mut Vec<Keyframe>) {
+/// Merges each grant that is directly followed by the same client's write into one tenure keyframe,
+/// and merges consecutive tenures as well.
+fn merge_tenures(keyframes: &mut Vec<Keyframe>) {
     let mut merged: Vec<(Keyframe, Vec<ClientId>)> = Vec::new();
-    for (index, beat) in std::mem::take(beats).into_iter().enumerate() {
-        let client = beat.client;
-        let follows = merged.last().is_some_and(|(last, _)| {
+    for (index, keyframe) in std::mem::take(keyframes).into_iter().enumerate() {
+        let client = keyframe.client;
+        let follows_grant = merged.last().is_some_and(|(last, _)| {
             index > 2 && last.kind == KeyframeKind::Grant && last.client == client
         });
-        let is_plain = beat.kind == KeyframeKind::Write && beat.importance != Importance::Major;
-        if let (true, true, Some(client)) = (follows, is_plain, client)
+        let is_routine_write =
+            keyframe.kind == KeyframeKind::Write && keyframe.importance != Importance::Major;
+        if let (true, true, Some(client)) = (follows_grant, is_routine_write, client)
             && let Some((grant, _)) = merged.pop()
         {
             let caption = uneventful_tenures_caption(&[client], grant.follows_lock_loss);
-            let turn = Keyframe { kind: KeyframeKind::Tenure, caption, ..beat };
+            let tenure = Keyframe { kind: KeyframeKind::Tenure, caption, ..keyframe };
             match merged.last_mut() {
-                Some((last, turns)) if last.kind == KeyframeKind::Tenure => {
-                    turns.push(client);
-                    let caption = uneventful_tenures_caption(turns, false);
-                    *last = Keyframe { message: None, caption, ..turn };
+                Some((last, clients)) if last.kind == KeyframeKind::Tenure => {
+                    clients.push(client);
+                    let caption = uneventful_tenures_caption(clients, false);
+                    *last = Keyframe { message: None, caption, ..tenure };
                 }
-                _ => merged.push((turn, vec![client])),
+                _ => merged.push((tenure, vec![client])),
             }
         } else {
-            merged.push((beat, Vec::new()));
+            merged.push((keyframe, Vec::new()));
         }
     }
-    *beats = merged.into_iter().map(|(beat, _)| beat).collect();
+    *keyframes = merged.into_iter().map(|(keyframe, _)| keyframe).collect();
 }
 
-/// Stretches or shrinks the story to a length that one likes to watch. Each caption stays until
-/// time has run to the next one. Some have to stay for a least time, whatever the scale.
-fn scale_to_fit(beats: &mut [Keyframe], length: f64) {
-    let goal = length.clamp(MIN_DURATION_MS, MAX_DURATION_MS);
-    let missing = |beats: &[Keyframe], index: usize, scale: f64| {
-        let next = beats.get(index + 1).map_or(0.0, |next| next.advance_ms);
-        (beats[index].min_caption_ms - scale * (beats[index].dwell_ms + next)).max(0.0)
+/// Scales the story to between `MIN_DURATION_MS` and `MAX_DURATION_MS`. A caption remains visible
+/// through the next keyframe's advance phase, and for at least `min_caption_ms` at any scale.
+fn scale_to_fit(keyframes: &mut [Keyframe], total_ms: f64) {
+    let target_ms = total_ms.clamp(MIN_DURATION_MS, MAX_DURATION_MS);
+    let shortfall = |keyframes: &[Keyframe], index: usize, scale: f64| {
+        let next = keyframes.get(index + 1).map_or(0.0, |next| next.advance_ms);
+        (keyframes[index].min_caption_ms - scale * (keyframes[index].dwell_ms + next)).max(0.0)
     };
-    let mut scale = goal / length;
-    // The time that some captions need in addition is taken from the others.
+    let mut scale = target_ms / total_ms;
+    // The extra time that some captions need is taken from the other keyframes.
     for _ in 0..6 {
-        let longer: f64 = (0..beats.len()).map(|index| missing(beats, index, scale)).sum();
-        scale = ((goal - longer) / length).max(0.2);
+        let extra_ms: f64 =
+            (0..keyframes.len()).map(|index| shortfall(keyframes, index, scale)).sum();
+        scale = ((target_ms - extra_ms) / total_ms).max(0.2);
     }
-    let longer: Vec<f64> = (0..beats.len()).map(|index| missing(beats, index, scale)).collect();
+    let extra_ms: Vec<f64> =
+        (0..keyframes.len()).map(|index| shortfall(keyframes, index, scale)).collect();
     let mut start = 0.0;
-    for (beat, longer) in beats.iter_mut().zip(longer) {
-        beat.start_ms = start;
-        beat.advance_ms *= scale;
-        beat.flight_ms *= scale;
-        beat.dwell_ms = beat.dwell_ms * scale + longer;
-        start += beat.advance_ms + beat.flight_ms + beat.dwell_ms;
+    for (keyframe, extra_ms) in keyframes.iter_mut().zip(extra_ms) {
+        keyframe.start_ms = start;
+        keyframe.advance_ms *= scale;
+        keyframe.flight_ms *= scale;
+        keyframe.dwell_ms = keyframe.dwell_ms * scale + extra_ms;
+        start += keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms;
     }
 }

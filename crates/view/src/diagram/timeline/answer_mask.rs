@@ -1,4 +1,4 @@
-//! Draws the question mark that hides the answer to a question.
+//! Draws the mask that hides a quiz answer.
 
 use locksim_params::QuizSubject;
 
@@ -8,14 +8,14 @@ use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
 use crate::diagram::story::AnswerMask;
 
-/// The least width of a gap, in pixels, in which its sign has room.
+/// The minimum mask width that fits the question mark, in pixels.
 const MIN_MASK_WIDTH: f64 = 30.0;
 
 impl DiagramBuilder<'_> {
-    /// An empty frame with a question mark, in the place of what would tell the answer.
+    /// Covers the region that would reveal the answer with a frame and a question mark.
     pub fn draw_answer_mask(&mut self) {
         let Some(AnswerMask { subject, from }) =
-            self.options.playhead.and_then(|moment| moment.mask)
+            self.options.playhead.and_then(|playhead| playhead.mask)
         else {
             return;
         };
@@ -29,9 +29,9 @@ impl DiagramBuilder<'_> {
             (from - 2.0, lane.top - 2.0, to + 2.0, lane.bottom() + 2.0),
             ObstacleKind::Solid,
         );
-        let edge = Stroke { color: ColorRole::Foreground, width: 2.5, dashes: Some((8.0, 5.0)) };
-        let look = Style { stroke: Some(edge), ..Style::fill(ColorRole::Background) };
-        self.rect(Layer::Top, (from, lane.top), (to - from, lane.height), look);
+        let outline = Stroke { color: ColorRole::Foreground, width: 2.5, dashes: Some((8.0, 5.0)) };
+        let style = Style { stroke: Some(outline), ..Style::fill(ColorRole::Background) };
+        self.rect(Layer::Top, (from, lane.top), (to - from, lane.height), style);
         let middle = ((from + to) / 2.0, lane.middle());
         self.centered_text(Layer::Top, middle, "?", 20, ColorRole::Foreground);
     }

@@ -1,4 +1,4 @@
-//! A picture while it is being drawn: its layers, and the space that is left.
+//! Coordinate helpers and drawing primitives for [`DiagramBuilder`].
 
 use locksim_analysis::Run;
 use locksim_analysis::run::{ClientAttempt, NEVER, Tenure};
@@ -17,8 +17,8 @@ impl<'a> DiagramBuilder<'a> {
         let lanes = Lanes::new(run, options);
         let (left, right) = (lanes.sizes.gutter + 1.0, options.width - 1.0);
         let width = right - left;
-        let given = options.axis.filter(|axis| (axis.width() - width).abs() < 0.5);
-        let axis = given.cloned().unwrap_or_else(|| TimeAxis::new(&[run], width));
+        let fixed = options.axis.filter(|axis| (axis.width() - width).abs() < 0.5);
+        let axis = fixed.cloned().unwrap_or_else(|| TimeAxis::new(&[run], width));
         let font_size = lanes.sizes.font_size;
         DiagramBuilder {
             run,
@@ -35,56 +35,57 @@ impl<'a> DiagramBuilder<'a> {
         }
     }
 
-    /// The moment that is shown; nothing, if it is the whole run.
+    /// Returns the playhead time, or `None` if the whole run is shown.
     pub fn now(&self) -> Option<Time> {
-        self.options.playhead.map(|moment| moment.now)
+        self.options.playhead.map(|playhead| playhead.now)
     }
 
-    /// Whether a moment has come.
+    /// Returns whether playback has reached `at`. This is always true if the whole run is shown.
     pub fn has_reached(&self, at: Time) -> bool {
         self.now().is_none_or(|now| now >= at)
     }
 
-    /// The column of a moment.
+    /// Returns the x coordinate of a time.
     pub fn x(&self, at: Time) -> f64 {
         self.left + self.axis.x(at)
     }
 
-    /// The column of a moment, or of now, if that is earlier.
+    /// Returns the x coordinate of a time, clamped to the playhead.
     pub fn visible_x(&self, at: Time) -> f64 {
         self.x(self.now().map_or(at, |now| now.min(at)))
     }
 
-    /// Leaves out the repeats that would not be seen: short things in a tear, and those that end
-    /// less than `apart` pixels after the last one began. `items` are in the order of time.
+    /// Drops items that would not be visible: those inside an axis break, and those that end less
+    /// than `spacing` pixels after the start of the last item kept. `items` must be in
+    /// chronological order.
     pub fn thin_out<T>(
         &self,
         items: impl IntoIterator<Item = T>,
-        apart: f64,
+        spacing: f64,
         span: impl Fn(&T) -> (Time, Time),
     ) -> Vec<T> {
-        let mut free = f64::NEG_INFINITY;
-        let is_seen = |item: &T| {
+        let mut next_free_x = f64::NEG_INFINITY;
+        let is_visible = |item: &T| {
             let (from, to) = span(item);
             let (from, to) = (self.axis.x(from), self.axis.x(to));
-            let is_seen =
-                to >= free && !self.axis.breaks().any(|(left, right)| left < from && to < right);
-            if is_seen {
-                free = from + apart;
+            let is_visible = to >= next_free_x
+                && !self.axis.breaks().any(|(left, right)| left < from && to < right);
+            if is_visible {
+                next_free_x = from + spacing;
             }
-            is_seen
+            is_visible
         };
-        items.into_iter().filter(is_seen).collect()
+        items.into_iter().filter(is_visible).collect()
     }
 
-    /// The turns with the lock that can be seen, each with its place in the run.
+    /// Returns the visible tenures with their indices in the run.
     pub fn visible_tenures(&self) -> Vec<(usize, &'a Tenure)> {
-        self.thin_out(self.run.tenures.iter().enumerate(), self.min_bar_spacing(), |(_, turn)| {
-            (turn.span.from, turn.span.to)
+        self.thin_out(self.run.tenures.iter().enumerate(), self.min_bar_spacing(), |(_, tenure)| {
+            (tenure.span.from, tenure.span.to)
         })
     }
 
-    /// The attempts that can be seen. One that a fault happens to always is.
+    /// Returns the visible attempts. An attempt that is affected by a fault is always included.
     pub fn visible_attempts(&self) -> Vec<&'a ClientAttempt> {
         let run = self.run;
         let span = |it: &&ClientAttempt| {
@@ -101,12 +102,13 @@ impl<'a> DiagramBuilder<'a> {
         run.first_attempts.iter().chain(run.setup().client_ids().flat_map(later)).collect()
     }
 
-    /// How far apart two bars have to begin, in pixels. A single update is drawn in full.
+    /// Returns the minimum distance between the starts of two bars, in pixels. It is zero for a
+    /// single update, which is drawn in full.
     pub fn min_bar_spacing(&self) -> f64 {
         if self.run.is_recurring() { 5.0 } else { 0.0 }
     }
 
-    /// The column up to which the picture has come.
+    /// Returns the x coordinate of the playhead, or of the right edge if the whole run is shown.
     pub fn playhead_x(&self) -> f64 {
         self.now().map_or(self.right, |now| self.x(now))
     }
@@ -115,7 +117,7 @@ impl<'a> DiagramBuilder<'a> {
         self.layers[layer as usize].push(shape);
     }
 
-    /// A rectangle from its upper left corner.
+    /// Draws a rectangle with its top left corner at `at`.
     pub fn rect(&mut self, layer: Layer, at: Point, size: Point, style: Style) {
         if size.0 > 0.05 {
             let ((left, top), (right, bottom)) = (at, (at.0 + size.0, at.1 + size.1));
@@ -124,7 +126,7 @@ impl<'a> DiagramBuilder<'a> {
         }
     }
 
-    /// A rectangle with round corners.
+    /// Draws a rectangle with rounded corners.
     pub fn round_rect(&mut self, layer: Layer, at: Point, size: Point, radius: f64, style: Style) {
         if size.0 <= 0.05 {
             return;
@@ -151,20 +153,20 @@ impl<'a> DiagramBuilder<'a> {
         self.add(layer, Shape::Line { points: vec![from, to], stroke });
     }
 
-    /// A line with a head at its end.
-    pub fn arrow(&mut self, from: Point, to: Point, pen: Stroke) {
+    /// Draws a line with an arrowhead at `to`.
+    pub fn arrow(&mut self, from: Point, to: Point, stroke: Stroke) {
         let (sine, cosine) = (to.1 - from.1).atan2(to.0 - from.0).sin_cos();
         let neck = (to.0 - 8.0 * cosine, to.1 - 8.0 * sine);
         let barb = |side: f64| (neck.0 + side * sine, neck.1 - side * cosine);
-        self.line(Layer::Marker, from, neck, pen);
-        self.polygon(Layer::Marker, [to, barb(4.5), barb(-4.5)], Style::fill(pen.color));
+        self.line(Layer::Marker, from, neck, stroke);
+        self.polygon(Layer::Marker, [to, barb(4.5), barb(-4.5)], Style::fill(stroke.color));
     }
 
-    /// Keeps words off a line, where they have another place.
+    /// Reserves the area along a line, so that labels avoid it.
     pub fn reserve_line(&mut self, from: Point, to: Point) {
-        let pieces = ((to.0 - from.0).abs() / 4.0).ceil().clamp(1.0, 12.0);
-        let at = |piece: u8| lerp(from, to, f64::from(piece) / pieces);
-        for (start, end) in (0..pieces as u8).map(|piece| (at(piece), at(piece + 1))) {
+        let segments = ((to.0 - from.0).abs() / 4.0).ceil().clamp(1.0, 12.0);
+        let at = |index: u8| lerp(from, to, f64::from(index) / segments);
+        for (start, end) in (0..segments as u8).map(|index| (at(index), at(index + 1))) {
             let area = (start.0 - 2.0, start.1.min(end.1), end.0 + 2.0, start.1.max(end.1));
             self.space.reserve(area, ObstacleKind::Line);
         }
@@ -187,62 +189,62 @@ impl<'a> DiagramBuilder<'a> {
         self.add(layer, Shape::Circle { center, radius, style });
     }
 
-    /// Words that begin at a place.
+    /// Draws left-aligned text.
     pub fn text(
         &mut self,
         layer: Layer,
         at: Point,
-        words: &str,
+        text: &str,
         size: i32,
         is_bold: bool,
         color: ColorRole,
     ) {
-        let content = words.into();
+        let content = text.into();
         let text = Text { content, at, is_centered: false, size, is_bold, color, is_moving: false };
         self.add(layer, Shape::Text(text));
     }
 
-    /// Bold words that have their middle at a place.
+    /// Draws bold, centered text.
     pub fn centered_text(
         &mut self,
         layer: Layer,
         at: Point,
-        words: &str,
+        text: &str,
         size: i32,
         color: ColorRole,
     ) {
-        let content = words.into();
+        let content = text.into();
         let text =
             Text { content, at, is_centered: true, size, is_bold: true, color, is_moving: false };
         self.add(layer, Shape::Text(text));
     }
 
-    /// Slanting lines that fill a bar.
+    /// Fills a bar with diagonal hatching.
     pub fn hatch(
         &mut self,
         layer: Layer,
         (left, top): Point,
         (width, height): Point,
-        ink: ColorRole,
+        color: ColorRole,
         step: f64,
     ) {
         let mut x = left + 3.0;
         while x + height * 0.5 < left + width - 1.0 {
             let to = (x + height * 0.5, top + 2.0);
-            self.line(layer, (x, top + height - 2.0), to, Stroke::new(ink, 1.2));
+            self.line(layer, (x, top + height - 2.0), to, Stroke::new(color, 1.2));
             x += step;
         }
     }
 
-    /// A row of dots where nothing happens.
+    /// Draws a dotted line, which marks an idle period.
     pub fn dotted_line(&mut self, from: f64, to: f64, y: f64, color: ColorRole) {
         if to - from > 5.0 {
-            let pen = Stroke { color, width: 2.0, dashes: Some((2.0, 5.0)) };
-            self.line(Layer::Background, (from, y), (to, y), pen);
+            let stroke = Stroke { color, width: 2.0, dashes: Some((2.0, 5.0)) };
+            self.line(Layer::Background, (from, y), (to, y), stroke);
         }
     }
 
-    /// The bar of a client that has the lock.
+    /// Returns the style of a lock holder's bar.
     pub fn holder_style(client: ClientId) -> Style {
         Style::fill(ColorRole::for_client(client))
             .with_stroke(ColorRole::Client(client, Shade::Outline), 1.5)
@@ -261,14 +263,14 @@ impl<'a> DiagramBuilder<'a> {
     }
 }
 
-/// The point at a part of the way between two others, from 0 to 1.
-pub fn lerp(from: Point, to: Point, part: f64) -> Point {
-    (from.0 + (to.0 - from.0) * part, from.1 + (to.1 - from.1) * part)
+/// Interpolates linearly between two points. `fraction` ranges from 0 to 1.
+pub fn lerp(from: Point, to: Point, fraction: f64) -> Point {
+    (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
 }
 
-/// The edge of something that is drawn in a client's colour on top of others.
+/// Returns the outline color for a client-colored shape that overlaps other shapes.
 pub fn outline_color(client: ClientId) -> ColorRole {
-    // The colours of B and D are light: on paper they need an edge of their own.
+    // Clients B and D have light colors, which need an outline to stand out from the background.
     if client.index() % 2 == 1 {
         ColorRole::Client(client, Shade::Outline)
     } else {

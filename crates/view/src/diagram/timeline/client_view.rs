@@ -1,6 +1,7 @@
-//! Draws the veil over the lanes that A cannot see. The run has nothing in them: see [`Run::client_view`].
+//! Draws placeholders for the lanes that client A cannot see. The run has no events for these
+//! lanes; see [`Run::client_view`].
 //!
-//! [`Run::client_view`]: locksim_analysis::Run::veiled
+//! [`Run::client_view`]: locksim_analysis::Run::client_view
 
 use locksim_model::{ClientId, Time};
 
@@ -14,10 +15,10 @@ use crate::text::labels;
 impl DiagramBuilder<'_> {
     pub fn draw_hidden_lanes(&mut self) {
         let lanes = [self.lanes.lock, self.lanes.client(ClientId::B), self.lanes.storage];
-        for (lane, words) in
+        for (lane, candidates) in
             lanes.into_iter().zip(labels::client_view_placeholders(self.run.workload()))
         {
-            let look = Style::fill(ColorRole::Surface).with_dashed_stroke(
+            let style = Style::fill(ColorRole::Surface).with_dashed_stroke(
                 ColorRole::Border,
                 1.0,
                 (3.0, 3.0),
@@ -26,16 +27,16 @@ impl DiagramBuilder<'_> {
                 Layer::Background,
                 (self.left, lane.top),
                 (self.right - self.left, lane.height),
-                look,
+                style,
             );
-            // The lower half of the storage has what A has read.
+            // The lower half of the storage lane shows what client A read.
             let y = lane.middle().min(lane.top + f64::from(self.font_size));
             let middle = LabelAnchor::Middle((self.left + self.right) / 2.0);
-            let note = self.floating_label(words, middle, y, Time::ZERO, ColorRole::Muted);
-            let constraints = LabelConstraints { is_bold: false, ..note.constraints };
+            let label = self.floating_label(candidates, middle, y, Time::ZERO, ColorRole::Muted);
+            let constraints = LabelConstraints { is_bold: false, ..label.constraints };
             self.queue_label(
                 Priority::Detail,
-                Label { constraints, background: LabelBackground::Transparent, ..note },
+                Label { constraints, background: LabelBackground::Transparent, ..label },
             );
         }
         for sent in self.thin_out(self.run.write_send_times(), 36.0, |&at| (at, at)) {

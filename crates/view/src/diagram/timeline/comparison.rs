@@ -1,4 +1,4 @@
-//! Draws two runs on one time axis, to compare them.
+//! Draws two runs on a shared time axis for comparison.
 
 use locksim_analysis::Run;
 
@@ -7,10 +7,10 @@ use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Shape, Stroke};
 use crate::diagram::story::Playhead;
 
-/// The room between two pictures, in pixels.
+/// The gap between the two diagrams, in pixels.
 const GAP: f64 = 12.0;
 
-/// Whether the clients do the same in two runs, so that only the storage differs.
+/// Returns whether the clients behave identically in both runs, so that only storage differs.
 pub fn has_same_clients(run: &Run, other: &Run) -> bool {
     !run.is_recurring()
         && !other.is_recurring()
@@ -19,24 +19,24 @@ pub fn has_same_clients(run: &Run, other: &Run) -> bool {
         && run.tenures == other.tenures
 }
 
-/// Two runs one above the other, on one axis. What can be pulled is in the upper one.
-pub fn draw_both(run: &Run, other: &Run, view: &DrawOptions) -> Diagram {
-    let own = axis(&[run, other], view.width, view.layout);
-    let axis = Some(view.axis.unwrap_or(&own));
+/// Draws two stacked runs on a shared axis. Only the upper run has drag handles.
+pub fn draw_both(run: &Run, other: &Run, options: &DrawOptions) -> Diagram {
+    let fitted = axis(&[run, other], options.width, options.layout);
+    let axis = Some(options.axis.unwrap_or(&fitted));
     let upper =
-        draw_one(run, &DrawOptions { compared: None, is_upper: true, axis, ..view.clone() });
-    // The message in the air is one of the upper run.
-    let moment = view.playhead.map(|moment| Playhead {
+        draw_one(run, &DrawOptions { compared: None, is_upper: true, axis, ..options.clone() });
+    // The message in flight belongs to the upper run.
+    let lower_playhead = options.playhead.map(|playhead| Playhead {
         message: None,
         impact_progress: 1.0,
-        ..moment.clone()
+        ..playhead.clone()
     });
-    let still = DrawOptions::new(view.width, view.layout);
-    let (playhead, diverges_at) = (moment.as_ref(), view.diverges_at);
-    let lower = draw_one(other, &DrawOptions { axis, playhead, diverges_at, ..still });
+    let defaults = DrawOptions::new(options.width, options.layout);
+    let (playhead, diverges_at) = (lower_playhead.as_ref(), options.diverges_at);
+    let lower = draw_one(other, &DrawOptions { axis, playhead, diverges_at, ..defaults });
     let (line, top) = (upper.height + GAP / 2.0, upper.height + GAP);
     let line = Shape::Line {
-        points: vec![(0.0, line), (view.width, line)],
+        points: vec![(0.0, line), (options.width, line)],
         stroke: Stroke::new(ColorRole::Hairline, 1.0),
     };
     let lower_shapes = lower.shapes.iter().map(|shape| shape.translated((0.0, top)));
@@ -45,7 +45,7 @@ pub fn draw_both(run: &Run, other: &Run, view: &DrawOptions) -> Diagram {
 }
 
 impl DiagramBuilder<'_> {
-    /// What another storage makes of the same writes.
+    /// Draws a second storage lane that shows how the comparison run handles the same writes.
     pub fn draw_compared_storage(&mut self) {
         let Some((other, lane)) = self.options.compared.zip(self.lanes.compared_storage) else {
             return;
@@ -55,7 +55,8 @@ impl DiagramBuilder<'_> {
         self.draw_writes();
         self.draw_reads();
         self.draw_storage_name();
-        // What is said below the upper storage must not seem to be about this one.
+        // Separate the lanes, so that the upper lane's labels do not appear to describe the lower
+        // lane.
         let y = storage.bottom() + self.lanes.sizes.footer + 2.0;
         self.line(
             Layer::Background,
@@ -67,13 +68,13 @@ impl DiagramBuilder<'_> {
         (self.run, self.lanes.storage, self.upper_storage) = (run, storage, None);
     }
 
-    /// A dashed line where two runs begin to differ.
+    /// Draws a dashed line where the two runs first differ.
     pub fn draw_divergence(&mut self) {
         let Some(at) = self.options.diverges_at.filter(|&at| self.has_reached(at)) else {
             return;
         };
         let (x, top, bottom) = (self.x(at), self.lanes.sizes.top - 4.0, self.lanes.bottom() + 6.0);
-        let pen = Stroke { color: ColorRole::Muted, width: 1.5, dashes: Some((5.0, 4.0)) };
-        self.line(Layer::Background, (x, top), (x, bottom), pen);
+        let stroke = Stroke { color: ColorRole::Muted, width: 1.5, dashes: Some((5.0, 4.0)) };
+        self.line(Layer::Background, (x, top), (x, bottom), stroke);
     }
 }

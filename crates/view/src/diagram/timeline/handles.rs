@@ -1,4 +1,4 @@
-//! The places that a reader can drag: the end of the first lease, and the end of A’s fault.
+//! Drag handles for the end of the first lease and the end of client A's fault.
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
@@ -12,75 +12,78 @@ use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
 use crate::text::format_duration;
 
-/// What is changed by pulling.
+/// The setting that a handle changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum HandleKind {
-    /// The length of the lease.
+    /// The lease duration.
     Lease,
-    /// The length of A's fault.
+    /// The duration of client A's fault.
     Pause,
 }
 
-/// An end that can be pulled.
+/// A draggable end of a lease or fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Handle {
-    /// What it changes.
+    /// The setting that the handle changes.
     pub kind: HandleKind,
-    /// When the length begins.
+    /// The start of the interval.
     pub from: Time,
-    /// Where the end is now.
+    /// The current end of the interval.
     pub at: Time,
 }
 
 impl Handle {
-    /// Whether it is the end of A's fault.
+    /// Returns whether this is the handle for client A's fault.
     pub fn is_fault(&self) -> bool {
         self.kind == HandleKind::Pause
     }
 }
 
-/// Where a handle is in a picture.
+/// The position of a handle in a diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct HandlePosition {
     /// The handle.
     pub handle: Handle,
-    /// Its column.
+    /// The x coordinate.
     pub x: f64,
-    /// The top of its lane.
+    /// The top edge of the handle's lane.
     pub top: f64,
-    /// The height of its lane.
+    /// The height of the handle's lane.
     pub height: f64,
 }
 
-/// The handles of a run: the end of the first lease, if it ran out by itself, and that of A's
-/// fault.
+/// Returns a run's handles: the end of the first lease, if it expired on its own, and the end of
+/// client A's fault.
 pub fn handles(run: &Run) -> Vec<Handle> {
-    // Pulling would add periods and writes, and move all that is in the picture.
+    // Dragging would add periods and writes, which would shift the whole diagram.
     if run.is_recurring() {
         return Vec::new();
     }
     let a = run.first_attempt(ClientId::A);
     let params = run.params();
-    let lease = run.tenures.first().filter(|turn| {
-        turn.client == ClientId::A
-            && turn.end_reason == Some(LockEndReason::Expired)
+    let lease = run.tenures.first().filter(|tenure| {
+        tenure.client == ClientId::A
+            && tenure.end_reason == Some(LockEndReason::Expired)
             && a.renewals.is_empty()
             && params.scenario != Scenario::ClockJump
     });
-    let over = a.lease_expired_at.filter(|_| lease.is_some());
-    let lease = over.map(|at| Handle { kind: HandleKind::Lease, from: Time::ZERO, at });
+    let expired_at = a.lease_expired_at.filter(|_| lease.is_some());
+    let lease = expired_at.map(|at| Handle { kind: HandleKind::Lease, from: Time::ZERO, at });
     let fault = |from: Option<Time>, at: Option<Time>| {
         from.zip(at).map(|(from, at)| Handle { kind: HandleKind::Pause, from, at })
     };
-    let freeze = a.pauses.first();
-    // The faults of a custom run have the handles of the fault editor.
+    let first_pause = a.pauses.first();
+    // Custom scenarios use the fault editor's handles instead.
     let pause = match params.pause_meaning().filter(|_| params.scenario != Scenario::Custom) {
         Some(PauseMeaning::Pause) => {
-            fault(freeze.map(|freeze| freeze.from), freeze.map(|freeze| freeze.to))
+            fault(first_pause.map(|pause| pause.from), first_pause.map(|pause| pause.to))
         }
         Some(PauseMeaning::Partition) => {
-            let cut = a.first_full_partition().filter(|cut| cut.span.to != NEVER);
-            fault(cut.map(|cut| cut.span.from), cut.map(|cut| cut.span.to))
+            let partition = a.first_full_partition().filter(|partition| partition.span.to != NEVER);
+            fault(
+                partition.map(|partition| partition.span.from),
+                partition.map(|partition| partition.span.to),
+            )
         }
         Some(PauseMeaning::Work) => fault(
             a.write_sent_at.map(|sent| sent - run.setup().clients[ClientId::A].work),
@@ -98,68 +101,68 @@ impl DiagramBuilder<'_> {
             return Vec::new();
         }
         let mut handles = handles(self.run);
-        // An end that is being pulled stays, even where the run has no such end any more.
-        if let Some((held, length)) = self.options.drag {
-            handles.retain(|handle| handle.kind != held.kind);
-            handles.push(Handle { at: held.from + length, ..held });
+        // Keep the dragged handle even if the run no longer has a corresponding event.
+        if let Some((dragged, duration)) = self.options.drag {
+            handles.retain(|handle| handle.kind != dragged.kind);
+            handles.push(Handle { at: dragged.from + duration, ..dragged });
         }
-        let mut grips = Vec::new();
+        let mut positions = Vec::new();
         for handle in handles {
-            let held = self.options.drag.filter(|(held, _)| held.kind == handle.kind);
+            let dragged = self.options.drag.filter(|(dragged, _)| dragged.kind == handle.kind);
             let lane = match handle.kind {
                 HandleKind::Lease => self.lanes.lock,
                 HandleKind::Pause => self.lanes.client(ClientId::A),
             };
             let x = self.x(handle.at);
-            if x >= self.right && held.is_none() {
+            if x >= self.right && dragged.is_none() {
                 continue;
             }
-            grips.push(HandlePosition { handle, x, top: lane.top, height: lane.height });
+            positions.push(HandlePosition { handle, x, top: lane.top, height: lane.height });
             let (top, bottom) = (lane.top - 6.0, lane.bottom() + 6.0);
             self.space.reserve((x - 7.0, top, x + 7.0, bottom), ObstacleKind::Solid);
-            let (fill, mark) = if held.is_some() {
+            let (fill, mark) = if dragged.is_some() {
                 (ColorRole::Foreground, ColorRole::Background)
             } else {
                 (ColorRole::Background, ColorRole::Foreground)
             };
-            let look = Style::fill(fill).with_stroke(ColorRole::Foreground, 2.0);
+            let style = Style::fill(fill).with_stroke(ColorRole::Foreground, 2.0);
             self.round_rect(
                 Layer::Top,
                 (x - 5.0, top + 1.0),
                 (10.0, lane.height + 10.0),
                 5.0,
-                look,
+                style,
             );
             let middle = lane.middle();
             self.line(Layer::Top, (x, middle - 6.0), (x, middle + 6.0), Stroke::new(mark, 2.0));
-            if let Some((_, length)) = held {
+            if let Some((_, duration)) = dragged {
                 let y = match handle.kind {
                     HandleKind::Lease => lane.bottom() + 8.0,
                     HandleKind::Pause => lane.top - 30.0,
                 };
-                self.draw_duration_tooltip(x, y, length);
+                self.draw_duration_tooltip(x, y, duration);
             }
         }
-        grips
+        positions
     }
 
-    /// The length that the held handle stands for.
-    fn draw_duration_tooltip(&mut self, x: f64, y: f64, length: Duration) {
-        let words = format_duration(length);
-        let room = text_width(&words, 14, true) + 14.0;
-        let left = (x - room / 2.0).max(self.left).min(self.right - room);
-        self.space.reserve((left, y, left + room, y + 23.0), ObstacleKind::Solid);
+    /// Draws a tooltip with the dragged handle's duration.
+    fn draw_duration_tooltip(&mut self, x: f64, y: f64, duration: Duration) {
+        let text = format_duration(duration);
+        let width = text_width(&text, 14, true) + 14.0;
+        let left = (x - width / 2.0).max(self.left).min(self.right - width);
+        self.space.reserve((left, y, left + width, y + 23.0), ObstacleKind::Solid);
         self.round_rect(
             Layer::Top,
             (left, y),
-            (room, 23.0),
+            (width, 23.0),
             5.0,
             Style::fill(ColorRole::Foreground),
         );
         self.centered_text(
             Layer::Top,
-            (left + room / 2.0, y + 11.5),
-            &words,
+            (left + width / 2.0, y + 11.5),
+            &text,
             14,
             ColorRole::Background,
         );

@@ -1,4 +1,4 @@
-//! Draws a scheduled job: when it is due, who skips it, and the e-mails that arrive or do not.
+//! Draws a scheduled job: its due times, skipped runs, and delivered or missing emails.
 
 use locksim_analysis::run::{AcceptedWrite, ClientAttempt, NEVER};
 use locksim_model::Time;
@@ -12,7 +12,7 @@ use crate::diagram::shape::{Stroke, Style};
 use crate::text::labels;
 
 impl DiagramBuilder<'_> {
-    /// A ring where a client tries the lock in vain.
+    /// Draws a ring where a client fails to acquire the lock and skips the job.
     pub fn draw_skip(&mut self, lane: Lane, client: &ClientAttempt) {
         let Some(at) = client.skipped_at else {
             return;
@@ -29,7 +29,7 @@ impl DiagramBuilder<'_> {
             );
         }
         if self.run.is_featured(at) {
-            let note = self.floating_label(
+            let label = self.floating_label(
                 labels::skipped_job(),
                 LabelAnchor::Start(x + 9.0),
                 y,
@@ -42,9 +42,9 @@ impl DiagramBuilder<'_> {
                     constraints: LabelConstraints {
                         max_offset: 4.0,
                         is_bold: false,
-                        ..note.constraints
+                        ..label.constraints
                     },
-                    ..note
+                    ..label
                 },
             );
         }
@@ -53,18 +53,18 @@ impl DiagramBuilder<'_> {
     pub fn draw_inbox(&mut self) {
         self.draw_periods();
         for is_duplicate in [false, true] {
-            let mails =
+            let emails =
                 self.run.accepted_writes.iter().filter(|it| it.is_duplicate == is_duplicate);
-            for saved in self.thin_out(mails, 10.0, |it| (it.at, it.at)) {
-                self.draw_envelope(saved);
+            for accepted in self.thin_out(emails, 10.0, |it| (it.at, it.at)) {
+                self.draw_envelope(accepted);
             }
         }
-        for refused in self.thin_out(&self.run.rejected_writes, 100.0, |it| (it.at, it.at)) {
-            self.draw_rejection(refused);
+        for rejected in self.thin_out(&self.run.rejected_writes, 100.0, |it| (it.at, it.at)) {
+            self.draw_rejection(rejected);
         }
     }
 
-    /// The empty lane of a receiver, with the periods of a job.
+    /// Draws the empty receiver lane, divided into the job's periods.
     pub fn draw_periods(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         self.dotted_line(self.left, self.playhead_x(), lane.middle(), ColorRole::Border);
@@ -79,37 +79,39 @@ impl DiagramBuilder<'_> {
                 );
             }
             if job.is_featured {
-                let words = labels::job_due(job.period);
-                let note = self.label_below_storage(words, LabelAnchor::Start(x), job.due);
+                let candidates = labels::job_due(job.period);
+                let label = self.label_below_storage(candidates, LabelAnchor::Start(x), job.due);
                 let constraints = LabelConstraints {
                     max_offset: 6.0,
                     font_size: 13,
                     is_bold: false,
-                    ..note.constraints
+                    ..label.constraints
                 };
                 self.queue_label(
                     Priority::Routine,
-                    Label { constraints, color: ColorRole::Muted, ..note },
+                    Label { constraints, color: ColorRole::Muted, ..label },
                 );
             }
         }
         self.draw_missed_jobs();
     }
 
-    /// An empty red frame for each row of periods without an e-mail.
+    /// Draws an empty red frame for each streak of periods without an email.
     fn draw_missed_jobs(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
-        let rows = run.jobs.split(|job| !job.is_missed).filter_map(|row| {
-            let next = run.jobs.get(row.last()?.period.number() as usize);
-            Some((row, next.map_or(NEVER, |job| job.due)))
+        let streaks = run.jobs.split(|job| !job.is_missed).filter_map(|streak| {
+            let next = run.jobs.get(streak.last()?.period.number() as usize);
+            Some((streak, next.map_or(NEVER, |job| job.due)))
         });
-        for (row, until) in self.thin_out(rows, 8.0, |(row, until)| (row[0].due, *until)) {
-            let (from, known) = (self.x(row[0].due), until.min(run.end));
-            // That nobody does a job shows only when its period is over.
+        for (streak, until) in
+            self.thin_out(streaks, 8.0, |(streak, until)| (streak[0].due, *until))
+        {
+            let (from, known_at) = (self.x(streak[0].due), until.min(run.end));
+            // A missed job becomes apparent only when its period ends.
             if self.has_reached(
-                known.min(row[0].due + run.setup().workload.period().unwrap_or_default()),
+                known_at.min(streak[0].due + run.setup().workload.period().unwrap_or_default()),
             ) {
-                let look = Style::fill(ColorRole::DangerSurface).with_dashed_stroke(
+                let style = Style::fill(ColorRole::DangerSurface).with_dashed_stroke(
                     ColorRole::Danger,
                     1.5,
                     (5.0, 4.0),
@@ -118,61 +120,63 @@ impl DiagramBuilder<'_> {
                     Layer::Bar,
                     (from, lane.top + 4.0),
                     (self.visible_x(until) - from, lane.height - 8.0),
-                    look,
+                    style,
                 );
             }
-            let words = labels::missed_jobs(row, until == NEVER && run.trace.outcome.is_stuck());
-            if row == run.longest_missed_streak() {
-                self.label_violation(words, (from + self.x(until)) / 2.0, known);
+            let candidates =
+                labels::missed_jobs(streak, until == NEVER && run.trace.outcome.is_stuck());
+            if streak == run.longest_missed_streak() {
+                self.label_violation(candidates, (from + self.x(until)) / 2.0, known_at);
             }
         }
     }
 
-    fn draw_envelope(&mut self, saved: &AcceptedWrite) {
-        let (lane, client) = (self.lanes.storage, saved.write.client);
-        let half = lane.height.min(56.0) * 0.26;
-        let wide = half * 1.4;
-        let (x, y) = (self.x(saved.at).max(self.left + wide), lane.middle());
-        if saved.is_duplicate && self.run.is_featured(saved.at) {
-            let same = self
-                .run
-                .accepted_writes
-                .iter()
-                .filter(|it| it.write.period == saved.write.period && it.event <= saved.event);
-            self.label_violation(labels::duplicate(same.count()), x, saved.at);
+    fn draw_envelope(&mut self, accepted: &AcceptedWrite) {
+        let (lane, client) = (self.lanes.storage, accepted.write.client);
+        let half_height = lane.height.min(56.0) * 0.26;
+        let half_width = half_height * 1.4;
+        let (x, y) = (self.x(accepted.at).max(self.left + half_width), lane.middle());
+        if accepted.is_duplicate && self.run.is_featured(accepted.at) {
+            let same_period = self.run.accepted_writes.iter().filter(|it| {
+                it.write.period == accepted.write.period && it.event <= accepted.event
+            });
+            self.label_violation(labels::duplicate(same_period.count()), x, accepted.at);
         }
-        if !self.has_reached(saved.at) {
+        if !self.has_reached(accepted.at) {
             return;
         }
-        if saved.is_duplicate {
-            let look = Style::fill(ColorRole::DangerSurface).with_stroke(ColorRole::Danger, 2.0);
+        if accepted.is_duplicate {
+            let style = Style::fill(ColorRole::DangerSurface).with_stroke(ColorRole::Danger, 2.0);
             self.round_rect(
                 Layer::Text,
-                (x - wide - 5.0, y - half - 5.0),
-                (wide * 2.0 + 10.0, half * 2.0 + 10.0),
+                (x - half_width - 5.0, y - half_height - 5.0),
+                (half_width * 2.0 + 10.0, half_height * 2.0 + 10.0),
                 6.0,
-                look,
+                style,
             );
         }
         self.round_rect(
             Layer::Text,
-            (x - wide, y - half),
-            (wide * 2.0, half * 2.0),
+            (x - half_width, y - half_height),
+            (half_width * 2.0, half_height * 2.0),
             3.0,
             Self::holder_style(client),
         );
-        let flap =
-            [(x - wide + 2.0, y - half + 2.0), (x, y + 2.0), (x + wide - 2.0, y - half + 2.0)];
+        let flap = [
+            (x - half_width + 2.0, y - half_height + 2.0),
+            (x, y + 2.0),
+            (x + half_width - 2.0, y - half_height + 2.0),
+        ];
         self.path(Layer::Text, &flap, Stroke::new(ColorRole::Client(client, Shade::Text), 1.6));
     }
 
-    pub fn label_violation(&mut self, words: Vec<String>, x: f64, since: Time) {
-        let note = self.label_below_storage(words, LabelAnchor::Middle(x), since);
+    pub fn label_violation(&mut self, candidates: Vec<String>, x: f64, since: Time) {
+        let label = self.label_below_storage(candidates, LabelAnchor::Middle(x), since);
         let constraints =
-            LabelConstraints { icon_width: 23.0, max_offset: 60.0, ..note.constraints };
+            LabelConstraints { icon_width: 23.0, max_offset: 60.0, ..label.constraints };
         self.queue_label(
             Priority::Violation,
-            Label { constraints, color: ColorRole::Danger, icon: Some(Icon::Lost), ..note },
+            Label { constraints, color: ColorRole::Danger, icon: Some(Icon::Lost), ..label },
         );
     }
 }

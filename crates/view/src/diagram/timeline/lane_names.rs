@@ -1,4 +1,4 @@
-//! Draws the names of the lanes. They stand left of the time axis, so nothing crosses them.
+//! Draws the lane names in the gutter to the left of the time axis, where nothing can overlap them.
 
 use super::lanes::Lane;
 use super::{DiagramBuilder, Layer, Layout};
@@ -30,9 +30,9 @@ impl DiagramBuilder<'_> {
     pub fn draw_storage_name(&mut self) {
         let (lane, policy) = (self.lanes.storage, self.run.setup().check.kind());
         match self.options.protects {
-            Some(guards) => {
-                let (name, meaning) = labels::resource_lane(guards, policy);
-                self.draw_lane_name(lane, name, &[meaning]);
+            Some(resource) => {
+                let (name, subtitle) = labels::resource_lane(resource, policy);
+                self.draw_lane_name(lane, name, &[subtitle]);
             }
             None => {
                 let name = capitalize(receiver_name(self.run.workload()));
@@ -45,33 +45,36 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// A name, and below it the first of its `meanings` that fits. A narrow picture has only the
-    /// first word of a long name.
-    pub fn draw_lane_name(&mut self, lane: Lane, name: &str, meanings: &[&str]) {
-        let is_roomy = matches!(self.options.layout, Layout::Wide | Layout::Embedded);
-        let (size, small) = if is_roomy { (self.font_size, 13) } else { (12, 11) };
-        let room = self.lanes.sizes.gutter;
-        let word = name.split(' ').next().unwrap_or(name);
-        let fits = |(words, size): &(&str, i32)| is_roomy || text_width(words, *size, false) < room;
-        let (name, size) =
-            [(name, size), (word, size)].into_iter().find(fits).unwrap_or((word, small));
+    /// Draws a lane name above the first of `subtitles` that fits. Narrow layouts shorten a long
+    /// name to its first word.
+    pub fn draw_lane_name(&mut self, lane: Lane, name: &str, subtitles: &[&str]) {
+        let is_wide = matches!(self.options.layout, Layout::Wide | Layout::Embedded);
+        let (size, small) = if is_wide { (self.font_size, 13) } else { (12, 11) };
+        let max_width = self.lanes.sizes.gutter;
+        let first_word = name.split(' ').next().unwrap_or(name);
+        let fits =
+            |(text, size): &(&str, i32)| is_wide || text_width(text, *size, false) < max_width;
+        let (name, size) = [(name, size), (first_word, size)]
+            .into_iter()
+            .find(fits)
+            .unwrap_or((first_word, small));
 
-        let meaning = meanings.iter().find(|it| !it.is_empty() && fits(&(it, small)));
-        let meaning = meaning.filter(|_| lane.height >= 22.0);
-        let half = meaning.map_or(0.0, |_| f64::from(size) * 0.56);
+        let subtitle = subtitles.iter().find(|it| !it.is_empty() && fits(&(it, small)));
+        let subtitle = subtitle.filter(|_| lane.height >= 22.0);
+        let half = subtitle.map_or(0.0, |_| f64::from(size) * 0.56);
         self.text(
             Layer::Text,
             (0.0, lane.middle() - half),
             name,
             size,
-            is_roomy,
+            is_wide,
             ColorRole::Foreground,
         );
-        if let Some(meaning) = meaning {
+        if let Some(subtitle) = subtitle {
             self.text(
                 Layer::Text,
                 (0.0, lane.middle() + half),
-                meaning,
+                subtitle,
                 small,
                 false,
                 ColorRole::Muted,

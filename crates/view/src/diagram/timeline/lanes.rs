@@ -1,60 +1,61 @@
-//! The lanes of a picture from top to bottom: the lock, the clients, the storage.
+//! The vertical layout of a diagram. From top to bottom, the lanes are the lock, the clients and
+//! storage.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, StorageCheckKind};
 
 use super::{DrawOptions, Layout};
 
-/// A lane.
+/// A horizontal band of the diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Lane {
-    /// Its top.
+    /// The y coordinate of the top edge.
     pub top: f64,
-    /// Its height.
+    /// The height, in pixels.
     pub height: f64,
 }
 
 impl Lane {
-    /// The middle of its height.
+    /// Returns the y coordinate of the center.
     pub fn middle(&self) -> f64 {
         self.top + self.height / 2.0
     }
 
-    /// Its lower edge.
+    /// Returns the y coordinate of the bottom edge.
     pub fn bottom(&self) -> f64 {
         self.top + self.height
     }
 }
 
-/// The lengths that a form has, in pixels.
+/// The dimensions of a layout, in pixels.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Sizes {
-    /// The width of the names, left of the lanes.
+    /// The width of the lane names to the left of the lanes.
     pub gutter: f64,
     /// The height of a client's bar.
     pub bar: f64,
-    /// The height of the storage.
+    /// The height of the storage lane.
     pub storage: f64,
-    /// The distance between two lanes.
+    /// The gap between lanes.
     pub gap: f64,
-    /// The room above the first lane.
+    /// The margin above the first lane.
     pub top: f64,
-    /// The room below the storage, for what falls out of it and for what is said of it.
+    /// The space below the storage lane, for labels and fragments of lost data.
     pub footer: f64,
-    /// The size of the font.
+    /// The font size.
     pub font_size: i32,
-    /// The radius of the discs that carry tokens; zero if there are none.
+    /// The radius of token circles, or zero if they are hidden.
     pub token_radius: f64,
-    /// The height of the axis; zero if there is none.
+    /// The height of the axis, or zero if it is hidden.
     pub axis: f64,
-    /// The height of the flag above the axis.
+    /// The height of the loss flag above the axis.
     pub flag: f64,
-    /// The height of several servers together, while they are shown as one lane.
+    /// The total height of multiple servers when they share one lane.
     pub servers: f64,
 }
 
 impl Layout {
-    /// The lengths of the form.
+    /// Returns the dimensions of this layout.
     pub fn sizes(self) -> Sizes {
         let sizes = |[
             gutter,
@@ -97,43 +98,44 @@ impl Layout {
     }
 }
 
-/// Where everything stands from top to bottom.
+/// The vertical positions of a diagram's lanes and axis.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Lanes {
-    /// The lengths that were used.
+    /// The layout's dimensions, adjusted for the run.
     pub sizes: Sizes,
-    /// The lock service.
+    /// The lock service lane.
     pub lock: Lane,
-    /// The clients, from A on.
+    /// The client lanes, starting with A.
     pub clients: Vec<Lane>,
-    /// The storage.
+    /// The storage lane.
     pub storage: Lane,
-    /// The storage of a run that differs in nothing else.
+    /// The storage lane of a comparison run that differs only in its storage.
     pub compared_storage: Option<Lane>,
-    /// The line of the axis.
+    /// The y coordinate of the axis line.
     pub axis_y: f64,
-    /// The height of the picture.
+    /// The total diagram height.
     pub height: f64,
 }
 
 impl Lanes {
-    /// The lanes of a run.
-    pub fn new(run: &Run, view: &DrawOptions) -> Lanes {
-        let mut sizes = view.layout.sizes();
-        if view.is_upper {
+    /// Lays out the lanes for a run.
+    pub fn new(run: &Run, options: &DrawOptions) -> Lanes {
+        let mut sizes = options.layout.sizes();
+        if options.is_upper {
             (sizes.axis, sizes.flag) = (0.0, 0.0);
         }
         let clients = run.first_attempts.len();
-        // More clients get lower lanes. The storage grows, so that each one's part has a name.
-        let shrunk = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
+        // Lanes shrink as clients are added, but the storage lane grows to fit one label per
+        // client.
+        let scale = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
         if clients > 2 {
-            sizes.bar = (sizes.bar * shrunk).round();
-            sizes.gap = (sizes.gap * shrunk).round();
+            sizes.bar = (sizes.bar * scale).round();
+            sizes.gap = (sizes.gap * scale).round();
             sizes.font_size = if clients > 3 { sizes.font_size.min(14) } else { sizes.font_size };
             sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font_size + 3));
         }
-        let is_thin = view.layout == Layout::Sidebar;
-        if is_thin && run.setup().check.kind() == StorageCheckKind::Fencing {
+        let is_sidebar = options.layout == Layout::Sidebar;
+        if is_sidebar && run.setup().check.kind() == StorageCheckKind::Fencing {
             sizes.token_radius = 10.0;
         }
         let mut y = sizes.top;
@@ -142,7 +144,7 @@ impl Lanes {
             y += height + gap;
             lane
         };
-        let server = if view.layout == Layout::Wide { 18.0 } else { 16.0 };
+        let server = if options.layout == Layout::Wide { 18.0 } else { 16.0 };
         let height = match run.multi_server_count() {
             Some(servers) if run.has_per_server_faults() => servers as f64 * server,
             Some(_) => sizes.servers,
@@ -150,8 +152,8 @@ impl Lanes {
         };
         let lock = lane(height, sizes.gap);
         let clients = (0..clients).map(|_| lane(sizes.bar, sizes.gap)).collect();
-        let storage = lane(sizes.storage, sizes.footer + view.compared.map_or(0.0, |_| 32.0));
-        let compared_storage = view.compared.map(|_| lane(sizes.storage, sizes.footer));
+        let storage = lane(sizes.storage, sizes.footer + options.compared.map_or(0.0, |_| 32.0));
+        let compared_storage = options.compared.map(|_| lane(sizes.storage, sizes.footer));
         let axis_y = y + sizes.flag;
         Lanes {
             sizes,
@@ -164,18 +166,18 @@ impl Lanes {
         }
     }
 
-    /// The lower edge of the last lane.
+    /// Returns the bottom edge of the last lane.
     pub fn bottom(&self) -> f64 {
         self.compared_storage.unwrap_or(self.storage).bottom()
     }
 
-    /// All lanes, from top to bottom.
+    /// Returns all lanes, from top to bottom.
     pub fn all(&self) -> Vec<Lane> {
         let lanes = [self.lock].into_iter().chain(self.clients.iter().copied());
         lanes.chain([self.storage]).chain(self.compared_storage).collect()
     }
 
-    /// The lane of a client.
+    /// Returns a client's lane.
     pub fn client(&self, id: ClientId) -> Lane {
         self.clients[id.index()]
     }

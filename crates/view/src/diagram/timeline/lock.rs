@@ -1,4 +1,4 @@
-//! Draws the lane of the lock: who has it, as the lock service sees it.
+//! Draws the lock lane, which shows the holder from the lock service's point of view.
 
 use locksim_analysis::run::{DelayedMessage, Overlap, ServiceFault, ServiceFaultKind, Tenure};
 use locksim_model::Duration;
@@ -12,7 +12,7 @@ use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Stroke, Style};
 use crate::text::labels;
 
-/// A lock server that is down.
+/// The style of a lock server that is unavailable.
 pub const SERVER_DOWN_STYLE: Style =
     Style { fill: Some(ColorRole::Hairline), stroke: None, transparency: 0 };
 
@@ -20,14 +20,14 @@ impl DiagramBuilder<'_> {
     pub fn draw_lock(&mut self) {
         let lane = self.lanes.lock;
         let run = self.run;
-        for (index, turn) in self.visible_tenures() {
-            self.draw_grant_line(lane, index, turn);
+        for (index, tenure) in self.visible_tenures() {
+            self.draw_grant_line(lane, index, tenure);
         }
         if run.multi_server_count().is_some() {
             self.draw_servers(lane);
         } else {
-            for (_, turn) in self.visible_tenures() {
-                self.draw_tenure(lane, turn);
+            for (_, tenure) in self.visible_tenures() {
+                self.draw_tenure(lane, tenure);
             }
             self.draw_unused_lease(lane);
         }
@@ -44,9 +44,14 @@ impl DiagramBuilder<'_> {
                 Style::fill(ColorRole::Surface).with_stroke(ColorRole::Muted, 1.5),
             );
 
-            let words = labels::lock_delay(span.duration());
-            let label =
-                self.bar_label(words, from, self.x(span.to), lane.middle(), ColorRole::Foreground);
+            let candidates = labels::lock_delay(span.duration());
+            let label = self.bar_label(
+                candidates,
+                from,
+                self.x(span.to),
+                lane.middle(),
+                ColorRole::Foreground,
+            );
             self.queue_label(Priority::Fault, label);
         }
         for fault in &run.service_faults {
@@ -54,50 +59,56 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// A line from the lock to the client that learns that it has got it.
-    fn draw_grant_line(&mut self, lane: Lane, index: usize, turn: &Tenure) {
+    /// Draws a line from the lock lane to the point where the client receives the grant.
+    fn draw_grant_line(&mut self, lane: Lane, index: usize, tenure: &Tenure) {
         let client = self.run.attempt_for_tenure(index);
-        let Some(got) = client.acquired_at.filter(|_| client.tenure == Some(index)) else {
+        let Some(acquired) = client.acquired_at.filter(|_| client.tenure == Some(index)) else {
             return;
         };
         let is_crowded = self.run.first_attempts.len() > 3;
         let is_lost =
-            |delayed: &DelayedMessage| delayed.at == turn.span.from && delayed.delay.is_none();
+            |delayed: &DelayedMessage| delayed.at == tenure.span.from && delayed.delay.is_none();
         if is_crowded
             || client.delayed_messages.iter().any(is_lost)
-            || !self.has_reached(got)
-            || got.since(turn.span.from) > Duration::from_secs(2)
+            || !self.has_reached(acquired)
+            || acquired.since(tenure.span.from) > Duration::from_secs(2)
         {
             return;
         }
-        let from = self.x(turn.span.from).max(self.left + 1.0);
-        let to = self.x(got).max(from);
-        let top = self.lanes.client(turn.client).top;
-        let pen = Stroke::new(ColorRole::Client(turn.client, Shade::Outline), 2.0);
-        self.line(Layer::Message, (from + 1.0, lane.bottom()), (to + 1.0, top), pen);
+        let from = self.x(tenure.span.from).max(self.left + 1.0);
+        let to = self.x(acquired).max(from);
+        let top = self.lanes.client(tenure.client).top;
+        let stroke = Stroke::new(ColorRole::Client(tenure.client, Shade::Outline), 2.0);
+        self.line(Layer::Message, (from + 1.0, lane.bottom()), (to + 1.0, top), stroke);
     }
 
-    /// A full bar until the lease is over, and a thin one until the service has noticed.
-    fn draw_tenure(&mut self, lane: Lane, turn: &Tenure) {
-        if !self.has_reached(turn.span.from) {
+    /// Draws a full-height bar until the lease expires, then a thin bar until the service detects
+    /// the expiry.
+    fn draw_tenure(&mut self, lane: Lane, tenure: &Tenure) {
+        if !self.has_reached(tenure.span.from) {
             return;
         }
-        let (min_x, over) = (self.x(turn.span.from), self.visible_x(turn.lease_expired_at));
-        let to = self.visible_x(turn.span.to);
-        let look = Self::holder_style(turn.client);
-        let size = ((over - min_x).max(3.0), lane.height);
-        self.round_rect(Layer::Bar, (min_x, lane.top), size, 3.0, look);
-        if to - over > 3.0 {
-            self.rect(Layer::Bar, (over - 2.0, lane.middle() - 4.0), (to - over + 2.0, 8.0), look);
+        let (min_x, expiry_x) = (self.x(tenure.span.from), self.visible_x(tenure.lease_expired_at));
+        let to = self.visible_x(tenure.span.to);
+        let style = Self::holder_style(tenure.client);
+        let size = ((expiry_x - min_x).max(3.0), lane.height);
+        self.round_rect(Layer::Bar, (min_x, lane.top), size, 3.0, style);
+        if to - expiry_x > 3.0 {
+            self.rect(
+                Layer::Bar,
+                (expiry_x - 2.0, lane.middle() - 4.0),
+                (to - expiry_x + 2.0, 8.0),
+                style,
+            );
         }
-        let (over, to) = (self.x(turn.lease_expired_at), self.x(turn.span.to));
-        if to - over > 64.0 && self.options.layout == Layout::Wide {
-            let words = labels::expiry_lag(self.run.setup().service.kind());
-            let note = self.floating_label(
-                words,
-                LabelAnchor::Beside(to - 4.0, over),
+        let (expiry_x, to) = (self.x(tenure.lease_expired_at), self.x(tenure.span.to));
+        if to - expiry_x > 64.0 && self.options.layout == Layout::Wide {
+            let candidates = labels::expiry_lag(self.run.setup().service.kind());
+            let label = self.floating_label(
+                candidates,
+                LabelAnchor::Beside(to - 4.0, expiry_x),
                 lane.bottom() + 14.0,
-                turn.lease_expired_at,
+                tenure.lease_expired_at,
                 ColorRole::Muted,
             );
             self.queue_label(
@@ -107,26 +118,26 @@ impl DiagramBuilder<'_> {
                         max_offset: 8.0,
                         font_size: 13,
                         is_bold: false,
-                        ..note.constraints
+                        ..label.constraints
                     },
-                    ..note
+                    ..label
                 },
             );
         }
-        let renewals = self.draw_renewals(lane, turn);
-        let words = labels::tenure(self.run, turn, renewals);
+        let renewals = self.draw_renewals(lane, tenure);
+        let candidates = labels::tenure(self.run, tenure, renewals);
         let label = self.bar_label(
-            words,
+            candidates,
             min_x,
-            over,
+            expiry_x,
             lane.middle(),
-            ColorRole::Client(turn.client, Shade::Text),
+            ColorRole::Client(tenure.client, Shade::Text),
         );
         let constraints = match to - min_x < 40.0 {
             true => LabelConstraints {
-                anchor: LabelAnchor::Middle((min_x + over) / 2.0),
+                anchor: LabelAnchor::Middle((min_x + expiry_x) / 2.0),
                 min_x,
-                max_x: over,
+                max_x: expiry_x,
                 margin: 0.0,
                 ..label.constraints
             },
@@ -135,36 +146,41 @@ impl DiagramBuilder<'_> {
         self.queue_label(Priority::Lock, Label { constraints, ..label });
     }
 
-    /// An outline for the part of the first lease that its holder does not use. It stays open if
-    /// it ends outside of the picture.
+    /// Outlines the part of the first lease that its holder does not use. The outline stays open on
+    /// the right if the lease extends beyond the diagram.
     fn draw_unused_lease(&mut self, lane: Lane) {
-        let Some((turn, until)) = self.run.unused_lease() else { return };
-        let (from, to) = (self.x(turn.span.to), self.x(until));
+        let Some((tenure, until)) = self.run.unused_lease() else { return };
+        let (from, to) = (self.x(tenure.span.to), self.x(until));
         let (top, bottom) = (lane.top + 0.5, lane.bottom() - 0.5);
-        let pen = Stroke::new(ColorRole::Client(turn.client, Shade::Outline), 1.0);
-        if self.has_reached(turn.span.to) {
-            self.line(Layer::Background, (from, top), (to, top), pen);
-            self.line(Layer::Background, (from, bottom), (to, bottom), pen);
+        let stroke = Stroke::new(ColorRole::Client(tenure.client, Shade::Outline), 1.0);
+        if self.has_reached(tenure.span.to) {
+            self.line(Layer::Background, (from, top), (to, top), stroke);
+            self.line(Layer::Background, (from, bottom), (to, bottom), stroke);
             if to < self.right {
-                self.line(Layer::Background, (to, top), (to, bottom), pen);
+                self.line(Layer::Background, (to, top), (to, bottom), stroke);
             }
         }
         let within = self.run.tenures.iter().filter(|later| later.span.from < until);
-        let free = within.map(|later| self.x(later.span.to)).fold(from, f64::max);
-        let label =
-            self.bar_label(labels::unused_lease(turn), free, to, lane.middle(), ColorRole::Muted);
+        let free_x = within.map(|later| self.x(later.span.to)).fold(from, f64::max);
+        let label = self.bar_label(
+            labels::unused_lease(tenure),
+            free_x,
+            to,
+            lane.middle(),
+            ColorRole::Muted,
+        );
         let (constraints, visibility) = (
             LabelConstraints { is_bold: false, ..label.constraints },
-            Visibility::Since(turn.span.to),
+            Visibility::Since(tenure.span.to),
         );
         self.queue_label(Priority::Routine, Label { constraints, visibility, ..label });
     }
 
-    /// Draws a notch for each renewal. Returns how many there are.
-    fn draw_renewals(&mut self, lane: Lane, turn: &Tenure) -> usize {
-        let own = self.run.attempts().filter(|client| client.id == turn.client);
+    /// Draws a notch for each renewal and returns the number of renewals.
+    fn draw_renewals(&mut self, lane: Lane, tenure: &Tenure) -> usize {
+        let own = self.run.attempts().filter(|client| client.id == tenure.client);
         let is_within = |at: &&locksim_model::Time| {
-            **at > turn.span.from && **at < turn.lease_expired_at.min(self.axis.end())
+            **at > tenure.span.from && **at < tenure.lease_expired_at.min(self.axis.end())
         };
         let renewals = own.flat_map(|client| &client.renewals).filter(is_within);
         let renewals: Vec<_> = renewals.copied().collect();
@@ -181,14 +197,15 @@ impl DiagramBuilder<'_> {
         renewals.len()
     }
 
-    /// A band for as long as the service answers nobody.
+    /// Draws a band for the interval in which the service is unavailable.
     fn draw_outage(&mut self, lane: Lane, fault: &ServiceFault) {
         let (from, to) = (self.x(fault.span.from), self.visible_x(fault.span.to));
         if self.has_reached(fault.span.from) {
             let (at, size) = ((from, lane.top + 4.0), (to - from, lane.height - 8.0));
             self.rect(Layer::Marker, at, size, SERVER_DOWN_STYLE);
         }
-        // The words of this band come before those of the bar below it, which have to stay outside.
+        // Place this label immediately, so that the label of the bar underneath has to avoid the
+        // band.
         let end = self.x(fault.span.to);
         let label = self.bar_label(
             labels::outage(self.run, fault),
@@ -204,8 +221,8 @@ impl DiagramBuilder<'_> {
         self.space.reserve((from, lane.top, end, lane.bottom()), ObstacleKind::Solid);
     }
 
-    /// What happens to the service stands below the lock. Its sign is on the lane of the one server
-    /// that it hits, or else on a pin before the words.
+    /// Draws a service fault's label below the lock lane. The icon goes on the affected server's
+    /// lane if there is one, and otherwise on a pin before the label.
     pub fn draw_service_fault(&mut self, fault: &ServiceFault) {
         let lane = self.lanes.lock;
         let y = (lane.bottom() + self.lanes.clients[0].top) / 2.0 - 2.0;
@@ -214,9 +231,9 @@ impl DiagramBuilder<'_> {
             self.draw_outage(lane, fault);
         }
         let strip = self.affected_server_lane(fault);
-        let words = labels::service_fault(self.run, fault);
-        let note = self.floating_label(
-            words,
+        let candidates = labels::service_fault(self.run, fault);
+        let label = self.floating_label(
+            candidates,
             LabelAnchor::Start(x - 7.0),
             y,
             fault.span.from,
@@ -224,23 +241,24 @@ impl DiagramBuilder<'_> {
         );
         let icon_width = if strip.is_some() { 0.0 } else { 20.0 };
         let placed = self.space.place(
-            &note.candidates,
-            &LabelConstraints { max_offset: 40.0, icon_width, ..note.constraints },
+            &label.candidates,
+            &LabelConstraints { max_offset: 40.0, icon_width, ..label.constraints },
         );
 
-        let sign = match (strip, &placed) {
+        let icon = match (strip, &placed) {
             (Some(strip), _) => (x, strip.middle()),
             (None, Some(placed)) => (placed.x + 7.0, y),
             (None, None) => (x, y),
         };
-        // Without words the sign stands alone, and without room there is only the line.
-        let area = rect_around(sign, 8.0, 8.0);
-        let has_sign =
+        // If the label does not fit, draw only the icon. If the icon does not fit, draw only the
+        // line.
+        let area = rect_around(icon, 8.0, 8.0);
+        let has_icon =
             strip.is_none() && placed.is_some() || self.space.is_free(area, ObstacleKind::Solid);
-        if has_sign {
+        if has_icon {
             self.space.reserve(area, ObstacleKind::Solid);
         }
-        let line = [(x, lane.top - 3.0), (x, lane.bottom()), sign];
+        let line = [(x, lane.top - 3.0), (x, lane.bottom()), icon];
         if strip.is_none() {
             self.reserve_line(line[0], line[1]);
         }
@@ -262,8 +280,8 @@ impl DiagramBuilder<'_> {
                 ColorRole::Foreground,
             );
         }
-        if has_sign {
-            self.draw_fault_icon(fault.kind, sign);
+        if has_icon {
+            self.draw_fault_icon(fault.kind, icon);
         }
     }
 
@@ -288,13 +306,14 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The hands that turn a small disc into a clock.
+    /// Draws the hands of a clock icon.
     pub fn draw_clock_hands(&mut self, (x, y): Point) {
         let hands = [(x, y - 4.0), (x, y), (x + 3.0, y + 1.5)];
         self.path(Layer::Top, &hands, Stroke::new(ColorRole::Foreground, 1.6));
     }
 
-    /// A red ground behind the clients that work at once, or else may rely on the lock at once.
+    /// Draws a red background behind clients whose work overlaps or, if there are none, behind
+    /// clients whose leases overlap.
     pub fn draw_overlap(&mut self) {
         let run = self.run;
         if let Some(longest) = run.longest_work_overlap() {
@@ -308,7 +327,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The lanes of the first and the last client of an overlap, once it has begun.
+    /// Returns the lanes of an overlap's first and last clients, or `None` before the overlap
+    /// starts.
     fn outer_lanes(&self, overlap: &Overlap) -> Option<[Lane; 2]> {
         let ends = [overlap.clients.first()?, overlap.clients.last()?];
         self.has_reached(overlap.span.from).then(|| ends.map(|&id| self.lanes.client(id)))
@@ -330,14 +350,14 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    fn label_conflict(&mut self, overlap: &Overlap, words: Vec<String>) {
+    fn label_conflict(&mut self, overlap: &Overlap, candidates: Vec<String>) {
         let Some([first, last]) = self.outer_lanes(overlap) else { return };
         let (from, to) = (self.x(overlap.span.from), self.x(overlap.span.to));
-        // A third client may lie between the two, so the words go right above the last.
+        // Other clients may lie between the two, so put the label directly above the last lane.
         let above = self.lanes.clients.iter().rfind(|lane| lane.top < last.top).unwrap_or(&first);
         let y = (above.bottom() + last.top) / 2.0;
-        let note = self.floating_label(
-            words,
+        let label = self.floating_label(
+            candidates,
             LabelAnchor::Middle((from + to) / 2.0),
             y,
             overlap.span.from,
@@ -348,11 +368,11 @@ impl DiagramBuilder<'_> {
             max_x: to - 3.0,
             font_size: 13,
             margin: 1.0,
-            ..note.constraints
+            ..label.constraints
         };
         self.queue_label(
             Priority::Conflict,
-            Label { constraints, background: LabelBackground::Transparent, ..note },
+            Label { constraints, background: LabelBackground::Transparent, ..label },
         );
     }
 }

@@ -1,4 +1,4 @@
-//! Draws the flag on the axis. A fault that ends after it loses data.
+//! Draws the loss flag on the axis. A fault that ends after the flag causes a lost update.
 
 use locksim_analysis::run::{Interval, NEVER};
 
@@ -8,11 +8,11 @@ use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
 use crate::text::labels;
 
-/// The size of the words beside the flag.
+/// The font size of the flag's label.
 const FONT_SIZE: i32 = 13;
 
 impl DiagramBuilder<'_> {
-    /// Draws the flag, while a reader drags the end of a lease or a fault.
+    /// Draws the flags while the user drags a lease or fault handle.
     pub fn draw_loss_flags(&mut self) {
         if self.lanes.sizes.flag == 0.0 || self.options.drag.is_none() {
             return;
@@ -42,16 +42,16 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The words stand right of the flag, or nowhere: left of it the data is safe.
-    fn label_loss_flag(&mut self, x: f64, is_open: bool) {
+    /// Labels a flag on its right side only, because the times to its left are safe.
+    fn label_loss_flag(&mut self, x: f64, is_unbounded: bool) {
         let at = (x + 14.0, self.lanes.axis_y - 9.0);
-        let mut forms = labels::loss_threshold(&self.run.resolved, is_open)
+        let mut candidates = labels::loss_threshold(&self.run.resolved, is_unbounded)
             .iter()
             .chain(&[labels::SHORTEST_LOSS_LABEL]);
-        if let Some(words) =
-            forms.find(|words| at.0 + text_width(words, FONT_SIZE, false) < self.right)
+        if let Some(text) =
+            candidates.find(|text| at.0 + text_width(text, FONT_SIZE, false) < self.right)
         {
-            self.text(Layer::Text, at, words, FONT_SIZE, false, ColorRole::Danger);
+            self.text(Layer::Text, at, text, FONT_SIZE, false, ColorRole::Danger);
         }
     }
 }

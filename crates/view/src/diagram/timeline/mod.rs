@@ -1,8 +1,9 @@
-//! The picture of a run: lanes for the lock, the clients and the storage, from left to right in
-//! time.
+//! The timeline diagram: lanes for the lock, the clients and storage, with time running from left
+//! to right.
 //!
-//! A picture is a list of [`Shape`]s, computed from a [`Run`] and from nothing else. While the
-//! story is told, it shows one [`Playhead`]: the future is hidden, and a message is on its way.
+//! A diagram is a list of [`Shape`]s computed purely from a [`Run`] and the drawing options. During
+//! playback it shows the state at one [`Playhead`]: later events are hidden, and a message may be
+//! in flight.
 
 mod answer_mask;
 mod builder;
@@ -42,65 +43,65 @@ use super::shape::Shape;
 use super::story::Playhead;
 use crate::Resource;
 
-/// A picture has one of five forms, by where it stands and how much room it has.
+/// A diagram layout, chosen by placement and available width.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Layout {
-    /// On the page.
+    /// The full page on a wide screen.
     Wide,
-    /// On the page of a phone.
+    /// The full page on a phone.
     Phone,
-    /// In another page.
+    /// An embedded figure on a wide screen.
     Embedded,
-    /// In another page, on a phone.
+    /// An embedded figure on a phone.
     EmbeddedPhone,
-    /// Beside a paragraph.
+    /// A compact diagram next to body text.
     Sidebar,
 }
 
 impl Layout {
-    /// The least width of the wide forms, in pixels.
+    /// The minimum width of the wide layouts, in pixels.
     const WIDE_MIN_WIDTH: f64 = 600.0;
 
-    /// The form on the page, by its width.
+    /// Returns the full-page layout for a width.
     pub(crate) fn for_page(width: f64) -> Layout {
         if width < Layout::WIDE_MIN_WIDTH { Layout::Phone } else { Layout::Wide }
     }
 
-    /// The form in another page, by its width.
+    /// Returns the embedded layout for a width.
     pub fn for_embed(width: f64) -> Layout {
         if width < Layout::WIDE_MIN_WIDTH { Layout::EmbeddedPhone } else { Layout::Embedded }
     }
 }
 
-/// How a run is to be drawn.
+/// Options for drawing a run.
 #[derive(Clone, PartialEq, Debug)]
 pub struct DrawOptions<'a> {
-    /// The width of the picture, in pixels.
+    /// The diagram width, in pixels.
     pub width: f64,
-    /// Its form.
+    /// The layout.
     pub layout: Layout,
-    /// The run that it is compared with.
+    /// The comparison run, if any.
     pub compared: Option<&'a Run>,
-    /// The first moment at which the two differ.
+    /// The time at which the two runs first differ.
     pub diverges_at: Option<Time>,
-    /// Whether another picture goes on below it, with the axis of both.
+    /// Whether this is the upper of two stacked diagrams. Only the lower one shows the shared axis.
     pub is_upper: bool,
-    /// An axis that is to stay as it is; otherwise the run gets one that fits.
+    /// A fixed time axis, or `None` to fit an axis to the run.
     pub axis: Option<&'a TimeAxis>,
-    /// The moment of the story; nothing, if the whole run is shown at rest.
+    /// The playback position, or `None` to show the whole run.
     pub playhead: Option<&'a Playhead>,
-    /// Whether the ends of lease and fault can be pulled.
+    /// Whether to draw drag handles at the ends of the lease and the fault.
     pub has_handles: bool,
-    /// The end that is being pulled, and the length that it stands for.
+    /// The handle being dragged and the duration that it represents.
     pub drag: Option<(Handle, Duration)>,
-    /// The moments at which data is lost if the fault ends there.
+    /// The fault end times that cause a lost update.
     pub loss_intervals: &'a [Interval],
-    /// What the last lane shows. `None`: the file or the e-mails that the run is told with.
+    /// The resource shown in the last lane, or `None` for the workload's default file or emails.
     pub protects: Option<Resource>,
 }
 
 impl DrawOptions<'_> {
-    /// A whole run at rest, with nothing that can be pulled.
+    /// Returns options that show the whole run without drag handles.
     pub fn new(width: f64, layout: Layout) -> DrawOptions<'static> {
         DrawOptions {
             width,
@@ -118,133 +119,132 @@ impl DrawOptions<'_> {
     }
 }
 
-/// A finished picture.
+/// A fully laid out diagram.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Diagram {
-    /// Its width, in pixels.
+    /// The width, in pixels.
     pub width: f64,
-    /// Its height, in pixels.
+    /// The height, in pixels.
     pub height: f64,
-    /// What to draw, in this order.
+    /// The shapes, in drawing order.
     pub shapes: Vec<Shape>,
-    /// How time runs in it.
+    /// The time axis.
     pub axis: TimeAxis,
-    /// Where the axis begins.
+    /// The x coordinate of the axis origin.
     pub axis_left: f64,
-    /// The lanes.
+    /// The vertical positions of the lanes.
     pub lanes: Lanes,
-    /// What can be pulled.
+    /// The positions of the drag handles.
     pub handle_positions: Vec<HandlePosition>,
 }
 
-/// The axis of one run or several in a picture of some width.
-pub fn axis(runs: &[&Run], width: f64, form: Layout) -> TimeAxis {
-    TimeAxis::new(runs, width - form.sizes().gutter - 2.0)
+/// Returns a time axis that fits `runs` into a diagram of the given width and layout.
+pub fn axis(runs: &[&Run], width: f64, layout: Layout) -> TimeAxis {
+    TimeAxis::new(runs, width - layout.sizes().gutter - 2.0)
 }
 
-/// Draws a run, and the one that it is compared with: as a second storage if it differs in nothing
-/// else, and otherwise as a second picture on the same axis.
-pub fn draw(run: &Run, view: &DrawOptions) -> Diagram {
-    match view.compared.filter(|other| !has_same_clients(run, other)) {
-        Some(other) => comparison::draw_both(run, other, view),
-        None => draw_one(run, view),
+/// Draws a run and its comparison run, if any. The comparison appears as a second storage lane if
+/// only storage differs, and otherwise as a second diagram on the same axis.
+pub fn draw(run: &Run, options: &DrawOptions) -> Diagram {
+    match options.compared.filter(|other| !has_same_clients(run, other)) {
+        Some(other) => comparison::draw_both(run, other, options),
+        None => draw_one(run, options),
     }
 }
 
-fn draw_one(run: &Run, view: &DrawOptions) -> Diagram {
-    let mut drawing = DiagramBuilder::new(run, view);
-    if view.protects.is_none() {
-        drawing.draw_writes();
-        drawing.draw_reads();
+fn draw_one(run: &Run, options: &DrawOptions) -> Diagram {
+    let mut builder = DiagramBuilder::new(run, options);
+    if options.protects.is_none() {
+        builder.draw_writes();
+        builder.draw_reads();
     }
-    drawing.draw_lane_names();
-    drawing.draw_lock();
-    drawing.draw_downtime();
-    drawing.draw_overlap();
-    drawing.draw_clients();
+    builder.draw_lane_names();
+    builder.draw_lock();
+    builder.draw_downtime();
+    builder.draw_overlap();
+    builder.draw_clients();
     if run.is_client_view {
-        drawing.draw_hidden_lanes();
+        builder.draw_hidden_lanes();
     } else {
-        drawing.draw_storage();
+        builder.draw_storage();
     }
-    drawing.draw_compared_storage();
-    drawing.draw_axis_breaks();
-    drawing.draw_divergence();
-    drawing.draw_answer_mask();
-    drawing.draw_speech();
-    let grips = drawing.draw_handles();
-    // Words take what room there is left, the weightiest first.
-    drawing.place_labels();
-    drawing.draw_axis();
-    drawing.draw_loss_flags();
-    drawing.draw_playhead();
-    drawing.finish(grips)
+    builder.draw_compared_storage();
+    builder.draw_axis_breaks();
+    builder.draw_divergence();
+    builder.draw_answer_mask();
+    builder.draw_speech();
+    let handle_positions = builder.draw_handles();
+    // Labels fill the remaining space in priority order.
+    builder.place_labels();
+    builder.draw_axis();
+    builder.draw_loss_flags();
+    builder.draw_playhead();
+    builder.finish(handle_positions)
 }
 
-/// What lies over what, from the bottom up.
+/// The z-order of shapes, from back to front.
 #[derive(Clone, Copy, Debug)]
 enum Layer {
-    /// What lies behind everything else.
+    /// Background fills and guide lines.
     Background,
-    /// What travels between lanes.
+    /// Messages between lanes.
     Message,
-    /// What lasts.
+    /// States that last for an interval.
     Bar,
-    /// What happens in a moment.
+    /// Instantaneous events.
     Marker,
-    /// Where time is torn out.
+    /// Axis breaks.
     AxisBreak,
-    /// Words, and the grounds behind them.
+    /// Labels and their backgrounds.
     Text,
-    /// What must be seen.
+    /// Shapes that must never be covered.
     Top,
 }
 
-/// A picture in the making.
+/// A diagram under construction.
 struct DiagramBuilder<'a> {
     run: &'a Run,
     options: &'a DrawOptions<'a>,
     lanes: Lanes,
     axis: TimeAxis,
-    /// The columns between which time runs.
+    /// The x coordinates of the ends of the time axis.
     left: f64,
     right: f64,
-    /// The size of the font.
     font_size: i32,
     space: FreeSpace,
     requests: Vec<(Priority, PlacementRequest)>,
-    /// The storage that stands above, while another one is drawn.
+    /// The primary run's storage lane, set while the comparison's storage lane is being drawn.
     upper_storage: Option<Lane>,
     layers: [Vec<Shape>; 7],
 }
 
-/// Which words get room first.
+/// The order in which labels are placed, from first to last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
-    /// What went wrong, and the names without which no lane can be read.
+    /// Violations and rejected writes.
     Violation,
-    /// What caused it.
+    /// The faults that cause violations.
     Fault,
-    /// Where two clients get in each other's way.
+    /// Conflicts between clients.
     Conflict,
-    /// Who has the lock, and what it reads.
+    /// The lock holder and its reads.
     Lock,
-    /// What helps to follow the run.
+    /// Details that help to explain the run.
     Detail,
-    /// What goes as planned.
+    /// Normal operation.
     Routine,
-    /// What the picture shows without words too.
+    /// Information that the diagram also conveys without a label.
     Optional,
 }
 
-/// Something that needs room.
+/// An element whose placement is deferred until the fixed shapes have been drawn.
 enum PlacementRequest {
-    /// Words in or beside a lane.
+    /// A label in or next to a lane.
     Label(Label),
-    /// A pin below the lock that says what happened to the service.
+    /// A pin below the lock lane that describes a lock service fault.
     ServiceFault(ServiceFault),
-    /// What a client says.
+    /// A client's speech bubble.
     Speech(SpeechBubble),
-    /// An arrow that gives way to words.
+    /// An arrow that is omitted if it would overlap a label.
     Arrow(OptionalArrow),
 }

@@ -1,4 +1,4 @@
-//! Places the words of a picture, once everything else has its place.
+//! Places labels after the rest of the diagram has been laid out.
 
 use locksim_model::{ClientId, Time};
 
@@ -8,7 +8,7 @@ use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Stroke, Style};
 
-/// Words, from the longest form to the shortest.
+/// A label with candidate texts, ordered from longest to shortest.
 pub struct Label {
     pub candidates: Vec<String>,
     pub constraints: LabelConstraints,
@@ -18,43 +18,42 @@ pub struct Label {
     pub icon: Option<Icon>,
 }
 
-/// When words are there.
+/// When a label is visible during playback.
 #[derive(Clone, Copy)]
 pub enum Visibility {
-    /// They stand in a bar, and grow with it.
+    /// The label is inside a bar and switches to longer candidates as the bar grows.
     WithBar,
-    /// From a moment on.
+    /// The label is visible from the given time onward.
     Since(Time),
-    /// At no time yet, but their place is kept.
+    /// The label is hidden, but its space is reserved.
     Never,
 }
 
-/// What is drawn behind words.
+/// The fill behind a label.
 #[derive(Clone, Copy)]
 pub enum LabelBackground {
-    /// Nothing at all.
+    /// No fill.
     Transparent,
-    /// A ground of their own.
+    /// A box that fits the label.
     Solid(ColorRole),
-
-    /// The colour of a piece of a bar, between two columns. It fills that piece, unless the piece
-    /// is much wider than the words.
+    /// The color of a bar segment between two x coordinates. The fill covers the whole segment,
+    /// unless the segment is much wider than the label.
     BarSegment(ColorRole, f64, f64),
 }
 
-/// A sign before words.
+/// An icon that precedes a label.
 #[derive(Clone, Copy)]
 pub enum Icon {
-    /// This client is frozen.
+    /// The client is paused.
     Snowflake(ClientId),
-    /// Data is lost.
+    /// A violation, such as a lost update.
     Lost,
-    /// Too late, but without harm.
+    /// A late write that caused no violation.
     Late,
 }
 
 impl DiagramBuilder<'_> {
-    /// Words in a bar between two columns.
+    /// Returns a label inside the bar that spans from `from` to `to`.
     pub fn bar_label(
         &self,
         candidates: Vec<String>,
@@ -84,7 +83,7 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Bold words anywhere in the picture.
+    /// Returns a bold label that can be placed anywhere along the axis.
     pub fn floating_label(
         &self,
         candidates: Vec<String>,
@@ -114,7 +113,7 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Asks for room.
+    /// Queues an element for [`Self::place_labels`].
     pub fn request_placement(&mut self, priority: Priority, request: PlacementRequest) {
         self.requests.push((priority, request));
     }
@@ -123,7 +122,7 @@ impl DiagramBuilder<'_> {
         self.request_placement(priority, PlacementRequest::Label(label));
     }
 
-    /// Places everything that has asked for room, as far as there is any.
+    /// Places the queued elements in priority order, omitting any that do not fit.
     pub fn place_labels(&mut self) {
         let mut requests = std::mem::take(&mut self.requests);
         requests.sort_by_key(|(priority, _)| *priority);
@@ -137,34 +136,35 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Places words at once, before all that have asked for room.
+    /// Places a label immediately, without queuing it.
     pub fn place_label(&mut self, label: &Label) {
         let Some(placed) = self.space.place(&label.candidates, &label.constraints) else {
             return;
         };
-        let Some(words) = self.visible_text(label, &placed) else {
+        let Some(text) = self.visible_text(label, &placed) else {
             return;
         };
         let LabelConstraints { y, font_size, is_bold, icon_width, .. } = label.constraints;
-        // The table of widths is generous, and a ground that is too wide looks empty.
-        let (font, length) = (f64::from(font_size), text_width(&words, font_size, is_bold) * 0.93);
+        // Text widths are overestimates, so narrow the background to avoid excess padding.
+        let (font, estimated_width) =
+            (f64::from(font_size), text_width(&text, font_size, is_bold) * 0.93);
         let box_at = |left: f64, width: f64| ((left, y - font * 0.65), (width, font * 1.3));
-        let ground = match label.background {
-            LabelBackground::Solid(ink) => {
-                Some((ink, box_at(placed.x - 4.0, icon_width + length + 8.0)))
+        let background = match label.background {
+            LabelBackground::Solid(color) => {
+                Some((color, box_at(placed.x - 4.0, icon_width + estimated_width + 8.0)))
             }
-            LabelBackground::BarSegment(ink, from, to) if to - from < length + 32.0 => {
-                Some((ink, box_at(from + 1.0, to - from - 2.0)))
+            LabelBackground::BarSegment(color, from, to) if to - from < estimated_width + 32.0 => {
+                Some((color, box_at(from + 1.0, to - from - 2.0)))
             }
-            LabelBackground::BarSegment(ink, ..) => {
-                Some((ink, box_at(placed.x - 4.0, length + 8.0)))
+            LabelBackground::BarSegment(color, ..) => {
+                Some((color, box_at(placed.x - 4.0, estimated_width + 8.0)))
             }
             LabelBackground::Transparent => None,
         };
-        if let Some((ink, (at, size))) = ground {
-            self.round_rect(Layer::Text, at, size, 3.0, Style::fill(ink));
+        if let Some((color, (at, size))) = background {
+            self.round_rect(Layer::Text, at, size, 3.0, Style::fill(color));
         }
-        self.text(Layer::Text, (placed.x + icon_width, y), &words, font_size, is_bold, label.color);
+        self.text(Layer::Text, (placed.x + icon_width, y), &text, font_size, is_bold, label.color);
         match label.icon {
             Some(Icon::Snowflake(client)) => self.draw_snowflake((placed.x + 7.0, y), client),
             Some(Icon::Lost) => self.draw_lost_icon((placed.x + 9.0, y)),
@@ -173,7 +173,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The words that can be shown now. Those in a bar grow with it.
+    /// Returns the text to show at the current playhead. A label in a bar uses the longest
+    /// candidate that fits the visible part of the bar.
     fn visible_text(&self, label: &Label, placed: &PlacedLabel) -> Option<String> {
         match label.visibility {
             Visibility::Never => None,
@@ -181,9 +182,9 @@ impl DiagramBuilder<'_> {
             Visibility::WithBar if self.now().is_none() => Some(placed.text.clone()),
             Visibility::WithBar => {
                 let LabelConstraints { font_size, is_bold, icon_width, .. } = label.constraints;
-                let from = label.candidates.iter().position(|words| *words == placed.text)?;
-                let fits = |words: &&String| {
-                    placed.x + icon_width + text_width(words, font_size, is_bold)
+                let from = label.candidates.iter().position(|text| *text == placed.text)?;
+                let fits = |text: &&String| {
+                    placed.x + icon_width + text_width(text, font_size, is_bold)
                         <= self.playhead_x()
                 };
                 label.candidates[from..].iter().find(fits).cloned()
@@ -194,13 +195,13 @@ impl DiagramBuilder<'_> {
     fn draw_snowflake(&mut self, (x, y): Point, client: ClientId) {
         for arm in 0..3 {
             let angle = f64::from(arm) * std::f64::consts::FRAC_PI_3 + std::f64::consts::FRAC_PI_6;
-            let (across, down) = (6.5 * angle.cos(), 6.5 * angle.sin());
-            let pen = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
-            self.line(Layer::Text, (x - across, y - down), (x + across, y + down), pen);
+            let (dx, dy) = (6.5 * angle.cos(), 6.5 * angle.sin());
+            let stroke = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
+            self.line(Layer::Text, (x - dx, y - dy), (x + dx, y + dy), stroke);
         }
     }
 
-    /// An eight-sided sign with a cross.
+    /// Draws an octagon with a cross.
     fn draw_lost_icon(&mut self, (x, y): Point) {
         let corner = |corner: u8| {
             let angle = (f64::from(corner) + 0.5) * std::f64::consts::FRAC_PI_4;
@@ -210,7 +211,7 @@ impl DiagramBuilder<'_> {
         self.draw_cross((x, y), 3.0, Stroke::new(ColorRole::OnDanger, 2.0));
     }
 
-    /// A triangle with an exclamation mark.
+    /// Draws a triangle with an exclamation mark.
     fn draw_late_icon(&mut self, (x, y): Point) {
         let corners = [(x, y - 9.0), (x + 9.0, y + 7.0), (x - 9.0, y + 7.0)];
         self.polygon(Layer::Top, corners, Style::fill(ColorRole::Foreground));
@@ -218,8 +219,8 @@ impl DiagramBuilder<'_> {
         self.circle(Layer::Top, (x, y + 4.6), 1.3, Style::fill(ColorRole::Background));
     }
 
-    pub fn draw_cross(&mut self, (x, y): Point, reach: f64, pen: Stroke) {
-        self.line(Layer::Top, (x - reach, y - reach), (x + reach, y + reach), pen);
-        self.line(Layer::Top, (x + reach, y - reach), (x - reach, y + reach), pen);
+    pub fn draw_cross(&mut self, (x, y): Point, reach: f64, stroke: Stroke) {
+        self.line(Layer::Top, (x - reach, y - reach), (x + reach, y + reach), stroke);
+        self.line(Layer::Top, (x + reach, y - reach), (x - reach, y + reach), stroke);
     }
 }

@@ -1,4 +1,4 @@
-//! Draws work that does not get done: a hang, and the time in which nobody works.
+//! Draws hangs and downtime.
 
 use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
 use locksim_model::{ClientId, WorkloadKind};
@@ -12,20 +12,21 @@ use crate::diagram::shape::Style;
 use crate::text::labels;
 
 impl DiagramBuilder<'_> {
-    /// A hollow bar while a client's work stands still, or its library keeps a lock that it is done
-    /// with.
+    /// Draws a hollow bar while a client hangs, or while its library leaks a lock after the work is
+    /// done.
     pub fn draw_hangs(&mut self, lane: Lane, client: &ClientAttempt) {
         for hang in &client.hangs {
-            let words = labels::hung_client(client.renewals.iter().any(|at| hang.contains(*at)));
+            let candidates =
+                labels::hung_client(client.renewals.iter().any(|at| hang.contains(*at)));
             self.draw_hollow_bar(
                 lane,
                 client.id,
                 Interval { to: hang.to.min(client.hold_ended_at), ..*hang },
-                words,
+                candidates,
             );
         }
-        if let Some((from, turn)) = client.leaked_at.zip(client.tenure) {
-            let to = self.run.tenures[turn].span.to.min(client.finished_at).max(from);
+        if let Some((from, tenure)) = client.leaked_at.zip(client.tenure) {
+            let to = self.run.tenures[tenure].span.to.min(client.finished_at).max(from);
             self.draw_hollow_bar(lane, client.id, Interval { from, to }, labels::leaked_lock());
         }
     }
@@ -35,17 +36,17 @@ impl DiagramBuilder<'_> {
         lane: Lane,
         client: ClientId,
         span: Interval,
-        words: Vec<String>,
+        candidates: Vec<String>,
     ) {
-        let (from, ghost) = (self.x(span.from), ColorRole::Client(client, Shade::Faint));
+        let (from, fill) = (self.x(span.from), ColorRole::Client(client, Shade::Faint));
         let size = (self.visible_x(span.to) - from, lane.height - 4.0);
-        self.rect(Layer::Bar, (from, lane.top + 2.0), size, Style::fill(ghost));
+        self.rect(Layer::Bar, (from, lane.top + 2.0), size, Style::fill(fill));
         let label =
-            self.bar_label(words, from, self.x(span.to), lane.middle(), ColorRole::Foreground);
+            self.bar_label(candidates, from, self.x(span.to), lane.middle(), ColorRole::Foreground);
         self.queue_label(Priority::Fault, label);
     }
 
-    /// A ground behind the clients while none of them works. It is red if that is a harm.
+    /// Shades the longest interval in which no client works, in red if it counts as a violation.
     pub fn draw_downtime(&mut self) {
         let (run, lanes) = (self.run, &self.lanes.clients);
         let is_shown = |idle: &Interval| match run.workload() {
@@ -56,8 +57,8 @@ impl DiagramBuilder<'_> {
         let Some(idle) = run.longest_idle_interval().filter(is_shown) else {
             return;
         };
-        let is_harm = idle.to == NEVER || run.trace.outcome.stepdowns > 0;
-        let (ink, ground) = if is_harm {
+        let is_violation = idle.to == NEVER || run.trace.outcome.stepdowns > 0;
+        let (color, background) = if is_violation {
             (ColorRole::Danger, ColorRole::DangerSurface)
         } else {
             (ColorRole::Foreground, ColorRole::Surface)
@@ -68,23 +69,23 @@ impl DiagramBuilder<'_> {
             Layer::Background,
             (from, top),
             (self.visible_x(idle.to) - from, bottom - top),
-            Style::fill(ground),
+            Style::fill(background),
         );
-        let words = labels::downtime(idle);
-        let note = self.floating_label(
-            words,
+        let candidates = labels::downtime(idle);
+        let label = self.floating_label(
+            candidates,
             LabelAnchor::Middle((from + self.x(idle.to)) / 2.0),
             y,
             idle.to.min(run.end),
-            ink,
+            color,
         );
         let font_size = if self.options.layout == Layout::Wide { self.font_size } else { 13 };
         self.queue_label(
             Priority::Fault,
             Label {
-                constraints: LabelConstraints { max_offset: 40.0, font_size, ..note.constraints },
-                background: LabelBackground::Solid(ground),
-                ..note
+                constraints: LabelConstraints { max_offset: 40.0, font_size, ..label.constraints },
+                background: LabelBackground::Solid(background),
+                ..label
             },
         );
     }

@@ -1,4 +1,4 @@
-//! Draws the servers of Redlock, as thin strips or as lanes.
+//! Draws the Redlock servers as thin strips or as separate lanes.
 
 use locksim_analysis::run::{ServerKey, ServiceFault, ServiceFaultKind, Tenure};
 use locksim_model::{ServerId, Time};
@@ -12,7 +12,7 @@ use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
 use crate::text::{labels, server_name};
 
-/// The size of a server's name.
+/// The font size of server names.
 const SERVER_FONT_SIZE: i32 = 13;
 
 impl DiagramBuilder<'_> {
@@ -27,17 +27,17 @@ impl DiagramBuilder<'_> {
                 self.draw_server_name(server, middle);
                 self.draw_unreachable(server, Lane { top, height: strip });
             }
-            let pen = Stroke::new(ColorRole::Hairline, 1.0);
-            self.line(Layer::Background, (self.left, middle), (self.playhead_x(), middle), pen);
+            let stroke = Stroke::new(ColorRole::Hairline, 1.0);
+            self.line(Layer::Background, (self.left, middle), (self.playhead_x(), middle), stroke);
             let keys = run.keys.iter().filter(|key| key.server == server);
             for key in
                 self.thin_out(keys, self.min_bar_spacing(), |key| (key.span.from, key.span.to))
             {
                 self.draw_key(key, top, strip);
             }
-            for upset in run.service_faults.iter().filter(|upset| upset.server == server) {
-                if upset.kind == ServiceFaultKind::Restarted && self.has_reached(upset.span.from) {
-                    let (from, to) = (self.x(upset.span.from), self.visible_x(upset.span.to));
+            for fault in run.service_faults.iter().filter(|fault| fault.server == server) {
+                if fault.kind == ServiceFaultKind::Restarted && self.has_reached(fault.span.from) {
+                    let (from, to) = (self.x(fault.span.from), self.visible_x(fault.span.to));
                     self.rect(
                         Layer::Bar,
                         (from, top + 1.2),
@@ -47,8 +47,8 @@ impl DiagramBuilder<'_> {
                 }
             }
         }
-        for (_, turn) in self.visible_tenures() {
-            self.label_majority(lane, strip, turn);
+        for (_, tenure) in self.visible_tenures() {
+            self.label_majority(lane, strip, tenure);
         }
     }
 
@@ -57,86 +57,90 @@ impl DiagramBuilder<'_> {
         self.text(Layer::Text, (0.0, y), &name, SERVER_FONT_SIZE, false, ColorRole::Foreground);
     }
 
-    /// The lane of the server that a fault hits, if there are several and it hits only one.
+    /// Returns the lane of the affected server, if a fault affects exactly one of several servers.
     pub fn affected_server_lane(&self, fault: &ServiceFault) -> Option<Lane> {
-        let is_of_all = matches!(fault.kind, ServiceFaultKind::Outage | ServiceFaultKind::Revoked);
+        let affects_all =
+            matches!(fault.kind, ServiceFaultKind::Outage | ServiceFaultKind::Revoked);
         let height =
-            self.lanes.lock.height / self.run.multi_server_count().filter(|_| !is_of_all)? as f64;
+            self.lanes.lock.height / self.run.multi_server_count().filter(|_| !affects_all)? as f64;
         Some(Lane { top: self.lanes.lock.top + fault.server.index() as f64 * height, height })
     }
 
-    /// A black line along a server for as long as a client cannot reach it, as above a client that
-    /// is cut off from all.
+    /// Draws a heavy line along a server's lane while a client is partitioned from that server,
+    /// matching the line above a fully partitioned client.
     fn draw_unreachable(&mut self, server: ServerId, lane: Lane) {
         let run = self.run;
         for client in run.attempts() {
-            for cut in client.partitions.iter().filter(|cut| cut.server == Some(server)) {
-                let (id, from) = (client.id, self.x(cut.span.from));
-                if self.has_reached(cut.span.from) {
-                    let ends = [from, self.visible_x(cut.span.to)].map(|x| (x, lane.middle()));
+            for partition in
+                client.partitions.iter().filter(|partition| partition.server == Some(server))
+            {
+                let (id, from) = (client.id, self.x(partition.span.from));
+                if self.has_reached(partition.span.from) {
+                    let ends =
+                        [from, self.visible_x(partition.span.to)].map(|x| (x, lane.middle()));
                     self.path(Layer::Background, &ends, Stroke::new(ColorRole::Foreground, 3.0));
                 }
-                // The words stand in the first gap between two keys that is wide enough.
+                // Put the label in the first sufficiently wide gap between keys.
                 let keys = || {
                     run.keys
                         .iter()
-                        .filter(|key| key.server == server && key.span.to > cut.span.from)
+                        .filter(|key| key.server == server && key.span.to > partition.span.from)
                 };
                 let starts = [from].into_iter().chain(keys().map(|key| self.x(key.span.to)));
                 let ends = keys().map(|key| self.x(key.span.from)).chain([self.right]);
                 let Some((min_x, to)) = starts.zip(ends).find(|(from, to)| to - from > 64.0) else {
                     continue;
                 };
-                let words = labels::unreachable_server(id);
-                let note = self.floating_label(
-                    words,
+                let candidates = labels::unreachable_server(id);
+                let label = self.floating_label(
+                    candidates,
                     LabelAnchor::Start(min_x + 4.0),
                     lane.middle(),
-                    cut.span.from,
+                    partition.span.from,
                     ColorRole::Foreground,
                 );
                 let constraints = LabelConstraints {
                     font_size: SERVER_FONT_SIZE,
                     is_bold: false,
                     min_x,
-                    max_x: to.min(self.x(cut.span.to)),
-                    ..note.constraints
+                    max_x: to.min(self.x(partition.span.to)),
+                    ..label.constraints
                 };
-                self.queue_label(Priority::Fault, Label { constraints, ..note });
+                self.queue_label(Priority::Fault, Label { constraints, ..label });
             }
         }
     }
 
-    /// A key is full while its client has a majority, and pale while it has not.
+    /// Draws a key as solid while its client holds a majority, and as faint otherwise.
     fn draw_key(&mut self, key: &ServerKey, top: f64, strip: f64) {
-        let turns = self.run.tenures.iter().filter(|turn| turn.client == key.client);
-        let turns: Vec<&Tenure> = turns.collect();
-        let changes = turns.iter().flat_map(|turn| [turn.span.from, turn.span.to]);
+        let tenures = self.run.tenures.iter().filter(|tenure| tenure.client == key.client);
+        let tenures: Vec<&Tenure> = tenures.collect();
+        let changes = tenures.iter().flat_map(|tenure| [tenure.span.from, tenure.span.to]);
         let within = |at: &Time| *at > key.span.from && *at < key.span.to;
         let mut edges: Vec<Time> = changes.filter(within).collect();
         edges.extend([key.span.from, key.span.to]);
         edges.sort_unstable();
-        for (piece, pair) in edges.windows(2).enumerate() {
+        for (index, pair) in edges.windows(2).enumerate() {
             let (from, to) = (pair[0], pair[1]);
             if !self.has_reached(from) {
                 break;
             }
             let has_majority =
-                turns.iter().any(|turn| turn.span.from <= from && turn.span.to >= to);
+                tenures.iter().any(|tenure| tenure.span.from <= from && tenure.span.to >= to);
             let (left, right) = (self.x(from), self.visible_x(to));
-            let least = if piece == 0 && has_majority { 3.0 } else { 0.0 };
-            let edge = ColorRole::Client(key.client, Shade::Outline);
-            let look = if has_majority {
-                Style::fill(ColorRole::for_client(key.client)).with_stroke(edge, 1.0)
+            let min_width = if index == 0 && has_majority { 3.0 } else { 0.0 };
+            let outline = ColorRole::Client(key.client, Shade::Outline);
+            let style = if has_majority {
+                Style::fill(ColorRole::for_client(key.client)).with_stroke(outline, 1.0)
             } else {
-                Style::fill(ColorRole::Client(key.client, Shade::Faint)).with_stroke(edge, 1.0)
+                Style::fill(ColorRole::Client(key.client, Shade::Faint)).with_stroke(outline, 1.0)
             };
-            let size = ((right - left).max(least) - 0.7, strip - 2.4);
-            self.rect(Layer::Bar, (left + 0.7, top + 1.2), size, look);
+            let size = ((right - left).max(min_width) - 0.7, strip - 2.4);
+            self.rect(Layer::Bar, (left + 0.7, top + 1.2), size, style);
             if !has_majority && self.run.has_per_server_faults() {
-                let words = labels::minority_key(key.client);
+                let candidates = labels::minority_key(key.client);
                 let label = self.bar_label(
-                    words,
+                    candidates,
                     left,
                     self.x(to),
                     top + strip / 2.0,
@@ -152,49 +156,49 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// A word on neighbouring strips of the same client.
-    fn label_majority(&mut self, lane: Lane, strip: f64, turn: &Tenure) {
+    /// Labels a tenure across adjacent strips that its client holds.
+    fn label_majority(&mut self, lane: Lane, strip: f64, tenure: &Tenure) {
         let run = self.run;
-        let from = self.x(turn.span.from);
-        // A client's last servers answer a little later than those that make its majority.
-        let soon = turn.span.from + run.setup().latency * 2;
+        let from = self.x(tenure.span.from);
+        // The remaining servers reply slightly later than those that form the majority.
+        let latest_start = tenure.span.from + run.setup().latency * 2;
         let key = |server: usize| {
             run.keys.iter().find(|key| {
                 key.server.index() == server
-                    && key.client == turn.client
-                    && key.span.from <= soon
-                    && key.span.to > turn.span.from
+                    && key.client == tenure.client
+                    && key.span.from <= latest_start
+                    && key.span.to > tenure.span.from
             })
         };
         let servers = usize::from(run.setup().servers());
         let font = f64::from(self.font_size);
-        // The strips with most room: how much, how many, the last one, and where they end.
+        // The best group of strips for the label: its score, strip count, last strip and end time.
         let mut best: Option<(f64, usize, usize, Time)> = None;
         for first in 0..servers {
-            let mut end = turn.span.to;
+            let mut end = tenure.span.to;
             for last in first..servers {
                 let Some(key) = key(last) else {
                     break;
                 };
                 end = end.min(key.span.to);
                 let count = last - first + 1;
-                let room = (self.x(end) - from).min(220.0) + count as f64 * 3.0;
-                if count as f64 * strip >= font * 1.3 && best.is_none_or(|best| room > best.0) {
-                    best = Some((room, count, last, end));
+                let score = (self.x(end) - from).min(220.0) + count as f64 * 3.0;
+                if count as f64 * strip >= font * 1.3 && best.is_none_or(|best| score > best.0) {
+                    best = Some((score, count, last, end));
                 }
             }
         }
         let (count, last, end) = match best {
             Some((_, count, last, end)) => (count, last, end),
-            None if run.has_per_server_faults() => (1, 0, turn.span.to),
+            None if run.has_per_server_faults() => (1, 0, tenure.span.to),
             None => return,
         };
-        let client = turn.client;
-        let (words, to) = (labels::quorum(run, turn), self.x(end));
-        let ink = ColorRole::Client(client, Shade::Text);
+        let client = tenure.client;
+        let (candidates, to) = (labels::quorum(run, tenure), self.x(end));
+        let color = ColorRole::Client(client, Shade::Text);
         if run.has_per_server_faults() {
             let middle = (last - count / 2) as f64 + 0.5;
-            let label = self.bar_label(words, from, to, lane.top + strip * middle, ink);
+            let label = self.bar_label(candidates, from, to, lane.top + strip * middle, color);
             return self.queue_label(
                 Priority::Conflict,
                 Label {
@@ -207,7 +211,7 @@ impl DiagramBuilder<'_> {
             );
         }
         let middle = last as f64 + 1.0 - count as f64 / 2.0;
-        let label = self.bar_label(words, from, to, lane.top + strip * middle, ink);
+        let label = self.bar_label(candidates, from, to, lane.top + strip * middle, color);
         self.queue_label(
             Priority::Conflict,
             Label {

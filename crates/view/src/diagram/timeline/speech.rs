@@ -1,4 +1,4 @@
-//! Draws what the clients say.
+//! Draws the clients' speech bubbles.
 
 use locksim_analysis::run::ClientAttempt;
 use locksim_model::{AbortReason, ClientId, Duration, Time};
@@ -12,15 +12,15 @@ use crate::diagram::shape::{Stroke, Style};
 use crate::text::labels;
 use crate::text::labels::BubbleKind;
 
-/// A speech bubble.
+/// A speech bubble that is waiting to be placed.
 pub struct SpeechBubble {
     client: ClientId,
-    /// When that client began, for the last time.
+    /// The start time of the client's latest attempt.
     attempt_start: Time,
-    thought: BubbleKind,
-    /// Whether it is a dangerous thing to believe.
+    kind: BubbleKind,
+    /// Whether the bubble states a dangerous false belief.
     is_wrong: bool,
-    /// Whether it is left out if there is no room beside the client's bar.
+    /// Whether to omit the bubble if it does not fit next to the client's bar.
     is_minor: bool,
 }
 
@@ -29,26 +29,29 @@ impl DiagramBuilder<'_> {
         if self.options.layout == Layout::Sidebar || self.run.workload().is_scheduled() {
             return;
         }
-        let losers =
+        let victims =
             self.run.last_lost_update().map(|loss| loss.overwritten.clone()).unwrap_or_default();
         for client in self.visible_attempts() {
-            // A client that has begun again says something else by now.
-            let is_past = |later: &ClientAttempt| {
+            // Once a client retries, only its latest attempt gets a bubble.
+            let supersedes = |later: &ClientAttempt| {
                 later.id == client.id
                     && later.started_at > client.started_at
                     && self.has_reached(later.started_at)
             };
-            if self.run.later_attempts.iter().any(is_past) {
+            if self.run.later_attempts.iter().any(supersedes) {
                 continue;
             }
-            // These thoughts are about a file.
-            let fits = |it: &SpeechBubble| {
+            // Bubbles about writes refer to a file, so omit them for other resources.
+            let applies = |it: &SpeechBubble| {
                 self.options.protects.is_none()
-                    || !matches!(it.thought, BubbleKind::WriteAccepted | BubbleKind::WriteRejected)
+                    || !matches!(it.kind, BubbleKind::WriteAccepted | BubbleKind::WriteRejected)
             };
-            if let Some(speech) = self.choose_bubble(client).filter(fits) {
-                let priority =
-                    if losers.contains(&client.id) { Priority::Conflict } else { Priority::Detail };
+            if let Some(speech) = self.choose_bubble(client).filter(applies) {
+                let priority = if victims.contains(&client.id) {
+                    Priority::Conflict
+                } else {
+                    Priority::Detail
+                };
                 self.request_placement(priority, PlacementRequest::Speech(speech));
             }
         }
@@ -56,18 +59,18 @@ impl DiagramBuilder<'_> {
 
     fn choose_bubble(&self, client: &ClientAttempt) -> Option<SpeechBubble> {
         let run = self.run;
-        let says = |thought| SpeechBubble {
+        let bubble = |kind| SpeechBubble {
             client: client.id,
             attempt_start: client.started_at,
-            thought,
+            kind,
             is_wrong: false,
             is_minor: false,
         };
         if run.is_client_view {
-            let (_, is_saved) = run
+            let (_, is_accepted) = run
                 .last_write_reply()
                 .filter(|&(at, _)| client.write_reply_at == Some(at) && self.has_reached(at))?;
-            return Some(says(if is_saved {
+            return Some(bubble(if is_accepted {
                 BubbleKind::WriteAccepted
             } else {
                 BubbleKind::WriteRejected
@@ -75,19 +78,20 @@ impl DiagramBuilder<'_> {
         }
         let now = self.now();
         let is_stuck = run.trace.outcome.waiting.contains(&client.id) && self.has_reached(run.end);
-        let Some(got) = client.acquired_at.filter(|&got| self.has_reached(got)) else {
-            if self.options.playhead.is_some_and(|moment| moment.is_intro) {
-                return Some(says(match client.id {
+        let Some(acquired) = client.acquired_at.filter(|&acquired| self.has_reached(acquired))
+        else {
+            if self.options.playhead.is_some_and(|playhead| playhead.is_intro) {
+                return Some(bubble(match client.id {
                     ClientId::A if run.is_recurring() => BubbleKind::WantsToLead,
                     ClientId::A => BubbleKind::WantsToWrite,
                     _ => BubbleKind::AlsoWantsLock,
                 }));
             }
-            let gave_up = client.aborted.filter(|&(at, _)| self.has_reached(at));
-            return match gave_up {
-                Some((_, why)) if why.was_waiting() => Some(says(BubbleKind::GivesUp)),
+            let aborted = client.aborted.filter(|&(at, _)| self.has_reached(at));
+            return match aborted {
+                Some((_, reason)) if reason.was_waiting() => Some(bubble(BubbleKind::GivesUp)),
                 Some(_) => None,
-                None => is_stuck.then(|| says(BubbleKind::StillWaiting)),
+                None => is_stuck.then(|| bubble(BubbleKind::StillWaiting)),
             };
         };
         let hangs = client.hangs.iter().any(|hang| hang.contains(now.unwrap_or(run.end)));
@@ -96,10 +100,10 @@ impl DiagramBuilder<'_> {
             return None;
         }
         if now.is_some_and(|now| client.is_paused(now)) {
-            return Some(says(BubbleKind::Paused));
+            return Some(bubble(BubbleKind::Paused));
         }
-        if let Some((_, why)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) {
-            return Some(says(match why {
+        if let Some((_, reason)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) {
+            return Some(bubble(match reason {
                 AbortReason::SteppedDown | AbortReason::AttemptsExhausted => BubbleKind::GivesUp,
                 AbortReason::StorageTimeout => BubbleKind::WriteUnacknowledged,
                 AbortReason::LeaseCheckFailed
@@ -108,83 +112,87 @@ impl DiagramBuilder<'_> {
                 | AbortReason::SessionEnded => BubbleKind::Aborts,
             }));
         }
-        let refused = run.rejected_writes.iter().find(|refused| refused.write.client == client.id);
-        if refused.is_some_and(|refused| !refused.is_late && self.has_reached(refused.at)) {
-            return Some(says(BubbleKind::RejectedWhileHolding));
+        let rejected =
+            run.rejected_writes.iter().find(|rejected| rejected.write.client == client.id);
+        if rejected.is_some_and(|rejected| !rejected.is_late && self.has_reached(rejected.at)) {
+            return Some(bubble(BubbleKind::RejectedWhileHolding));
         }
         let overlap =
             run.lease_overlap.as_ref().filter(|overlap| self.has_reached(overlap.span.from));
         if overlap.is_some_and(|overlap| overlap.clients.contains(&client.id)) {
-            return Some(SpeechBubble { is_wrong: true, ..says(BubbleKind::HoldsLock) });
+            return Some(SpeechBubble { is_wrong: true, ..bubble(BubbleKind::HoldsLock) });
         }
-        // These two end with the same file. Only the client that is refused knows it.
-        let has_answer = client.write_reply_at.is_some_and(|at| self.has_reached(at));
-        if has_answer
-            && refused.is_some_and(|refused| Some(refused.write.sent_at) == client.write_sent_at)
+        // A rejected write and a lost write both leave the client's data out of the file, but only
+        // a rejected client finds out.
+        let has_reply = client.write_reply_at.is_some_and(|at| self.has_reached(at));
+        if has_reply
+            && rejected.is_some_and(|rejected| Some(rejected.write.sent_at) == client.write_sent_at)
         {
-            return Some(says(BubbleKind::WriteRejected));
+            return Some(bubble(BubbleKind::WriteRejected));
         }
         let is_victim =
             run.last_lost_update().is_some_and(|loss| loss.overwritten.contains(&client.id));
-        if self.is_unaware_of_loss(client) && !(has_answer && is_victim) {
-            let thought = if client.ignores_loss() {
+        if self.is_unaware_of_loss(client) && !(has_reply && is_victim) {
+            let kind = if client.ignores_loss() {
                 BubbleKind::WritesAnyway
             } else {
                 BubbleKind::UnawareOfLoss
             };
-            return Some(SpeechBubble { is_wrong: true, ..says(thought) });
+            return Some(SpeechBubble { is_wrong: true, ..bubble(kind) });
         }
         if run.is_recurring() {
             return None;
         }
-        let saved = run
+        let is_accepted = run
             .accepted_writes
             .iter()
-            .any(|saved| saved.write.client == client.id && self.has_reached(saved.at));
-        if saved {
+            .any(|accepted| accepted.write.client == client.id && self.has_reached(accepted.at));
+        if is_accepted {
             let stopped =
                 |client: &ClientAttempt| client.crashed_at.is_some() || client.aborted.is_some();
             let is_spared = run.first_attempts.len() == 2
                 && (run.first_late_rejection().is_some() || run.first_attempts.iter().any(stopped));
-            return (is_victim || is_spared)
-                .then(|| SpeechBubble { is_minor: !is_victim, ..says(BubbleKind::WriteAccepted) });
+            return (is_victim || is_spared).then(|| SpeechBubble {
+                is_minor: !is_victim,
+                ..bubble(BubbleKind::WriteAccepted)
+            });
         }
-        now.is_some_and(|now| got <= now && now < client.hold_ended_at)
-            .then(|| says(BubbleKind::HoldsLock))
+        now.is_some_and(|now| acquired <= now && now < client.hold_ended_at)
+            .then(|| bubble(BubbleKind::HoldsLock))
     }
 
-    /// Whether a client shows by now that it does not know of the loss of its lock.
+    /// Returns whether, at the playhead, a client is visibly unaware that it has lost the lock.
     fn is_unaware_of_loss(&self, client: &ClientAttempt) -> bool {
         let Some(lost) = client.lock_lost_at.filter(|&lost| self.has_reached(lost)) else {
             return false;
         };
         let matters = client.write_sent_at.is_none_or(|sent| sent > lost)
             || client.hold_ended_at.since(lost) > Duration::from_millis(300);
-        let woke = client.pauses.iter().map(|freeze| freeze.to).filter(|&to| to > lost);
-        let awake = woke.min().unwrap_or(client.hold_ended_at).min(client.hold_ended_at);
-        matters && (self.now().is_none() || self.has_reached(awake))
+        let resumes = client.pauses.iter().map(|pause| pause.to).filter(|&to| to > lost);
+        let resumed_at = resumes.min().unwrap_or(client.hold_ended_at).min(client.hold_ended_at);
+        matters && (self.now().is_none() || self.has_reached(resumed_at))
     }
 
-    /// A bubble beside the client's bar, or above its end.
+    /// Places a bubble next to the client's bar or, failing that, above the end of the bar.
     pub fn place_bubble(&mut self, speech: &SpeechBubble) {
         let lane = self.lanes.client(speech.client);
         let client = self.run.attempt_at(speech.client, speech.attempt_start);
-        let ink = if speech.is_wrong { ColorRole::Danger } else { ColorRole::Muted };
+        let color = if speech.is_wrong { ColorRole::Danger } else { ColorRole::Muted };
         let size = self.font_size - 1;
         let height = (lane.height - 2.0).min(26.0);
-        let length = |words: &str| text_width(words, size, true) + 14.0;
+        let width_of = |text: &str| text_width(text, size, true) + 14.0;
         let stuck = self.run.trace.outcome.waiting.contains(&speech.client);
         if client.acquired_at.is_none() && stuck && self.has_reached(self.run.end) {
-            let length = length(labels::bubble_text(speech.thought)[0]);
+            let width = width_of(labels::bubble_text(speech.kind)[0]);
             let area = (
-                self.right - length,
+                self.right - width,
                 lane.middle() - height / 2.0,
                 self.right,
                 lane.middle() + height / 2.0,
             );
             if self.space.is_free(area, ObstacleKind::Line) {
                 self.space.reserve(area, ObstacleKind::Solid);
-                self.draw_bubble(area, labels::bubble_text(speech.thought)[0], ColorRole::Danger);
+                self.draw_bubble(area, labels::bubble_text(speech.kind)[0], ColorRole::Danger);
             }
             return;
         }
@@ -193,55 +201,61 @@ impl DiagramBuilder<'_> {
         } else {
             self.visible_x(client.hold_ended_at) + if client.aborted.is_some() { 4.0 } else { 0.0 }
         };
-        for words in labels::bubble_text(speech.thought) {
+        for text in labels::bubble_text(speech.kind) {
             let (left, top) = (end + 10.0, lane.middle() - height / 2.0);
-            let area = (left, top, left + length(words), top + height);
-            // What is still to come may be covered: it is not there yet.
+            let area = (left, top, left + width_of(text), top + height);
+            // The area ahead of the playhead is still empty, so the bubble may cover it.
             let is_ahead = self.now().is_some() && end > self.playhead_x() - 2.0;
             if area.2 <= self.right + 1.0
                 && (is_ahead || self.space.is_free(area, ObstacleKind::Line))
             {
                 self.space.reserve((left - 6.0, top, area.2, area.3), ObstacleKind::Solid);
-                self.draw_bubble(area, words, ink);
+                self.draw_bubble(area, text, color);
                 let tip = (end + 4.0, lane.middle());
                 let [upper, lower] = [(left + 1.2, tip.1 - 5.0), (left + 1.2, tip.1 + 5.0)];
                 self.polygon(Layer::Top, [upper, tip, lower], Style::fill(ColorRole::Background));
-                return self.path(Layer::Top, &[upper, tip, lower], Stroke::new(ink, 1.5));
+                return self.path(Layer::Top, &[upper, tip, lower], Stroke::new(color, 1.5));
             }
         }
         if !speech.is_minor {
-            self.place_bubble_above(lane, speech, end, ink);
+            self.place_bubble_above(lane, speech, end, color);
         }
     }
 
-    fn place_bubble_above(&mut self, lane: Lane, speech: &SpeechBubble, end: f64, ink: ColorRole) {
+    fn place_bubble_above(
+        &mut self,
+        lane: Lane,
+        speech: &SpeechBubble,
+        end: f64,
+        color: ColorRole,
+    ) {
         let height = (self.lanes.sizes.gap - 6.0).min(f64::from(self.font_size) * 4.0 / 3.0);
         let top = lane.top - height - 6.0;
         let tip = (end - 3.0).max(self.left + 12.0).min(self.right - 12.0);
-        for words in labels::bubble_text(speech.thought) {
-            let length = text_width(words, self.font_size - 1, true) + 14.0;
-            let most = self.right - length;
-            for left in [end - length / 2.0, end - 16.0, end - length + 6.0] {
-                let left = left.max(self.left).min(most);
-                let area = (left, top, left + length, top + height);
-                let covers_tip = tip - 5.0 >= left && tip + 5.0 <= left + length;
+        for text in labels::bubble_text(speech.kind) {
+            let width = text_width(text, self.font_size - 1, true) + 14.0;
+            let max_left = self.right - width;
+            for left in [end - width / 2.0, end - 16.0, end - width + 6.0] {
+                let left = left.max(self.left).min(max_left);
+                let area = (left, top, left + width, top + height);
+                let covers_tip = tip - 5.0 >= left && tip + 5.0 <= left + width;
                 if !covers_tip || !self.space.is_free(area, ObstacleKind::Line) {
                     continue;
                 }
                 self.space.reserve((left, top, area.2, area.3 + 5.0), ObstacleKind::Solid);
-                self.draw_bubble(area, words, ink);
+                self.draw_bubble(area, text, color);
                 let y = top + height;
                 let corners = [(tip - 5.0, y - 1.0), (tip, y + 5.0), (tip + 5.0, y - 1.0)];
                 self.polygon(Layer::Top, corners, Style::fill(ColorRole::Background));
-                return self.path(Layer::Top, &corners, Stroke::new(ink, 1.5));
+                return self.path(Layer::Top, &corners, Stroke::new(color, 1.5));
             }
         }
     }
 
-    fn draw_bubble(&mut self, (left, top, right, bottom): Rect, words: &str, ink: ColorRole) {
-        let look = Style::fill(ColorRole::Background).with_stroke(ink, 1.5);
-        self.round_rect(Layer::Top, (left, top), (right - left, bottom - top), 6.0, look);
+    fn draw_bubble(&mut self, (left, top, right, bottom): Rect, text: &str, color: ColorRole) {
+        let style = Style::fill(ColorRole::Background).with_stroke(color, 1.5);
+        self.round_rect(Layer::Top, (left, top), (right - left, bottom - top), 6.0, style);
         let middle = ((left + right) / 2.0, (top + bottom) / 2.0);
-        self.centered_text(Layer::Top, middle, words, self.font_size - 1, ColorRole::Foreground);
+        self.centered_text(Layer::Top, middle, text, self.font_size - 1, ColorRole::Foreground);
     }
 }

@@ -1,4 +1,4 @@
-//! Draws the storage: a block for each client’s data. Lost data breaks into pieces.
+//! Draws the storage lane, with a block for each client's data. Overwritten data shatters.
 
 use locksim_analysis::run::{AcceptedWrite, NEVER, RejectedWrite};
 use locksim_model::{ClientId, StorageCheckKind, WorkloadKind};
@@ -12,21 +12,22 @@ use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Stroke, Style};
 use crate::text::labels;
 
-/// A piece that falls out of a part that is hit.
+/// A fragment that falls from an overwritten block.
 struct Fragment {
-    /// Where it lies at last: to the right of the hit, in pixels.
+    /// The final distance to the right of the overwrite, in pixels.
     x_offset: f64,
-    /// And how deep below the document, as a part of the room there.
+    /// The final depth below the storage lane, as a fraction of the footer height.
     depth: f64,
-    /// Its size, compared with the others.
+    /// The size relative to the other fragments.
     size: f64,
-    /// By how many degrees it turns.
+    /// The final rotation, in degrees.
     rotation: f64,
-    /// Its corners, for a size of 1.
+    /// The vertices at unit size.
     outline: &'static [Point],
 }
 
-/// The pieces lie below the edge and after the hit, never before: left of it nothing is broken.
+/// Fragments land below the lane and to the right of the overwrite, because the data is intact
+/// before that time.
 const FRAGMENTS: [Fragment; 5] = [
     Fragment {
         x_offset: 13.0,
@@ -65,15 +66,15 @@ const FRAGMENTS: [Fragment; 5] = [
     },
 ];
 
-/// How far the pieces are apart, as a factor, if there is room for `room` pixels.
-fn fragment_spread(room: f64) -> f64 {
-    (room / 96.0).clamp(0.45, 1.0)
+/// Returns the scale factor for the spacing of fragments, given the available width in pixels.
+fn fragment_spread(available: f64) -> f64 {
+    (available / 96.0).clamp(0.45, 1.0)
 }
 
 impl DiagramBuilder<'_> {
     pub fn draw_storage(&mut self) {
-        if let Some(guards) = self.options.protects {
-            return self.draw_effects(guards);
+        if let Some(resource) = self.options.protects {
+            return self.draw_effects(resource);
         }
         match self.run.workload() {
             WorkloadKind::Update => self.draw_file(),
@@ -84,71 +85,71 @@ impl DiagramBuilder<'_> {
 
     fn draw_file(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
-        let first = run.accepted_writes.first().map_or(self.right, |saved| self.x(saved.at));
+        let first = run.accepted_writes.first().map_or(self.right, |accepted| self.x(accepted.at));
         let empty = (first.min(self.playhead_x()) - self.left, lane.height);
         self.rect(Layer::Background, (self.left, lane.top), empty, Style::fill(ColorRole::Surface));
         for index in 0..run.accepted_writes.len() {
             self.draw_data_block(index);
         }
-        for refused in &run.rejected_writes {
-            self.draw_rejection(refused);
+        for rejected in &run.rejected_writes {
+            self.draw_rejection(rejected);
         }
     }
 
-    /// The document from one write to the next.
+    /// Draws the stored data from write `index` until the next write.
     fn draw_data_block(&mut self, index: usize) {
         let (lane, run) = (self.lanes.storage, self.run);
-        let (saved, next) = (&run.accepted_writes[index], run.accepted_writes.get(index + 1));
+        let (accepted, next) = (&run.accepted_writes[index], run.accepted_writes.get(index + 1));
         let until = next.map_or(NEVER, |next| next.at);
-        let (from, to, seen) = (self.x(saved.at), self.x(until), self.visible_x(until));
-        let hit = next.filter(|next| !next.overwritten.is_empty());
-        let height = lane.height / saved.authors.len() as f64;
-        for (row, &part) in saved.authors.iter().enumerate() {
+        let (from, to, visible_to) = (self.x(accepted.at), self.x(until), self.visible_x(until));
+        let overwrite = next.filter(|next| !next.overwritten.is_empty());
+        let height = lane.height / accepted.authors.len() as f64;
+        for (row, &author) in accepted.authors.iter().enumerate() {
             let top = lane.top + row as f64 * height;
-            if self.has_reached(saved.at) {
-                let is_hit = hit.is_some_and(|next| {
-                    next.overwritten.contains(&part) && self.has_reached(next.at)
+            if self.has_reached(accepted.at) {
+                let is_overwritten = overwrite.is_some_and(|next| {
+                    next.overwritten.contains(&author) && self.has_reached(next.at)
                 });
-                if is_hit {
-                    self.draw_broken_block(part, (from, top), (to - from, height));
+                if is_overwritten {
+                    self.draw_broken_block(author, (from, top), (to - from, height));
                 } else {
-                    let look = Style::fill(ColorRole::for_client(part))
-                        .with_stroke(outline_color(part), 1.5);
-                    self.rect(Layer::Bar, (from, top), (seen - from, height), look);
+                    let style = Style::fill(ColorRole::for_client(author))
+                        .with_stroke(outline_color(author), 1.5);
+                    self.rect(Layer::Bar, (from, top), (visible_to - from, height), style);
                 }
             }
             if height >= f64::from(self.font_size) {
                 let version = (run.setup().check.kind() == StorageCheckKind::Conditional)
-                    .then_some(saved.version);
-                let words = labels::file_line(
-                    part,
-                    saved.authors.len() == 1 && !saved.overwritten.is_empty(),
+                    .then_some(accepted.version);
+                let candidates = labels::file_line(
+                    author,
+                    accepted.authors.len() == 1 && !accepted.overwritten.is_empty(),
                     version,
                 );
-                let to = to - if hit.is_some() { 10.0 } else { 0.0 };
-                let ink = ColorRole::Client(part, Shade::Text);
-                let label = self.bar_label(words, from, to, top + height / 2.0, ink);
+                let to = to - if overwrite.is_some() { 10.0 } else { 0.0 };
+                let color = ColorRole::Client(author, Shade::Text);
+                let label = self.bar_label(candidates, from, to, top + height / 2.0, color);
                 self.queue_label(Priority::Detail, label);
             }
         }
-        if let Some(next) = hit {
+        if let Some(next) = overwrite {
             self.draw_loss(next, run.accepted_writes.get(index + 2));
-        } else if saved.is_late
-            && saved.overwritten.is_empty()
+        } else if accepted.is_late
+            && accepted.overwritten.is_empty()
             && run.first_holder_rejection().is_none()
         {
-            let words = labels::late_write(saved.write.client);
-            let note = self.label_below_storage(words, LabelAnchor::Start(from), saved.at);
-            let constraints = LabelConstraints { icon_width: 23.0, ..note.constraints };
+            let candidates = labels::late_write(accepted.write.client);
+            let label = self.label_below_storage(candidates, LabelAnchor::Start(from), accepted.at);
+            let constraints = LabelConstraints { icon_width: 23.0, ..label.constraints };
             self.queue_label(
                 Priority::Fault,
-                Label { constraints, icon: Some(Icon::Late), ..note },
+                Label { constraints, icon: Some(Icon::Late), ..label },
             );
         }
     }
 
-    /// A part that is whole until it is hit. There it ends in a torn edge.
-    fn draw_broken_block(&mut self, part: ClientId, (left, top): Point, (width, height): Point) {
+    /// Draws a block that ends in a jagged edge where it is overwritten.
+    fn draw_broken_block(&mut self, author: ClientId, (left, top): Point, (width, height): Point) {
         let teeth = (height / 15.0).round().max(1.0) as usize;
         let depth = (width * 0.3).min(15.0);
         let tooth = |edge: usize| {
@@ -156,46 +157,51 @@ impl DiagramBuilder<'_> {
             (left + width - 1.0 - depth * length, top + height * edge as f64 / (teeth * 2) as f64)
         };
         let corners = [(left, top)].into_iter().chain((0..=teeth * 2).map(tooth));
-        let look = Style::fill(ColorRole::for_client(part)).with_stroke(outline_color(part), 1.5);
-        self.polygon(Layer::Bar, corners.chain([(left, top + height)]), look);
+        let style =
+            Style::fill(ColorRole::for_client(author)).with_stroke(outline_color(author), 1.5);
+        self.polygon(Layer::Bar, corners.chain([(left, top + height)]), style);
     }
 
-    /// What a write does to data that it leaves out, and what is said of that.
-    pub fn draw_loss(&mut self, hit: &AcceptedWrite, after: Option<&AcceptedWrite>) {
+    /// Draws the fragments and label for a lost update.
+    pub fn draw_loss(&mut self, overwrite: &AcceptedWrite, next: Option<&AcceptedWrite>) {
         let (lane, run) = (self.lanes.storage, self.run);
-        let floor = self.lanes.sizes.footer;
-        let x = self.x(hit.at);
-        let end = after.map_or(self.right, |after| self.x(after.at));
+        let footer = self.lanes.sizes.footer;
+        let x = self.x(overwrite.at);
+        let end = next.map_or(self.right, |next| self.x(next.at));
         let (left, right) = (x - 10.0, x + 94.0 * fragment_spread(end - x));
         self.space.reserve(
-            (left, lane.bottom(), right, lane.bottom() + floor - 4.0),
+            (left, lane.bottom(), right, lane.bottom() + footer - 4.0),
             ObstacleKind::Solid,
         );
-        let is_last = run.accepted_writes.last() == Some(hit);
-        let fallen =
-            self.options.playhead.filter(|_| is_last).map_or(1.0, |moment| moment.impact_progress);
-        // At the very edge there is no room for pieces.
-        if self.has_reached(hit.at) && x < self.right - 45.0 {
-            self.draw_fragments(hit, x, end, fallen);
+        let is_last = run.accepted_writes.last() == Some(overwrite);
+        let progress = self
+            .options
+            .playhead
+            .filter(|_| is_last)
+            .map_or(1.0, |playhead| playhead.impact_progress);
+        // Fragments do not fit at the right edge.
+        if self.has_reached(overwrite.at) && x < self.right - 45.0 {
+            self.draw_fragments(overwrite, x, end, progress);
         }
-        let is_seen =
-            |saved: &&AcceptedWrite| !saved.overwritten.is_empty() && self.has_reached(saved.at);
-        let seen: Vec<&AcceptedWrite> = run.accepted_writes.iter().filter(is_seen).collect();
-        if seen.last().is_some_and(|last| *last != hit) {
+        let is_visible = |accepted: &&AcceptedWrite| {
+            !accepted.overwritten.is_empty() && self.has_reached(accepted.at)
+        };
+        let visible: Vec<&AcceptedWrite> = run.accepted_writes.iter().filter(is_visible).collect();
+        if visible.last().is_some_and(|last| *last != overwrite) {
             return;
         }
-        let mut losers: Vec<ClientId> =
-            seen.iter().flat_map(|saved| &saved.overwritten).copied().collect();
-        if losers.is_empty() {
-            losers.clone_from(&hit.overwritten);
+        let mut victims: Vec<ClientId> =
+            visible.iter().flat_map(|accepted| &accepted.overwritten).copied().collect();
+        if victims.is_empty() {
+            victims.clone_from(&overwrite.overwritten);
         }
-        losers.sort_unstable();
-        losers.dedup();
-        let words = labels::lost_update(&losers, hit.write.client);
-        let near = LabelAnchor::Beside(left - 8.0, right + 8.0);
-        let note = self.label_below_storage(words, near, hit.at);
-        let visibility = if fallen > 0.22 { note.visibility } else { Visibility::Never };
-        let constraints = LabelConstraints { icon_width: 23.0, ..note.constraints };
+        victims.sort_unstable();
+        victims.dedup();
+        let candidates = labels::lost_update(&victims, overwrite.write.client);
+        let anchor = LabelAnchor::Beside(left - 8.0, right + 8.0);
+        let label = self.label_below_storage(candidates, anchor, overwrite.at);
+        let visibility = if progress > 0.22 { label.visibility } else { Visibility::Never };
+        let constraints = LabelConstraints { icon_width: 23.0, ..label.constraints };
         self.queue_label(
             Priority::Violation,
             Label {
@@ -203,47 +209,48 @@ impl DiagramBuilder<'_> {
                 color: ColorRole::Danger,
                 visibility,
                 icon: Some(Icon::Lost),
-                ..note
+                ..label
             },
         );
     }
 
-    /// The pieces fall while `progress` goes from 0 to 1.
-    fn draw_fragments(&mut self, hit: &AcceptedWrite, x: f64, end: f64, progress: f64) {
-        let (lane, floor) = (self.lanes.storage, self.lanes.sizes.footer);
+    /// Draws the fragments, which fall as `progress` goes from 0 to 1.
+    fn draw_fragments(&mut self, overwrite: &AcceptedWrite, x: f64, end: f64, progress: f64) {
+        let (lane, footer) = (self.lanes.storage, self.lanes.sizes.footer);
         let spread = fragment_spread(end - x);
-        // Leaders overwrite each other in turn, and only the last loss is drawn.
+        // Leaders overwrite each other repeatedly but only the last loss is drawn, so include all
+        // victims.
         let victims = if self.run.is_recurring() {
             self.run.overwritten_clients()
         } else {
-            hit.overwritten.clone()
+            overwrite.overwritten.clone()
         };
         let size = (lane.height * 0.58).clamp(17.0, 36.0) * spread.max(0.85);
         let fallen = progress * progress * (2.2 - 1.2 * progress);
         let hop = (progress * std::f64::consts::PI).sin();
-        for (number, piece) in FRAGMENTS.iter().enumerate() {
-            let client = victims[number % victims.len()];
-            let (sine, cosine) = (piece.rotation * fallen).to_radians().sin_cos();
-            let size = piece.size * size;
-            let number = number as f64;
-            let start = lane.top + lane.height * (0.2 + number * 0.15);
-            let rest = lane.bottom() + piece.depth * (floor - 6.0);
-            let left = x - 5.0 + (piece.x_offset * spread + 5.0) * fallen;
-            let top = start + (rest - start) * fallen - hop * (6.0 + number * 5.0);
-            let corner = |&(across, down): &Point| {
-                let turned = (across * cosine - down * sine, across * sine + down * cosine);
-                (left + size * turned.0, top + size * turned.1)
+        for (index, fragment) in FRAGMENTS.iter().enumerate() {
+            let client = victims[index % victims.len()];
+            let (sine, cosine) = (fragment.rotation * fallen).to_radians().sin_cos();
+            let size = fragment.size * size;
+            let index = index as f64;
+            let start = lane.top + lane.height * (0.2 + index * 0.15);
+            let rest = lane.bottom() + fragment.depth * (footer - 6.0);
+            let left = x - 5.0 + (fragment.x_offset * spread + 5.0) * fallen;
+            let top = start + (rest - start) * fallen - hop * (6.0 + index * 5.0);
+            let corner = |&(dx, dy): &Point| {
+                let rotated = (dx * cosine - dy * sine, dx * sine + dy * cosine);
+                (left + size * rotated.0, top + size * rotated.1)
             };
-            let look =
+            let style =
                 Style::fill(ColorRole::for_client(client)).with_stroke(outline_color(client), 1.5);
-            self.polygon(Layer::Marker, piece.outline.iter().map(corner), look);
+            self.polygon(Layer::Marker, fragment.outline.iter().map(corner), style);
         }
         if progress < 0.5 {
             self.draw_flash(x, lane.top, lane.height * (0.5 + progress * 1.7), progress);
         }
     }
 
-    /// A star where the data is hit, for a moment.
+    /// Draws a brief starburst where data is overwritten.
     fn draw_flash(&mut self, x: f64, y: f64, radius: f64, progress: f64) {
         let corner = |corner: u8| {
             let reach = match corner % 4 {
@@ -262,36 +269,36 @@ impl DiagramBuilder<'_> {
         );
     }
 
-    /// A shield where a write is refused, below what that carried.
-    pub fn draw_rejection(&mut self, refusal: &RejectedWrite) {
+    /// Draws a shield below the token of a rejected write.
+    pub fn draw_rejection(&mut self, rejected: &RejectedWrite) {
         let lane = self.lanes.storage;
-        // Where many clients need a high storage, the shield stays as it is.
+        // Cap the shield size, because the storage lane grows with the number of clients.
         let half = lane.height.min(62.0) * 0.38;
-        let x = self.x(refusal.at).min(self.right - half);
+        let x = self.x(rejected.at).min(self.right - half);
         self.space
             .reserve((x - half, lane.top, x + half, lane.bottom() + 2.0), ObstacleKind::Solid);
-        if self.has_reached(refusal.at) {
-            let hit = self.options.playhead.map_or(1.0, |moment| moment.impact_progress);
-            let grown = 1.0 + 0.35 * (hit * std::f64::consts::PI).sin().max(0.0);
-            self.draw_shield_icon((x, lane.top + half + 7.0), half * grown);
+        if self.has_reached(rejected.at) {
+            let progress = self.options.playhead.map_or(1.0, |playhead| playhead.impact_progress);
+            let scale = 1.0 + 0.35 * (progress * std::f64::consts::PI).sin().max(0.0);
+            self.draw_shield_icon((x, lane.top + half + 7.0), half * scale);
         }
-        let words = match self.options.protects {
+        let candidates = match self.options.protects {
             Some(Resource::Effect) => labels::deduplicated_request(),
             Some(Resource::Data | Resource::Work) | None => {
-                labels::rejected_write(self.run.setup(), refusal)
+                labels::rejected_write(self.run.setup(), rejected)
             }
         };
-        let note = self.label_below_storage(words, LabelAnchor::Middle(x), refusal.at);
-        self.queue_label(Priority::Violation, note);
+        let label = self.label_below_storage(candidates, LabelAnchor::Middle(x), rejected.at);
+        self.queue_label(Priority::Violation, label);
     }
 
-    /// A shield with the bar of a no-entry sign.
+    /// Draws a shield with a horizontal bar, like a no-entry sign.
     fn draw_shield_icon(&mut self, (x, y): Point, radius: f64) {
-        let corner = |(across, down): Point| (x + radius * across, y + radius * down);
+        let corner = |(dx, dy): Point| (x + radius * dx, y + radius * dy);
         let outline =
             [(0.0, -1.0), (0.9, -0.62), (0.8, 0.3), (0.0, 1.12), (-0.8, 0.3), (-0.9, -0.62)];
-        let look = Style::fill(ColorRole::Foreground).with_stroke(ColorRole::Background, 2.5);
-        self.polygon(Layer::Text, outline.map(corner), look);
+        let style = Style::fill(ColorRole::Foreground).with_stroke(ColorRole::Background, 2.5);
+        self.polygon(Layer::Text, outline.map(corner), style);
         self.line(
             Layer::Text,
             corner((-0.45, 0.0)),

@@ -1,4 +1,4 @@
-//! Draws the time axis and the line for the present moment.
+//! Draws the time axis and the playhead.
 
 use locksim_model::Time;
 use locksim_params::MINUTES_THRESHOLD;
@@ -14,7 +14,7 @@ use crate::text::{format_exact, format_instant};
 const MINUTE: u64 = 60_000_000;
 const HOUR: u64 = 60 * MINUTE;
 
-/// How far apart the marks on the axis can be, in microseconds.
+/// The possible intervals between ticks, in microseconds.
 const TICK_INTERVALS: [u64; 22] = [
     10_000,
     20_000,
@@ -40,15 +40,15 @@ const TICK_INTERVALS: [u64; 22] = [
     96 * HOUR,
 ];
 
-/// The size of the numbers on the axis.
+/// The font size of tick labels.
 const FONT_SIZE: i32 = 12;
 
 impl DiagramBuilder<'_> {
-    /// Where time is torn out, a strip of bare paper cuts each lane in which something lasts.
+    /// Draws each axis break as a jagged gap in the lanes whose bars cross it.
     pub fn draw_axis_breaks(&mut self) {
         for (left, right) in self.axis.breaks().collect::<Vec<_>>() {
             let (left, right) = (self.left + left, self.left + right);
-            // An empty storage keeps its room for what the clients read.
+            // Skip an empty storage lane, which needs its space for read labels.
             let is_empty = !self.run.is_recurring()
                 && self.run.accepted_writes.first().is_none_or(|it| self.x(it.at) > right);
             let storage = self.lanes.storage;
@@ -62,7 +62,7 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Whether a bar or a ground covers a lane at a column.
+    /// Returns whether a bar or background covers a lane at `x`.
     fn is_covered(&self, lane: Lane, x: f64) -> bool {
         let crosses = |shape: &Shape| {
             let Shape::Polygon { corners, .. } = shape else { return false };
@@ -85,8 +85,8 @@ impl DiagramBuilder<'_> {
             (0..=teeth as u32).map(tooth).collect::<Vec<Point>>()
         };
         let edges = [edge(left + 4.0), edge(right - 4.0)];
-        let around = edges[0].iter().chain(edges[1].iter().rev()).copied();
-        self.polygon(Layer::AxisBreak, around, Style::fill(ColorRole::Background));
+        let outline = edges[0].iter().chain(edges[1].iter().rev()).copied();
+        self.polygon(Layer::AxisBreak, outline, Style::fill(ColorRole::Background));
         for edge in &edges {
             self.path(Layer::AxisBreak, edge, Stroke::new(ColorRole::Muted, 1.0));
         }
@@ -98,9 +98,9 @@ impl DiagramBuilder<'_> {
         }
         let y = self.lanes.axis_y;
         let mut from = self.left;
-        let tears: Vec<(f64, f64)> =
+        let breaks: Vec<(f64, f64)> =
             self.axis.breaks().map(|(l, r)| (self.left + l, self.left + r)).collect();
-        for &(left, right) in &tears {
+        for &(left, right) in &breaks {
             self.line(Layer::Text, (from, y), (left, y), Stroke::new(ColorRole::Hairline, 1.0));
             for x in [left, right] {
                 self.line(
@@ -113,25 +113,25 @@ impl DiagramBuilder<'_> {
             from = right;
         }
         self.line(Layer::Text, (from, y), (self.right, y), Stroke::new(ColorRole::Hairline, 1.0));
-        self.draw_ticks(y, &tears);
+        self.draw_ticks(y, &breaks);
     }
 
-    fn draw_ticks(&mut self, y: f64, tears: &[(f64, f64)]) {
+    fn draw_ticks(&mut self, y: f64, breaks: &[(f64, f64)]) {
         let is_wide = |&&step: &&u64| {
-            let least = match self.axis.width() < 400.0 {
+            let min_spacing = match self.axis.width() < 400.0 {
                 true if step < 1_000_000 => 44.0,
                 true => 30.0,
                 false => 62.0,
             };
-            step as f64 / 1e6 * self.axis.scale() >= least
+            step as f64 / 1e6 * self.axis.scale() >= min_spacing
         };
         let step = *TICK_INTERVALS.iter().find(is_wide).unwrap_or(&(1_000 * HOUR));
-        let marks = self.axis.unbroken_ranges().flat_map(|(from, to)| {
+        let ticks = self.axis.unbroken_ranges().flat_map(|(from, to)| {
             let first = from.as_micros().div_ceil(step);
-            (first..=to.as_micros() / step).map(move |mark| Time::from_micros(mark * step))
+            (first..=to.as_micros() / step).map(move |index| Time::from_micros(index * step))
         });
-        let marks: Vec<Time> = marks.collect();
-        for &at in &marks {
+        let ticks: Vec<Time> = ticks.collect();
+        for &at in &ticks {
             self.line(
                 Layer::Text,
                 (self.x(at), y),
@@ -139,31 +139,32 @@ impl DiagramBuilder<'_> {
                 Stroke::new(ColorRole::Hairline, 1.0),
             );
         }
-        // The first and the last number have the unit, and come before those between.
-        let mut taken: Vec<(f64, f64)> = Vec::new();
-        let ends = [marks.first(), marks.last()].into_iter().flatten().map(|&at| (at, " s"));
-        // In a long run every number has its units, and whole minutes come first.
+        // The first and last labels include the unit and take priority over the labels between
+        // them.
+        let mut occupied: Vec<(f64, f64)> = Vec::new();
+        let ends = [ticks.first(), ticks.last()].into_iter().flatten().map(|&at| (at, " s"));
+        // In a long run, every label includes units, and whole minutes take priority.
         let is_long = self.axis.end() >= Time::ZERO + MINUTES_THRESHOLD;
-        let minutes = marks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
+        let minutes = ticks.iter().filter(|at| is_long && at.as_micros().is_multiple_of(MINUTE));
         for (at, unit) in
-            minutes.map(|&at| (at, "")).chain(ends).chain(marks.iter().map(|&at| (at, "")))
+            minutes.map(|&at| (at, "")).chain(ends).chain(ticks.iter().map(|&at| (at, "")))
         {
-            let words =
+            let label =
                 if is_long { self.long_run_tick_label(at) } else { Some(format!("{at}{unit}")) };
-            let Some(words) = words else { continue };
-            let (x, length) = (self.x(at), text_width(&words, FONT_SIZE, false));
-            let left = (x - length / 2.0).min(self.right - length).max(self.left);
-            let right = left + length;
-            let covers = taken.iter().any(|&(from, to)| left < to + 5.0 && right > from - 5.0);
-            let is_torn = |&(from, to): &(f64, f64)| {
+            let Some(label) = label else { continue };
+            let (x, width) = (self.x(at), text_width(&label, FONT_SIZE, false));
+            let left = (x - width / 2.0).min(self.right - width).max(self.left);
+            let right = left + width;
+            let overlaps = occupied.iter().any(|&(from, to)| left < to + 5.0 && right > from - 5.0);
+            let is_on_break = |&(from, to): &(f64, f64)| {
                 left < to + 3.0 && right > from - 3.0 && x >= from - 4.0 && x <= to + 4.0
             };
-            if !covers && !tears.iter().any(is_torn) {
-                taken.push((left, right));
+            if !overlaps && !breaks.iter().any(is_on_break) {
+                occupied.push((left, right));
                 self.text(
                     Layer::Text,
                     (left, y + 13.0),
-                    &words,
+                    &label,
                     FONT_SIZE,
                     false,
                     ColorRole::Muted,
@@ -172,8 +173,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The words of a mark in a long run. Seconds count from the whole minute before them, if no tear
-    /// lies between.
+    /// Returns a tick label for a long run. Seconds are relative to the preceding whole minute,
+    /// unless an axis break lies in between.
     fn long_run_tick_label(&self, at: Time) -> Option<String> {
         let minute = Time::from_micros(at.as_micros() / MINUTE * MINUTE);
         if at == minute || at < Time::ZERO + MINUTES_THRESHOLD {
@@ -185,7 +186,7 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// While the story is told, a line ends what has happened so far.
+    /// Draws a vertical line at the current time during playback.
     pub fn draw_playhead(&mut self) {
         let Some(now) = self.now() else {
             return;
@@ -203,10 +204,11 @@ impl DiagramBuilder<'_> {
         self.draw_message();
     }
 
-    /// A message on its way.
+    /// Draws the message in flight, if any.
     fn draw_message(&mut self) {
-        let moment = self.options.playhead;
-        let Some((message, part)) = moment.and_then(|moment| moment.message.as_ref()) else {
+        let playhead = self.options.playhead;
+        let Some((message, progress)) = playhead.and_then(|playhead| playhead.message.as_ref())
+        else {
             return;
         };
         let client = self.lanes.client(message.client);
@@ -219,7 +221,7 @@ impl DiagramBuilder<'_> {
             if self.lanes.sizes.token_radius > 0.0 { self.lanes.sizes.token_radius } else { 6.0 }
                 + 3.0;
         let x = self.playhead_x().max(self.left + radius);
-        let y = from + (to - from) * part;
+        let y = from + (to - from) * progress;
         self.draw_moving_token(message.client, (x, from), (x, y), radius, &message.label);
     }
 }

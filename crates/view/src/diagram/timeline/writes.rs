@@ -1,4 +1,4 @@
-//! Draws data on its way to the storage, with its token or version.
+//! Draws writes as arrows to storage, each with its token or version.
 
 use locksim_analysis::run::WriteArrival;
 use locksim_model::{ClientId, Time};
@@ -12,7 +12,7 @@ use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
 use crate::text::{labels, token_or_version};
 
-/// The arrow of an ordinary write, among many like it.
+/// The arrow for one of many routine writes.
 #[derive(Clone, Copy)]
 pub struct OptionalArrow {
     client: ClientId,
@@ -36,7 +36,7 @@ impl DiagramBuilder<'_> {
         self.draw_write_tokens(&arrivals);
     }
 
-    /// Asks for an arrow that only repeats others. It is left out where it would cross words.
+    /// Queues the arrow for a routine write. The arrow is omitted if it would cross a label.
     pub fn queue_optional_arrow(&mut self, client: ClientId, sent: Time, arrived: Time) {
         self.request_placement(
             Priority::Optional,
@@ -53,7 +53,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// How far before the storage an arrow ends, so that its disc does not hide its head.
+    /// Returns how far an arrow stops short of storage, so that its token does not hide the
+    /// arrowhead.
     fn arrow_clearance(&self, arrival: &WriteArrival) -> f64 {
         if token_or_version(&arrival.write, self.run.setup()).is_empty() {
             0.0
@@ -62,43 +63,47 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// The line from one storage to the next.
+    /// Draws a write's arrow from the primary storage lane to the comparison's storage lane.
     fn draw_compared_write_arrow(&mut self, arrival: &WriteArrival, above: Lane) {
         let (x, top, bottom) = (self.x(arrival.at), above.bottom(), self.lanes.storage.top);
         self.space.reserve((x - 2.0, above.bottom(), x + 2.0, bottom), ObstacleKind::Line);
         if self.has_reached(arrival.at) {
-            let pen = Stroke::new(ColorRole::Client(arrival.write.client, Shade::Outline), 2.0);
-            self.arrow((x, top), (x, bottom - self.arrow_clearance(arrival)), pen);
+            let stroke = Stroke::new(ColorRole::Client(arrival.write.client, Shade::Outline), 2.0);
+            self.arrow((x, top), (x, bottom - self.arrow_clearance(arrival)), stroke);
         }
     }
 
-    /// The line from a client to the storage.
+    /// Draws a write's arrow from its client to storage.
     fn draw_write_arrow(&mut self, arrival: &WriteArrival) {
         let client = arrival.write.client;
         let from = (self.x(arrival.write.sent_at), self.lanes.client(client).bottom());
         let to = (self.x(arrival.at), self.lanes.storage.top);
-        let at = |part: f64| lerp(from, to, part);
+        let at = |fraction: f64| lerp(from, to, fraction);
         self.reserve_line(from, to);
-        let is_seen =
+        let is_visible =
             self.has_reached(if arrival.is_slow { arrival.write.sent_at } else { arrival.at });
-        if is_seen {
-            let part = if arrival.is_slow && !self.has_reached(arrival.at) {
+        if is_visible {
+            let fraction = if arrival.is_slow && !self.has_reached(arrival.at) {
                 ((self.playhead_x() - from.0) / (to.0 - from.0)).clamp(0.0, 1.0)
             } else {
                 1.0
             };
-            let pen = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
+            let stroke = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
             let length = (to.0 - from.0).hypot(to.1 - from.1);
-            self.arrow(from, at(part.min(1.0 - self.arrow_clearance(arrival) / length)), pen);
-            if part < 1.0 {
+            self.arrow(
+                from,
+                at(fraction.min(1.0 - self.arrow_clearance(arrival) / length)),
+                stroke,
+            );
+            if fraction < 1.0 {
                 let radius = if self.lanes.sizes.token_radius > 0.0 {
                     self.lanes.sizes.token_radius
                 } else {
                     6.0
                 };
-                let look = Style::fill(ColorRole::for_client(client))
+                let style = Style::fill(ColorRole::for_client(client))
                     .with_stroke(ColorRole::Background, 2.0);
-                self.circle(Layer::Top, at(part), radius, look);
+                self.circle(Layer::Top, at(fraction), radius, style);
             }
         }
         if arrival.is_slow && self.lanes.sizes.token_radius > 0.0 {
@@ -106,79 +111,79 @@ impl DiagramBuilder<'_> {
             let y = (from.1 + below.top) / 2.0;
             let x = at((y - from.1) / (to.1 - from.1)).0;
             let latency = self.run.setup().latency;
-            let route = arrival.at.since(arrival.write.sent_at).saturating_sub(latency);
-            let words = labels::slow_write(client, route);
-            let note = self.floating_label(
-                words,
+            let delay = arrival.at.since(arrival.write.sent_at).saturating_sub(latency);
+            let candidates = labels::slow_write(client, delay);
+            let label = self.floating_label(
+                candidates,
                 LabelAnchor::Start(x + 14.0),
                 y,
                 arrival.write.sent_at,
                 ColorRole::Foreground,
             );
-            let constraints = LabelConstraints { max_offset: 120.0, ..note.constraints };
-            self.queue_label(Priority::Conflict, Label { constraints, ..note });
+            let constraints = LabelConstraints { max_offset: 120.0, ..label.constraints };
+            self.queue_label(Priority::Conflict, Label { constraints, ..label });
         }
     }
 
-    /// Discs that would touch become dots. The decisive one keeps its number.
+    /// Draws the tokens of writes. Overlapping tokens shrink to dots, except for the decisive one.
     fn draw_write_tokens(&mut self, arrivals: &[WriteArrival]) {
         let radius = self.lanes.sizes.token_radius;
         let x = |at: Time| self.x(at).max(self.left + radius - 1.0).min(self.right - radius + 1.0);
-        let mut places: Vec<f64> = arrivals.iter().map(|arrival| x(arrival.at)).collect();
-        // A disc that would only just touch the next one steps aside, and still covers its arrow.
-        for index in (1..places.len()).rev() {
-            let aside = places[index] - radius * 2.0 - 1.1;
-            if (0.0..radius * 0.7).contains(&(places[index - 1] - aside))
-                && aside > self.left + radius
+        let mut positions: Vec<f64> = arrivals.iter().map(|arrival| x(arrival.at)).collect();
+        // Shift a token that barely overlaps the next one to the left. It still covers its arrow.
+        for index in (1..positions.len()).rev() {
+            let shifted = positions[index] - radius * 2.0 - 1.1;
+            if (0.0..radius * 0.7).contains(&(positions[index - 1] - shifted))
+                && shifted > self.left + radius
             {
-                places[index - 1] = aside;
+                positions[index - 1] = shifted;
             }
         }
-        let weight = |index: usize| (arrivals[index].is_decisive, index);
+        let rank = |index: usize| (arrivals[index].is_decisive, index);
         let is_dot = |index: usize| {
             let hides = |other: usize| {
-                (places[other] - places[index]).abs() < radius * 2.0 + 1.0
-                    && weight(other) > weight(index)
+                (positions[other] - positions[index]).abs() < radius * 2.0 + 1.0
+                    && rank(other) > rank(index)
             };
             (0..arrivals.len()).any(hides)
         };
-        // Dots lie below the others.
+        // Draw dots first, so that full tokens appear on top.
         let carrying =
             (0..arrivals.len()).filter(|&index| self.arrow_clearance(&arrivals[index]) > 0.0);
-        let (dots, discs): (Vec<usize>, Vec<usize>) = carrying.partition(|&index| is_dot(index));
+        let (dots, circles): (Vec<usize>, Vec<usize>) = carrying.partition(|&index| is_dot(index));
         let dots = dots.into_iter().map(|index| (index, true));
-        for (index, is_dot) in dots.chain(discs.into_iter().map(|index| (index, false))) {
+        for (index, is_dot) in dots.chain(circles.into_iter().map(|index| (index, false))) {
             let arrival = &arrivals[index];
-            let carried = if is_dot {
+            let text = if is_dot {
                 String::new()
             } else {
                 token_or_version(&arrival.write, self.run.setup())
             };
-            let radius = if carried.is_empty() { (radius * 0.55).max(4.5) } else { radius };
-            let center = (places[index], self.lanes.storage.top);
+            let radius = if text.is_empty() { (radius * 0.55).max(4.5) } else { radius };
+            let center = (positions[index], self.lanes.storage.top);
             self.space.reserve(rect_around(center, radius + 1.0, radius), ObstacleKind::Solid);
             if self.has_reached(arrival.at) {
-                self.draw_token(arrival.write.client, center, radius, &carried, false);
+                self.draw_token(arrival.write.client, center, radius, &text, false);
             }
         }
     }
 
-    /// A disc with what it carries.
+    /// Draws a circle labeled with a token or version.
     pub fn draw_token(
         &mut self,
         client: ClientId,
         at: Point,
         radius: f64,
-        carries: &str,
+        label: &str,
         is_moving: bool,
     ) {
-        let look =
+        let style =
             Style::fill(ColorRole::for_client(client)).with_stroke(outline_color(client), 2.0);
-        self.circle(Layer::Top, at, radius, look);
-        if !carries.is_empty() {
-            let size = (radius as i32).max(12) - if carries.chars().count() > 2 { 2 } else { 0 };
+        self.circle(Layer::Top, at, radius, style);
+        if !label.is_empty() {
+            let size = (radius as i32).max(12) - if label.chars().count() > 2 { 2 } else { 0 };
             let text = Text {
-                content: carries.into(),
+                content: label.into(),
                 at,
                 is_centered: true,
                 size,
@@ -190,37 +195,37 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// A message in the air, with the way that it has come.
+    /// Draws a message in flight, with a trail back to its origin.
     pub fn draw_moving_token(
         &mut self,
         client: ClientId,
         from: Point,
         at: Point,
         radius: f64,
-        carries: &str,
+        label: &str,
     ) {
-        let pen = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
-        self.line(Layer::Top, from, at, pen);
-        let carries = if self.lanes.sizes.token_radius > 0.0 { carries } else { "" };
-        self.draw_token(client, at, radius, carries, true);
+        let stroke = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
+        self.line(Layer::Top, from, at, stroke);
+        let label = if self.lanes.sizes.token_radius > 0.0 { label } else { "" };
+        self.draw_token(client, at, radius, label, true);
     }
 
-    /// What is said of a write that hit nothing, or of one that was refused.
+    /// Returns a label positioned below the storage lane.
     pub fn label_below_storage(
         &self,
-        words: Vec<String>,
-        near: LabelAnchor,
+        candidates: Vec<String>,
+        anchor: LabelAnchor,
         arrival: Time,
     ) -> Label {
         let y = self.lanes.storage.bottom() + self.lanes.sizes.footer / 2.0;
         Label {
             background: LabelBackground::Transparent,
-            ..self.floating_label(words, near, y, arrival, ColorRole::Foreground)
+            ..self.floating_label(candidates, anchor, y, arrival, ColorRole::Foreground)
         }
     }
 }
 
-/// The area around a point.
-pub fn rect_around((x, y): Point, across: f64, down: f64) -> (f64, f64, f64, f64) {
-    (x - across, y - down, x + across, y + down)
+/// Returns the rectangle centered on a point.
+pub fn rect_around((x, y): Point, half_width: f64, half_height: f64) -> (f64, f64, f64, f64) {
+    (x - half_width, y - half_height, x + half_width, y + half_height)
 }

@@ -1,4 +1,4 @@
-//! Sentences about what happens to a client.
+//! Describes faults that affect a client.
 
 use locksim_analysis::annotation::{FaultAnnotation, PausePhase, Reachability, ResumeState};
 use locksim_analysis::run::DelayedMessage;
@@ -11,30 +11,30 @@ use crate::text::names::{capitalize, format_exact, format_thousands, join_with_a
 use crate::text::phrases::{format_duration, spell_number};
 
 impl Narrator<'_> {
-    pub(super) fn log_fault(&self, me: ClientId, moment: &FaultAnnotation) -> String {
-        match *moment {
+    pub(super) fn log_fault(&self, me: ClientId, annotation: &FaultAnnotation) -> String {
+        match *annotation {
             FaultAnnotation::Paused { duration, .. } => {
-                format!("{me} freezes for {}.", format_exact(duration))
+                format!("Client {me} pauses for {}.", format_exact(duration))
             }
-            FaultAnnotation::Resumed(_) => format!("{me} wakes up and goes on."),
-            FaultAnnotation::Crashed { .. } => format!("{me} crashes, and does not come back."),
-            FaultAnnotation::Hung => format!("{me}’s work hangs. Its library does not notice."),
+            FaultAnnotation::Resumed(_) => format!("Client {me} resumes."),
+            FaultAnnotation::Crashed { .. } => format!("Client {me} crashes and does not restart."),
+            FaultAnnotation::Hung => format!("{me}’s work hangs, but its library does not notice."),
             FaultAnnotation::ReleaseFailed { keeps_lock } => {
-                let then = match keeps_lock {
+                let result = match keeps_lock {
                     true if self.setup.profile().has_lease() => {
-                        "Its library goes on renewing the lease."
+                        "Its library keeps renewing the lease."
                     }
-                    true => "Its connection keeps the lock.",
-                    false => "It does not try again.",
+                    true => "Its connection still holds the lock.",
+                    false => "It is not retried.",
                 };
-                format!("{me}’s release fails. {then}")
+                format!("{me}’s release fails. {result}")
             }
-            FaultAnnotation::HangEnded => format!("{me}’s work goes on."),
+            FaultAnnotation::HangEnded => format!("{me}’s work continues."),
             FaultAnnotation::ShutDown { releases: true } => {
-                format!("{me} is shut down in good order.")
+                format!("Client {me} shuts down gracefully.")
             }
             FaultAnnotation::ShutDown { releases: false } => {
-                format!("{me} is shut down, and releases nothing.")
+                format!("Client {me} shuts down without releasing anything.")
             }
             FaultAnnotation::MessageDelayed {
                 message: DelayedMessage { route, topic, delay, .. },
@@ -43,32 +43,31 @@ impl Narrator<'_> {
                 let message = capitalize(&message_name(me, route, topic, self.setup));
                 match delay {
                     Some(by) => {
-                        format!("{message} is held up on its way for {}.", format_exact(by))
+                        format!("{message} is delayed by {}.", format_exact(by))
                     }
-                    None => format!("{message} is lost on its way."),
+                    None => format!("{message} is lost in transit."),
                 }
             }
             FaultAnnotation::Partitioned { ref servers, duration, .. } => {
-                let ends = self.endpoint_names(servers.iter().copied());
+                let peers = self.endpoint_names(servers.iter().copied());
+                let partitioned = format!("Client {me} is partitioned from {peers}");
                 match duration.map(format_exact) {
-                    Some(length) => format!(
-                        "{me} cannot reach {ends} for {length}, but it can reach the storage."
-                    ),
-                    None if self.at == Time::ZERO => {
-                        format!("{me} cannot reach {ends}, for the whole run.")
+                    Some(duration) => {
+                        format!("{partitioned} for {duration}, but can still reach storage.")
                     }
-                    None => format!("{me} cannot reach {ends}, for the rest of the run."),
+                    None if self.at == Time::ZERO => format!("{partitioned} for the entire run."),
+                    None => format!("{partitioned} for the rest of the run."),
                 }
             }
             FaultAnnotation::PartitionHealed { server, ref still_unreachable } => {
-                let but = match still_unreachable.is_empty() {
-                    true => String::new(),
+                let peer = self.endpoint_names([server]);
+                match still_unreachable.is_empty() {
+                    true => format!("The partition heals, and {me} can reach {peer} again."),
                     false => format!(
-                        ", but not {}",
+                        "Client {me} can reach {peer} again, but is still partitioned from {}.",
                         self.endpoint_names(still_unreachable.iter().copied().map(Some))
                     ),
-                };
-                format!("{me} can reach {} again{but}.", self.endpoint_names([server]))
+                }
             }
             FaultAnnotation::ClockChanged { direction, by, rate } => {
                 self.log_clock_change(me, direction, by, rate)
@@ -76,41 +75,48 @@ impl Narrator<'_> {
         }
     }
 
-    pub(super) fn caption_fault(&self, me: ClientId, moment: &FaultAnnotation) -> Option<String> {
+    pub(super) fn caption_fault(
+        &self,
+        me: ClientId,
+        annotation: &FaultAnnotation,
+    ) -> Option<String> {
         let service = self.service_text.name;
-        Some(match *moment {
+        Some(match *annotation {
             FaultAnnotation::Paused { duration, phase } => match phase {
-                PausePhase::Waiting => format!("{me} freezes while it waits."),
+                PausePhase::Waiting => format!("Client {me} pauses while waiting for the lock."),
                 PausePhase::FirstWhileHolding => {
-                    format!("Then {me} freezes for {}.", format_duration(duration))
+                    format!("Client {me} pauses for {}.", format_duration(duration))
                 }
                 PausePhase::LaterWhileHolding => {
-                    format!("Then {me} freezes again for {}.", format_duration(duration))
+                    format!("Client {me} pauses again for {}.", format_duration(duration))
                 }
             },
-            FaultAnnotation::Resumed(waking) => match waking {
+            FaultAnnotation::Resumed(state) => match state {
                 ResumeState::Waiting => return None,
-                ResumeState::Done | ResumeState::AboutToAbort { .. } => format!("{me} wakes up."),
+                ResumeState::Done | ResumeState::AboutToAbort { .. } => {
+                    format!("Client {me} resumes.")
+                }
                 ResumeState::LossDetected => {
-                    format!("{me} wakes up, and learns that its lock is gone.")
+                    format!("Client {me} resumes and learns that it has lost the lock.")
                 }
                 ResumeState::UnawareOfLoss => {
-                    format!("{me} wakes up, and thinks the lock is still its own.")
+                    format!("Client {me} resumes, believing it still holds the lock.")
                 }
                 ResumeState::ExpiredButHeld if self.setup.profile().is_timed_by_waiters() => {
-                    format!("{me} wakes up before a waiter has noticed.")
+                    format!("Client {me} resumes before any waiter notices the expired lease.")
                 }
                 ResumeState::ExpiredButHeld => {
-                    format!("{me} wakes up before {service} has noticed.")
+                    format!("Client {me} resumes before {service} notices the expired lease.")
                 }
-                ResumeState::LeaseValid => format!("{me} wakes up in time."),
+                ResumeState::LeaseValid => {
+                    format!("Client {me} resumes while its lock is still valid.")
+                }
             },
             FaultAnnotation::Crashed { has_lock: true } => {
-                format!("Then {me} crashes, with the lock in its hands.")
+                format!("Client {me} crashes while holding the lock.")
             }
-            FaultAnnotation::Crashed { has_lock: false } => format!("{me} crashes."),
-            FaultAnnotation::Hung => format!("Then {}", self.log_fault(me, moment)),
-            FaultAnnotation::ShutDown { releases: true } => format!("{me} is shut down."),
+            FaultAnnotation::Crashed { has_lock: false } => format!("Client {me} crashes."),
+            FaultAnnotation::ShutDown { releases: true } => format!("Client {me} shuts down."),
             FaultAnnotation::MessageDelayed { is_grant: true, .. }
             | FaultAnnotation::PartitionHealed { .. } => {
                 return None;
@@ -119,32 +125,36 @@ impl Narrator<'_> {
                 message: DelayedMessage { route: Route::ToStorage, .. },
                 ..
             } => {
-                format!("{me} sends its data. It never arrives.")
+                format!("Client {me} sends its write, but it never arrives.")
             }
             FaultAnnotation::MessageDelayed {
                 message: DelayedMessage { route, topic, delay: Some(by), .. },
                 ..
             } => {
                 let message = capitalize(&message_name(me, route, topic, self.setup));
-                format!("{message} is held up for {}.", format_duration(by))
+                format!("{message} is delayed by {}.", format_duration(by))
             }
-            FaultAnnotation::HangEnded
+            FaultAnnotation::Hung
+            | FaultAnnotation::HangEnded
             | FaultAnnotation::ReleaseFailed { .. }
             | FaultAnnotation::ShutDown { .. }
-            | FaultAnnotation::MessageDelayed { .. } => self.log_fault(me, moment),
+            | FaultAnnotation::MessageDelayed { .. } => self.log_fault(me, annotation),
             FaultAnnotation::Partitioned { reachability, .. } => {
                 let all = spell_number(self.setup.servers().into());
                 match reachability? {
                     Reachability::NoServers { is_working: true } => {
-                        format!("Then {me} loses touch with {service}, but keeps working.")
+                        format!("Client {me} is partitioned from {service} but keeps working.")
                     }
                     Reachability::NoServers { is_working: false } => {
-                        format!("{me} cannot reach {service}.")
+                        format!("Client {me} is partitioned from {service}.")
                     }
-                    Reachability::Servers(0) => format!("{me} reaches none of the {all} servers."),
-                    Reachability::Servers(some) => {
-                        format!("{me} reaches only {} of the {all} servers.", spell_number(some))
+                    Reachability::Servers(0) => {
+                        format!("Client {me} cannot reach any of the {all} servers.")
                     }
+                    Reachability::Servers(count) => format!(
+                        "Client {me} can reach only {} of the {all} servers.",
+                        spell_number(count)
+                    ),
                 }
             }
             FaultAnnotation::ClockChanged { direction, by, .. } => {
@@ -153,39 +163,37 @@ impl Narrator<'_> {
         })
     }
 
-    /// The lock servers at the other end of some connections.
-    fn endpoint_names(&self, ends: impl IntoIterator<Item = Option<ServerId>>) -> String {
-        let name = |end| match end {
+    /// Lists the lock servers that a partition affects. `None` stands for the whole service.
+    fn endpoint_names(&self, servers: impl IntoIterator<Item = Option<ServerId>>) -> String {
+        let name = |server| match server {
             Some(server) => server_name(server, self.setup),
-            None if self.setup.servers() > 1 => "any lock server".into(),
+            None if self.setup.servers() > 1 => "all lock servers".into(),
             None => self.service_text.name.into(),
         };
-        join_with_and(&ends.into_iter().map(name).collect::<Vec<String>>())
+        join_with_and(&servers.into_iter().map(name).collect::<Vec<String>>())
     }
 
-    /// A client's clock is set, and whether it judges its lease by that clock.
+    /// Describes a change to a client's clock and whether it affects the client's lease.
     fn log_clock_change(
         &self,
         me: ClientId,
-        to: ClockDirection,
+        direction: ClockDirection,
         by: Duration,
         rate: Option<Ppm>,
     ) -> String {
-        let what = format!("{me}’s clock is set {} by {}", to.keyword(), format_exact(by));
+        let change = format!("{me}’s clock is set {} by {}", direction.keyword(), format_exact(by));
         match (rate, self.setup.profile().client_clock) {
             (Some(rate), _) => {
-                let pace = if to == ClockDirection::Forward { "fast" } else { "slowly" };
+                let pace = if direction == ClockDirection::Forward { "fast" } else { "slow" };
                 format!(
-                    "{what}, little by little: it runs {} ppm too {pace}.",
+                    "{change}. The change is gradual: the clock runs {} ppm {pace}.",
                     format_thousands(rate.get().into())
                 )
             }
-            (None, LeaseClock::Wall) => format!("{what}. It judges its lease by that clock."),
-            (None, LeaseClock::Monotonic) => {
-                format!(
-                    "{what}. Nothing happens, since it judges its lease by a clock that nobody can set."
-                )
-            }
+            (None, LeaseClock::Wall) => format!("{change}. Its lease is timed by that clock."),
+            (None, LeaseClock::Monotonic) => format!(
+                "{change}. This has no effect because its lease is timed by a monotonic clock."
+            ),
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Sentences about what a client knows of its lock.
+//! Describes lock events from the client's point of view.
 
 use locksim_analysis::annotation::{
     AcquireFailure, ExpiryAwareness, LockAnnotation, RenewalSeries,
@@ -9,12 +9,12 @@ use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{format_exact, format_instant};
 
 impl Narrator<'_> {
-    pub(super) fn log_lock(&self, me: ClientId, moment: LockAnnotation) -> String {
+    pub(super) fn log_lock(&self, me: ClientId, annotation: LockAnnotation) -> String {
         let (service, profile) = (self.service_text.name, self.setup.profile());
-        match moment {
+        match annotation {
             LockAnnotation::Requested => match self.setup.servers() {
-                1 => format!("{me} asks {service} for the lock."),
-                servers => format!("{me} asks all {servers} servers for the lock."),
+                1 => format!("Client {me} requests the lock from {service}."),
+                servers => format!("Client {me} requests the lock from all {servers} servers."),
             },
             LockAnnotation::AcquireFailed { reason, count } => {
                 self.log_acquire_failure(me, reason) + &repeat_count_suffix(count)
@@ -22,94 +22,106 @@ impl Narrator<'_> {
             LockAnnotation::Acquired { .. } if !profile.has_lease() => {
                 let is_scoped = self.setup.check.kind() == StorageCheckKind::Transaction;
                 let scope = if is_scoped { "transaction" } else { "connection" };
-                format!("{me} hears that it has the lock, for as long as its {scope} lives.")
+                format!("Client {me} acquires the lock for the lifetime of its {scope}.")
             }
             LockAnnotation::Acquired { token, value, until, is_lost, .. } => {
-                let with = match (token, value) {
-                    (None, Some(value)) => format!(", under the random value {value}"),
+                let credential = match (token, value) {
+                    (None, Some(value)) => format!(" with the random value {value}"),
                     _ => token_suffix(token),
                 };
-                let but = if is_lost { ", but the lock is gone already" } else { "" };
-                let until = match until {
-                    Time::NEVER => "the lock never expires".into(),
-                    _ if until > self.at => {
-                        format!("it can count on it until {}", format_instant(until))
+                let acquisition = match is_lost {
+                    true => {
+                        format!("is told it holds the lock{credential}, but has already lost it")
                     }
-                    _ => "its lease is over already".into(),
+                    false => format!("acquires the lock{credential}"),
                 };
-                format!("{me} hears that it has the lock{with}{but}. By its own clock, {until}.")
+                let validity = match until {
+                    Time::NEVER => "The lock never expires".into(),
+                    _ if until > self.at => {
+                        format!(
+                            "By its own clock, the lease is valid until {}",
+                            format_instant(until)
+                        )
+                    }
+                    _ => "By its own clock, the lease has already expired".into(),
+                };
+                format!("Client {me} {acquisition}. {validity}.")
             }
             LockAnnotation::AcquiredInClientView { token } => {
-                format!("{me} hears that it has the lock{}.", token_suffix(token))
+                format!("Client {me} is told it holds the lock{}.", token_suffix(token))
             }
             LockAnnotation::Renewed(renewed) => self.log_renewal(me, renewed),
             LockAnnotation::LocalLeaseExpired(awareness) => {
-                let but = match awareness {
+                let caveat = match awareness {
                     ExpiryAwareness::Expected => String::new(),
-                    ExpiryAwareness::Paused => format!(" {me} is frozen and cannot notice."),
-                    ExpiryAwareness::Unaware => format!(" {me} does not look at the clock."),
+                    ExpiryAwareness::Paused => format!(", but {me} is paused and cannot notice"),
+                    ExpiryAwareness::Unaware => format!(", but {me} does not check the time"),
                 };
-                format!("{me}’s lease is over.{but}")
+                format!("{me}’s lease expires{caveat}.")
             }
             LockAnnotation::LossDetected { handled, assumed } => {
                 self.log_lock_loss(me, handled, assumed)
             }
             LockAnnotation::SessionSuspended { count } => {
-                let usual = || format!("{me} has lost touch with {service}.");
-                self.service_text.describe_in_doubt.map_or_else(usual, |in_doubt| in_doubt(me))
+                let fallback = || format!("Client {me} has lost contact with {service}.");
+                self.service_text.describe_in_doubt.map_or_else(fallback, |describe| describe(me))
                     + &repeat_count_suffix(count)
             }
-            LockAnnotation::SessionResumed => format!("{me} is in touch with {service} again."),
+            LockAnnotation::SessionResumed => format!("Client {me} reconnects to {service}."),
             LockAnnotation::LeaseChecked { is_clock_correct, .. } => {
-                let it = if is_clock_correct { "It" } else { "By its own clock it" };
-                format!("{me} looks at its lease just before it writes. {it} is still good.")
+                let subject = if is_clock_correct { "It" } else { "By its own clock, the lease" };
+                format!(
+                    "Client {me} checks its lease just before writing. {subject} is still valid."
+                )
             }
             LockAnnotation::ReleaseDeferred { until } if profile.enforces_min_hold() => {
                 format!(
-                    "{me} sets its lock to end at {}, for its minimum hold.",
+                    "Client {me} sets its lock to expire at {}, when the minimum hold ends.",
                     format_instant(until)
                 )
             }
             LockAnnotation::ReleaseDeferred { until } => {
                 format!(
-                    "{me} puts off its release until {}, for its minimum hold.",
+                    "Client {me} defers its release until {}, when the minimum hold ends.",
                     format_instant(until)
                 )
             }
             LockAnnotation::ReleasedEarly => {
-                format!("{me} gives the lock back before its write is confirmed.")
+                format!("Client {me} releases the lock before its write is confirmed.")
             }
             LockAnnotation::PollingSkipped { until } => format!(
-                "{me} goes on asking in vain. Its tries until {} are not counted.",
+                "Client {me} keeps retrying without success. Its attempts until {} are not counted.",
                 format_instant(until)
             ),
         }
     }
 
-    fn log_acquire_failure(&self, me: ClientId, why: AcquireFailure) -> String {
+    fn log_acquire_failure(&self, me: ClientId, reason: AcquireFailure) -> String {
         let (service, servers) = (self.service_text.name, self.setup.servers());
-        match why {
+        match reason {
             AcquireFailure::NoReply if servers > 1 => {
-                format!("{me} hears nothing from any server.")
+                format!("Client {me} gets no reply from any server.")
             }
-            AcquireFailure::NoReply => format!("{me} hears nothing from {service}."),
-            AcquireFailure::HeldByOther => format!("{me} does not get the lock: it is taken."),
+            AcquireFailure::NoReply => format!("Client {me} gets no reply from {service}."),
+            AcquireFailure::HeldByOther => {
+                format!("{me}’s request is denied because the lock is already held.")
+            }
             AcquireFailure::HeldBySelf => format!(
-                "{me} does not get the lock: it has it already. {service} gave it the lock before, \
-                 but the answer was lost."
+                "{me}’s request is denied because {me} already holds the lock. {service} granted it \
+                 earlier, but the reply was lost."
             ),
             AcquireFailure::TooLate => format!(
-                "{me} had got the lock when it asked, but hears of it only after its lease. {me} \
-                 gives it back."
+                "Client {me} was granted the lock, but the reply arrives after the lease has expired, \
+                 so {me} releases it."
             ),
             AcquireFailure::NoQuorum { grants, replies } => {
-                let gets = match replies < servers {
+                let tally = match replies < servers {
                     true => format!(
-                        "{replies} of {servers} servers answer {me}, and it gets {grants} of them"
+                        "Only {replies} of {servers} servers reply, and {me} locks {grants} of them"
                     ),
-                    false => format!("{me} gets {grants} of {servers} servers"),
+                    false => format!("Client {me} locks {grants} of {servers} servers"),
                 };
-                format!("{gets}. That is no majority, so {me} gives them back.")
+                format!("{tally}. That is not a majority, so {me} releases any keys it set.")
             }
         }
     }
@@ -117,54 +129,56 @@ impl Narrator<'_> {
     fn log_renewal(&self, me: ClientId, renewed: RenewalSeries) -> String {
         let (until, last) = (format_instant(renewed.until), format_instant(renewed.last_deadline));
         let lease = format_exact(self.setup.granted_lease());
-        let ends = format!("It now ends at {until}, by {me}’s clock.");
+        let expiry = format!("By its own clock, the lease is now valid until {until}.");
         let gaps = if renewed.has_gaps { ", but not always in time" } else { "" };
-        let again = match renewed.later_renewals {
+        let later = match renewed.later_renewals {
             0 => String::new(),
-            1 => format!(" {me} renews it once more, until {last}{gaps}."),
-            more => format!(" {me} renews it {more} times more, until {last}{gaps}."),
+            1 => format!(" One more renewal extends it to {last}{gaps}."),
+            count => format!(" Another {count} renewals extend it to {last}{gaps}."),
         };
         if renewed.until <= self.at {
             format!(
-                "{me} reads an old answer: its lease was renewed until {until}. That is over by now."
+                "Client {me} receives a stale reply: its lease was renewed until {until}, which has \
+                 already passed."
             )
         } else if renewed.is_lost {
-            format!("{me} hears that its lease is renewed until {until}. But its lock is gone.")
+            format!(
+                "Client {me} is told its lease was renewed until {until}, but it has already lost \
+                 the lock."
+            )
         } else if self.setup.clients[me].renewal == RenewalPolicy::Never {
             // A client that never renews its lock still keeps its session alive while it waits.
-            format!("{me} renews its lease of {lease}, as it did while it waited. {ends}")
+            format!("Client {me} renews its {lease} lease, as it did while waiting. {expiry}")
         } else {
-            format!("{me}’s lease of {lease} is renewed. {ends}{again}")
+            format!("Client {me} renews its {lease} lease. {expiry}{later}")
         }
     }
 
-    fn log_lock_loss(&self, me: ClientId, heeded: bool, assumed: bool) -> String {
-        let but = if heeded {
+    fn log_lock_loss(&self, me: ClientId, handled: bool, assumed: bool) -> String {
+        let ignored = if handled {
             String::new()
         } else {
-            format!(" {me} does not check for that, and goes on.")
+            format!(" Client {me} does not check for this and keeps working.")
         };
         if assumed {
-            format!(
-                "{me}’s library has heard nothing for too long, and assumes that the lock is lost.{but}"
-            )
-        } else if !heeded {
-            format!("{me}’s library hears that the lock is lost.{but}")
+            format!("{me}’s library times out and assumes the lock is lost.{ignored}")
+        } else if !handled {
+            format!("{me}’s library learns that the lock is lost.{ignored}")
         } else if self.setup.profile().is_timed_by_waiters() {
-            format!("{me}’s library reports the lost lock only now, at its deadline.")
+            format!("{me}’s library reports the lost lock only now, when its deadline passes.")
         } else {
-            format!("{me} hears that it has lost the lock.")
+            format!("Client {me} learns that it has lost the lock.")
         }
     }
 }
 
-pub(super) fn caption_lock(me: ClientId, moment: LockAnnotation) -> Option<String> {
-    Some(match moment {
+pub(super) fn caption_lock(me: ClientId, annotation: LockAnnotation) -> Option<String> {
+    Some(match annotation {
         LockAnnotation::Acquired { is_delayed: true, is_lost: false, .. } => {
-            format!("Only now does {me} hear that it has the lock.")
+            format!("Client {me} finally learns that it holds the lock.")
         }
         LockAnnotation::Acquired { is_delayed: true, .. } => {
-            format!("{me} hears that it has the lock. That is over by now.")
+            format!("Client {me} is told it holds the lock, but has already lost it.")
         }
         LockAnnotation::Renewed(RenewalSeries {
             is_first: true,
@@ -173,18 +187,18 @@ pub(super) fn caption_lock(me: ClientId, moment: LockAnnotation) -> Option<Strin
             ..
         }) => {
             format!(
-                "{me} renews its lease{}.",
-                if later_renewals > 0 { " again and again" } else { "" }
+                "Client {me} renews its lease{}.",
+                if later_renewals > 0 { " repeatedly" } else { "" }
             )
         }
         LockAnnotation::LeaseChecked { is_clock_correct: false, .. } => {
-            format!("{me} looks at its lease: still good, by a clock that is wrong.")
+            format!("Client {me} checks its lease. It looks valid because {me}’s clock is wrong.")
         }
         LockAnnotation::LeaseChecked { is_lost_before_write: true, .. } => {
-            format!("{me} looks at its lease: still good.")
+            format!("Client {me} checks its lease, which is still valid.")
         }
         LockAnnotation::ReleaseDeferred { .. } => {
-            format!("{me} is done, but does not release yet.")
+            format!("Client {me} is done but does not release the lock yet.")
         }
         _ => return None,
     })

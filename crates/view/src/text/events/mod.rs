@@ -1,4 +1,5 @@
-//! Words the moments of a run. Each part has the sentences for one kind of moment, in both voices.
+//! Describes the events of a run. Each submodule has the step log text and the captions for one
+//! kind of annotation.
 
 mod fault;
 mod lock;
@@ -15,30 +16,30 @@ use super::names::{format_exact, join_clients};
 use super::phrases::format_approx;
 use super::services::{ServiceText, service_text};
 
-/// Where a sentence about a moment stands.
+/// Where an event description is shown, which determines its level of detail.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum NarrationStyle {
-    /// In the step log, which has a sentence for every moment, with exact numbers.
+    /// The step log, which describes every step with exact numbers.
     Log,
-    /// Below the picture, as a part of a story. That leaves out what does not decide the run.
+    /// A caption below the diagram. Captions omit events that do not affect the outcome.
     Caption,
 }
 
-/// The sentence for a moment of a run. `None`: this voice passes over it.
+/// Returns the description of an event, or `None` if `style` omits the event.
 pub fn describe_event(
-    moment: &AnnotatedEvent,
-    voice: NarrationStyle,
+    event: &AnnotatedEvent,
+    style: NarrationStyle,
     setup: &Setup,
 ) -> Option<String> {
     let narrator =
-        Narrator { setup, at: moment.at, service_text: service_text(setup.service.kind()) };
-    match voice {
-        NarrationStyle::Log => moment.is_step.then(|| narrator.log(&moment.annotation)),
-        NarrationStyle::Caption => narrator.caption(&moment.annotation),
+        Narrator { setup, at: event.at, service_text: service_text(setup.service.kind()) };
+    match style {
+        NarrationStyle::Log => event.is_step.then(|| narrator.log(&event.annotation)),
+        NarrationStyle::Caption => narrator.caption(&event.annotation),
     }
 }
 
-/// What a sentence may know besides its moment.
+/// The context needed to describe an event.
 struct Narrator<'a> {
     setup: &'a Setup,
     at: Time,
@@ -46,8 +47,8 @@ struct Narrator<'a> {
 }
 
 impl Narrator<'_> {
-    fn log(&self, meaning: &Annotation) -> String {
-        match meaning {
+    fn log(&self, annotation: &Annotation) -> String {
+        match annotation {
             Annotation::Lock(me, it) => self.log_lock(*me, *it),
             Annotation::Work(me, it) => self.log_work(*me, it),
             Annotation::Fault(me, it) => self.log_fault(*me, it),
@@ -57,24 +58,25 @@ impl Narrator<'_> {
             Annotation::WorkOverlap(it) => self.describe_overlap(it),
             Annotation::Repetition(it) => describe_repeat(*it),
             Annotation::StepsOmitted => {
-                "The later steps are left out. The JSON file has all events.".into()
+                "Later steps are omitted. The JSON file contains all events.".into()
             }
-            Annotation::Truncated => "The run is cut short here. The rest is not known.".into(),
+            Annotation::Truncated => "The run is truncated here, so the rest is unknown.".into(),
         }
     }
 
     fn describe_overlap(&self, overlap: &Overlap) -> String {
         let all = if overlap.clients.len() > 2 { "all" } else { "both" };
-        let what = if self.setup.workload.kind().is_scheduled() { "run the job" } else { "lead" };
+        let activity =
+            if self.setup.workload.kind().is_scheduled() { "run the job" } else { "act as leader" };
         format!(
-            "Now {} {all} {what}, for {}.",
+            "Clients {} now {all} {activity} for {}.",
             join_clients(&overlap.clients),
             format_approx(overlap.span.duration())
         )
     }
 
-    fn caption(&self, meaning: &Annotation) -> Option<String> {
-        match meaning {
+    fn caption(&self, annotation: &Annotation) -> Option<String> {
+        match annotation {
             Annotation::Lock(me, it) => lock::caption_lock(*me, *it),
             Annotation::Work(me, it) => self.caption_work(*me, it),
             Annotation::Fault(me, it) => self.caption_fault(*me, it),
@@ -93,60 +95,61 @@ impl Narrator<'_> {
 fn describe_repeat(repeat: Repetition) -> String {
     match repeat {
         Repetition::Jobs { first, last, same_as } => {
-            let model = same_as.map_or("earlier ones".into(), |model| format!("job {model}"));
+            let model = same_as.map_or("earlier jobs".into(), |job| format!("job {job}"));
             match first == last {
-                true => format!("Job {last} goes like {model}."),
-                false => format!("Jobs {first} to {last} go like {model}."),
+                true => format!("Job {last} runs the same way as {model}."),
+                false => format!("Jobs {first} to {last} run the same way as {model}."),
             }
         }
         Repetition::Updates { client, count } => {
             let updates = if count == 1 { "update" } else { "updates" };
-            format!("{client} does {count} more {updates} with the same result.")
+            format!("Client {client} performs {count} more {updates} with the same result.")
         }
     }
 }
 
-/// The end of a step about something that happens this many times in all.
-fn repeat_count_suffix(times: usize) -> String {
-    match times {
+/// Returns a sentence that says how often a step occurs in total, or an empty string if it occurs
+/// only once.
+fn repeat_count_suffix(count: usize) -> String {
+    match count {
         0 | 1 => String::new(),
-        2 => " That happens twice.".into(),
-        _ => format!(" That happens {times} times."),
+        2 => " This happens twice.".into(),
+        _ => format!(" This happens {count} times."),
     }
 }
 
-/// " for 3 s", or nothing if there is no end.
-fn duration_suffix(length: Option<Duration>) -> String {
-    length.map(|length| format!(" for {}", format_exact(length))).unwrap_or_default()
+/// Returns " for 3 s", or an empty string if there is no duration.
+fn duration_suffix(duration: Option<Duration>) -> String {
+    duration.map(|duration| format!(" for {}", format_exact(duration))).unwrap_or_default()
 }
 
-/// ", with token 33", or nothing.
+/// Returns " with token 33", or an empty string if there is no token.
 fn token_suffix(token: Option<Token>) -> String {
-    token.map(|token| format!(", with token {token}")).unwrap_or_default()
+    token.map(|token| format!(" with token {token}")).unwrap_or_default()
 }
 
-/// The caption before anything has happened.
+/// Returns the caption shown before the first event.
 pub fn intro_caption(workload: WorkloadKind) -> &'static str {
     match workload {
-        WorkloadKind::Update => "Each client reads the file, adds a line, and saves it.",
-        WorkloadKind::Cron => {
-            "Every client has a timer for the job. Only one should send the e-mail."
+        WorkloadKind::Update => "Each client reads the file, adds a line, and writes it back.",
+        WorkloadKind::Cron => "Every client schedules the job, but only one should send the email.",
+        WorkloadKind::Leader => {
+            "One client is the leader and keeps writing. Another is on standby."
         }
-        WorkloadKind::Leader => "One client leads and keeps writing. Another stands by.",
     }
 }
 
-/// The caption while a write is on its way whose fate is the point.
+/// Returns the caption shown while a decisive write is in flight.
 pub fn in_flight_write_caption(client: ClientId) -> String {
-    format!("{client} sends its data.")
+    format!("Client {client} sends its write.")
 }
 
-/// One caption for clients that get the lock and save, one after the other, with nothing between.
-/// `follows_lock_loss`: the first gets it because the one before has lost it.
-pub fn uneventful_tenures_caption(holders: &[ClientId], is_consequence: bool) -> String {
+/// Returns a single caption for consecutive tenures in which each client just acquires the lock and
+/// writes. `follows_lock_loss` means that the previous holder lost the lock.
+pub fn uneventful_tenures_caption(holders: &[ClientId], follows_lock_loss: bool) -> String {
     match holders {
-        [one] if is_consequence => format!("So {one} gets the lock, and saves its data."),
-        [one] => format!("{one} gets the lock, and saves its data."),
-        many => format!("{} get the lock in turn, and save.", join_clients(many)),
+        [one] if follows_lock_loss => format!("As a result, {one} acquires the lock and writes."),
+        [one] => format!("Client {one} acquires the lock and writes."),
+        many => format!("Clients {} each acquire the lock and write.", join_clients(many)),
     }
 }

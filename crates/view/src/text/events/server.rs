@@ -1,4 +1,4 @@
-//! Sentences about what happens to the lock service.
+//! Describes faults that affect the lock service.
 
 use locksim_analysis::annotation::ServerAnnotation;
 use locksim_analysis::run::DisplacedHolder;
@@ -6,37 +6,41 @@ use locksim_model::{OutageMode, Protocol, ServerId};
 
 use super::{Narrator, duration_suffix};
 use crate::text::names::{
-    capitalize, format_early_expiry, format_exact, format_thousands, server_name,
+    capitalize, capitalize_article, format_early_expiry, format_exact, format_thousands,
+    server_name,
 };
 use crate::text::phrases::spell_number;
 
 impl Narrator<'_> {
-    pub(super) fn log_server(&self, server: ServerId, moment: ServerAnnotation) -> String {
+    pub(super) fn log_server(&self, server: ServerId, annotation: ServerAnnotation) -> String {
         let (service, name) = (self.service_text.name, server_name(server, self.setup));
+        let backend = capitalize_article(self.service_text.backend);
         let (profile, election) = (self.setup.profile(), self.service_text.election.as_ref());
         let is_timed_by_server =
             profile.has_lease() && !profile.uses_client_clocks() && !profile.is_timed_by_waiters();
-        match moment {
+        match annotation {
             ServerAnnotation::ClockJumped { by, .. } if profile.uses_client_clocks() => format!(
-                "The database’s clock jumps ahead by {}. The lock does not go by it.",
+                "The database’s clock jumps forward by {}, but the lock does not depend on it.",
                 format_exact(by)
             ),
             ServerAnnotation::ClockJumped { by, .. } => {
-                let why_not =
-                    self.service_text.clock_jump.map(|why| format!(" Nothing happens. {why}"));
+                let no_effect = self
+                    .service_text
+                    .clock_jump
+                    .map(|reason| format!(" This has no effect. {reason}"));
                 format!(
-                    "The clock of {name} jumps ahead by {}.{}",
+                    "The clock on {name} jumps forward by {}.{}",
                     format_exact(by),
-                    why_not.unwrap_or_default()
+                    no_effect.unwrap_or_default()
                 )
             }
             ServerAnnotation::ClockSlewed { by, .. } if !is_timed_by_server => format!(
-                "The server’s clock slowly gains {}. The lock does not go by it.",
+                "The server’s clock gradually gains {}, but the lock does not depend on it.",
                 format_exact(by)
             ),
             ServerAnnotation::ClockSlewed { by, rate } => format!(
-                "The clock of {name} is set ahead by {}, little by little: it runs {} ppm too fast. A \
-                 lease of {} ends up to {} early.",
+                "The clock on {name} gradually gains {} by running {} ppm fast, so each {} lease expires \
+                 up to {} early.",
                 format_exact(by),
                 format_thousands(rate.get().into()),
                 format_exact(profile.finite_lease()),
@@ -45,38 +49,47 @@ impl Narrator<'_> {
             ServerAnnotation::LeaderLost => election
                 .map_or_else(|| format!("{service} loses its leader."), |it| it.leader_lost.into()),
             ServerAnnotation::LeaderElected { .. } | ServerAnnotation::OutageEnded => election
-                .map_or_else(|| format!("{service} answers again."), |it| it.leader_elected.into()),
+                .map_or_else(
+                    || format!("{backend} is available again."),
+                    |it| it.leader_elected.into(),
+                ),
             ServerAnnotation::ReplicaPromoted { lag: behind, holder, .. } => {
                 let lag = matches!(profile.protocol, Protocol::Keys(_))
-                    .then(|| format!(", and is {} behind", format_exact(behind)));
-                let knows = holder.map(|client| format!(" It knows of {client}’s lock."));
+                    .then(|| format!(" with a replication lag of {}", format_exact(behind)));
+                let replicated =
+                    holder.map(|client| format!(" {client}’s lock has been replicated."));
                 let remark = self.service_text.promotion.map(|remark| format!(" {remark}"));
-                let [lag, knows, remark] = [lag, knows, remark].map(Option::unwrap_or_default);
-                format!("The {service} server fails. Its replica takes over{lag}.{knows}{remark}")
+                let [lag, replicated, remark] =
+                    [lag, replicated, remark].map(Option::unwrap_or_default);
+                format!(
+                    "The {service} server fails, and its replica takes over{lag}.{replicated}{remark}"
+                )
             }
             ServerAnnotation::SplitBrainBegan { client, duration } => {
                 format!(
-                    "The old server lives on{}, and {client} still talks to it.",
+                    "The old primary keeps running{}, and {client} is still connected to it.",
                     duration_suffix(duration)
                 )
             }
             ServerAnnotation::SplitBrainEnded { client } => {
-                format!("The old server is gone. {client} talks to the new one from now on.")
+                format!("The old primary is gone, so {client} switches to the new one.")
             }
             ServerAnnotation::Down { duration } => {
-                format!("{name} is down{}, and forgets everything.", duration_suffix(duration))
+                format!("{name} goes down{} and loses all its state.", duration_suffix(duration))
             }
-            ServerAnnotation::Up => format!("{name} is back."),
+            ServerAnnotation::Up => format!("{name} is back up."),
             ServerAnnotation::OutageBegan { mode, duration, .. } => {
-                let how = match mode {
-                    OutageMode::Hang => "Requests hang, and are never answered.",
-                    OutageMode::Refuse => "Each request fails at once.",
+                let effect = match mode {
+                    OutageMode::Hang => "Requests hang and never get a reply.",
+                    OutageMode::Refuse => "Requests fail immediately.",
                     OutageMode::LoseState if profile.persists_locks() => {
-                        "It restarts, and has stored its locks."
+                        "It restarts and keeps its locks, which were persisted."
                     }
-                    OutageMode::LoseState => "It restarts, and has not stored its locks.",
+                    OutageMode::LoseState => {
+                        "It restarts and loses its locks, which were not persisted."
+                    }
                 };
-                format!("{service} is down{}. {how}", duration_suffix(duration))
+                format!("{backend} is unavailable{}. {effect}", duration_suffix(duration))
             }
         }
     }
@@ -84,65 +97,67 @@ impl Narrator<'_> {
     pub(super) fn caption_server(
         &self,
         server: ServerId,
-        moment: ServerAnnotation,
+        annotation: ServerAnnotation,
     ) -> Option<String> {
-        let (service, are_several) = (self.service_text.name, self.setup.servers() > 1);
-        Some(match moment {
+        let (service, is_multi_server) = (self.service_text.name, self.setup.servers() > 1);
+        let backend = capitalize_article(self.service_text.backend);
+        Some(match annotation {
             ServerAnnotation::ClockJumped { displaced, .. } => {
                 let effect = match displaced {
-                    Some(DisplacedHolder { client, servers_left }) if are_several => {
+                    Some(DisplacedHolder { client, servers_left }) if is_multi_server => {
                         format!(
-                            "{client} has only {} left, and does not know.",
-                            spell_number(servers_left)
+                            "Without knowing it, {client} now holds {} server{}.",
+                            spell_number(servers_left),
+                            if servers_left == 1 { "" } else { "s" }
                         )
                     }
                     Some(DisplacedHolder { client, .. }) => {
-                        format!("{client}’s lock is gone, and {client} does not know.")
+                        format!("Client {client} loses the lock without knowing it.")
                     }
-                    None => "The lock does not mind.".into(),
+                    None => "The lock is unaffected.".into(),
                 };
-                format!("One server’s clock jumps ahead. {effect}")
+                format!("One server’s clock jumps forward. {effect}")
             }
             ServerAnnotation::ClockSlewed { .. } => {
-                "A server’s clock runs a little too fast from now on.".into()
+                "One server’s clock starts running slightly fast.".into()
             }
             ServerAnnotation::LeaderLost => {
-                format!("{service} loses its leader. Nobody gets an answer.")
+                format!("{service} loses its leader and stops responding.")
             }
             ServerAnnotation::LeaderElected { lock_survived } => {
-                let effect = if lock_survived { " It knows about the lock." } else { "" };
+                let effect = if lock_survived { " The lock is preserved." } else { "" };
                 format!("A new leader takes over.{effect}")
             }
             ServerAnnotation::ReplicaPromoted { holder, displaced, .. } => {
                 let effect = match (displaced, holder) {
                     (Some(it), _) => {
-                        format!("The new server has never heard of {}’s lock.", it.client)
+                        format!("The new primary has no record of {}’s lock.", it.client)
                     }
-                    (None, Some(_)) => "The new server knows the lock.".into(),
-                    (None, None) => "Nobody has the lock just then.".into(),
+                    (None, Some(_)) => "The lock is preserved.".into(),
+                    (None, None) => "No client holds the lock at the time.".into(),
                 };
                 format!("{service} fails over. {effect}")
             }
             ServerAnnotation::SplitBrainBegan { client, .. } => self
                 .log_server(server, ServerAnnotation::SplitBrainBegan { client, duration: None }),
             ServerAnnotation::Down { .. } => {
-                let what = if are_several {
-                    "restarts, and forgets its keys"
+                let event = if is_multi_server {
+                    "restarts and loses its keys"
                 } else {
-                    "goes down, and forgets its locks"
+                    "goes down and loses its locks"
                 };
-                format!("{} {what}.", capitalize(&server_name(server, self.setup)))
+                format!("{} {event}.", capitalize(&server_name(server, self.setup)))
             }
             ServerAnnotation::OutageBegan { mode, displaced, .. } => match (mode, displaced) {
-                (OutageMode::Hang, _) => format!("{service} is down. Nobody gets an answer."),
+                (OutageMode::Hang, _) => format!("{backend} is unavailable, and requests hang."),
                 (OutageMode::LoseState, Some(it)) => {
-                    format!("{service} restarts, and forgets {}’s lock.", it.client)
+                    format!("{service} restarts and loses {}’s lock.", it.client)
                 }
                 (OutageMode::Refuse | OutageMode::LoseState, _) => {
-                    format!("{service} is down. Each request fails at once.")
+                    format!("{backend} is unavailable, and requests fail immediately.")
                 }
             },
-            ServerAnnotation::OutageEnded => format!("{service} answers again."),
+            ServerAnnotation::OutageEnded => format!("{backend} is available again."),
             ServerAnnotation::SplitBrainEnded { .. } | ServerAnnotation::Up => return None,
         })
     }

@@ -1,4 +1,4 @@
-//! Sentences about the storage.
+//! Describes storage events.
 
 use locksim_analysis::annotation::{StorageAnnotation, WriteAcceptance, WriteRejection};
 use locksim_model::{RejectReason, StorageCheckKind, Write};
@@ -7,119 +7,126 @@ use super::Narrator;
 use crate::text::names::quoted_value;
 
 impl Narrator<'_> {
-    pub(super) fn log_storage(&self, moment: StorageAnnotation) -> String {
-        match moment {
+    pub(super) fn log_storage(&self, annotation: StorageAnnotation) -> String {
+        match annotation {
             StorageAnnotation::JobDue(period) => format!("Job {period} is due."),
             StorageAnnotation::WriteBlocked(client)
                 if self.setup.check.kind() == StorageCheckKind::Transaction =>
             {
-                format!("The database is down, so {client}’s write waits.")
+                format!("The database is unavailable, so {client}’s write is blocked.")
             }
             StorageAnnotation::WriteBlocked(client) => format!(
-                "The storage asks {} about {client}’s token. Nobody answers, so {client}’s write waits.",
+                "Storage asks {} to validate {client}’s token but gets no reply, so the write is blocked.",
                 self.service_text.name
             ),
-            StorageAnnotation::Accepted(save) => self.log_accepted_write(save),
+            StorageAnnotation::Accepted(accepted) => self.log_accepted_write(accepted),
             StorageAnnotation::Rejected(WriteRejection { write, reason, .. }) => {
                 self.log_rejected_write(write, reason)
             }
         }
     }
 
-    pub(super) fn caption_storage(&self, moment: StorageAnnotation) -> Option<String> {
-        match moment {
+    pub(super) fn caption_storage(&self, annotation: StorageAnnotation) -> Option<String> {
+        match annotation {
             StorageAnnotation::JobDue(_) | StorageAnnotation::WriteBlocked(_) => None,
-            StorageAnnotation::Accepted(save) => Some(self.caption_accepted_write(save)),
+            StorageAnnotation::Accepted(accepted) => Some(self.caption_accepted_write(accepted)),
             StorageAnnotation::Rejected(rejection) => Some(self.caption_rejected_write(rejection)),
         }
     }
 
-    fn log_accepted_write(&self, save: WriteAcceptance) -> String {
-        let client = save.write.client;
-        if let Some(period) = save.write.period {
-            let again = if save.is_duplicate { " It has got that e-mail before." } else { "" };
-            return format!("The receiver takes {client}’s e-mail of job {period}.{again}");
+    fn log_accepted_write(&self, accepted: WriteAcceptance) -> String {
+        let client = accepted.write.client;
+        if let Some(period) = accepted.write.period {
+            let duplicate = if accepted.is_duplicate { " It is a duplicate." } else { "" };
+            return format!("The receiver accepts {client}’s email for job {period}.{duplicate}");
         }
-        let though = if !save.is_late {
+        let caveat = if !accepted.is_late {
             String::new()
         } else if self.setup.workload.releases_early() || !self.setup.profile().has_lease() {
-            format!(", though {client} has no lock any more")
+            format!(" even though {client} no longer holds the lock")
         } else {
-            format!(", though {client}’s lease is over")
+            format!(" even though {client}’s lease has expired")
         };
-        let effect = match save.unread_writer {
-            Some(_) => {
-                format!("{} is lost. {client} had never read it.", quoted_value(save.unread_writer))
-            }
-            None => format!("It now has {}.", quoted_value(Some(client))),
+        let effect = match accepted.unread_writer {
+            Some(_) => format!(
+                "The value {} is lost because {client} never read it.",
+                quoted_value(accepted.unread_writer)
+            ),
+            None => format!("The stored value is now {}.", quoted_value(Some(client))),
         };
-        format!("The storage saves {client}’s data{though}. {effect}")
+        format!("Storage accepts {client}’s write{caveat}. {effect}")
     }
 
-    fn caption_accepted_write(&self, save: WriteAcceptance) -> String {
-        let id = save.write.client;
-        match (save.write.period, save.overwritten_client) {
-            (Some(_), _) if save.is_duplicate => format!("{id} sends the same e-mail again."),
-            (Some(period), _) => format!("{id} sends the e-mail of job {period}."),
-            (_, Some(victim)) if save.is_slow => {
-                format!("Now {id}’s data arrives, and lands on {victim}’s.")
+    fn caption_accepted_write(&self, accepted: WriteAcceptance) -> String {
+        let id = accepted.write.client;
+        match (accepted.write.period, accepted.overwritten_client) {
+            (Some(_), _) if accepted.is_duplicate => {
+                format!("Client {id} sends a duplicate of the email.")
             }
-            (_, Some(victim)) => format!("{id} saves its old copy. {victim}’s line is not in it."),
-            _ if save.is_late && save.released_early => {
-                format!("{id}’s data arrives, after its release.")
+            (Some(period), _) => format!("Client {id} sends the email for job {period}."),
+            (_, Some(victim)) if accepted.is_slow => {
+                format!("{id}’s write finally arrives and overwrites {victim}’s.")
             }
-            _ if save.is_late && !self.setup.profile().has_lease() => {
-                format!("{id}’s data arrives without the lock.")
+            (_, Some(victim)) => {
+                format!("Client {id} writes back its stale copy, without {victim}’s line.")
             }
-            _ if save.is_late => format!("{id} saves its data, after its lease."),
+            _ if accepted.is_late && accepted.released_early => {
+                format!("{id}’s write arrives after {id} has released the lock.")
+            }
+            _ if accepted.is_late && !self.setup.profile().has_lease() => {
+                format!("{id}’s write arrives after {id} has lost the lock.")
+            }
+            _ if accepted.is_late => {
+                format!("Storage accepts {id}’s write after {id}’s lease has expired.")
+            }
             _ if self.setup.workload.kind().is_leader() => {
-                format!("{id} writes one update after another.")
+                format!("Client {id} keeps writing updates.")
             }
-            _ if save.is_slow => format!("{id}’s data arrives."),
-            _ if save.preserves_other_data => {
-                format!("{id} has read what was saved, and adds its line.")
+            _ if accepted.is_slow => format!("{id}’s write arrives."),
+            _ if accepted.preserves_other_data => {
+                format!("Client {id} has read the latest data and adds its line.")
             }
-            _ => format!("{id} saves its data."),
+            _ => format!("Storage accepts {id}’s write."),
         }
     }
 
-    fn log_rejected_write(&self, write: Write, why: RejectReason) -> String {
+    fn log_rejected_write(&self, write: Write, reason: RejectReason) -> String {
         let client = write.client;
-        let reason = match (why, write.token) {
-            (RejectReason::Duplicate, _) => "it has seen its key before".into(),
-            _ if write.period.is_some() => "its token is too old".into(),
+        let cause = match (reason, write.token) {
+            (RejectReason::Duplicate, _) => "it has already seen this idempotency key".into(),
+            _ if write.period.is_some() => "the token is stale".into(),
             (RejectReason::StaleToken { highest }, Some(token)) => {
-                format!("token {token} is lower than {highest}, which it has seen")
+                format!("it carries token {token}, and storage has already seen {highest}")
             }
-            (RejectReason::StaleToken { .. }, None) => "it has no token".into(),
+            (RejectReason::StaleToken { .. }, None) => "it carries no token".into(),
             (RejectReason::VersionMismatch { stored }, _) => {
                 format!(
-                    "{client} read version {}, and the storage has version {stored} by now",
+                    "{client} read version {}, but the current version is {stored}",
                     write.base_version
                 )
             }
             (RejectReason::LockValueMismatch { stored }, _) => {
                 let stored = stored.map(|value| value.to_string()).unwrap_or_default();
-                format!("somebody newer has left the value {stored}")
+                format!("another client has since recorded the lock value {stored}")
             }
             (RejectReason::TransactionAborted, _) => {
                 return format!(
-                    "{client}’s lock is gone, so the database does not commit its write."
+                    "Client {client} has lost the lock, so the database does not commit its write."
                 );
             }
             (RejectReason::InvalidSequencer, _) => {
                 return format!(
-                    "The storage asks {} about {client}’s sequencer. It is not valid any more, so \
-                     the storage refuses the write.",
+                    "Storage asks {} to validate {client}’s sequencer. It is no longer valid, so \
+                     storage rejects the write.",
                     self.service_text.name
                 );
             }
         };
         match write.period {
             Some(period) => {
-                format!("The receiver drops {client}’s e-mail of job {period}: {reason}.")
+                format!("The receiver drops {client}’s email for job {period} because {cause}.")
             }
-            None => format!("The storage refuses {client}’s write: {reason}."),
+            None => format!("Storage rejects {client}’s write because {cause}."),
         }
     }
 
@@ -128,43 +135,43 @@ impl Narrator<'_> {
         let id = write.client;
         match reason {
             RejectReason::Duplicate => {
-                format!("The receiver has seen this key before, and drops {id}’s e-mail.")
+                format!("The receiver has already seen this key, so it drops {id}’s email.")
             }
             _ if write.period.is_some() => {
-                format!("{id}’s token is too old. The receiver drops its e-mail.")
+                format!("{id}’s token is stale, so the receiver drops its email.")
             }
             RejectReason::TransactionAborted => {
-                format!("{id}’s lock is gone, so its write cannot commit.")
+                format!("Client {id} has lost the lock, so its write cannot commit.")
             }
             _ if !is_late => match last_writer {
                 Some(last) if has_lock => format!(
-                    "{id} has the lock. But {last}’s data came first, so the storage refuses."
+                    "Client {id} holds the lock, but {last} wrote first, so storage rejects {id}’s write."
                 ),
                 Some(last) if !self.setup.profile().has_lease() => {
-                    format!("{last}’s data came first, so the storage refuses {id}’s.")
+                    format!("Client {last} wrote first, so storage rejects {id}’s write.")
                 }
                 Some(last) => format!(
-                    "{id}’s lease is not over. But {last}’s data came first, so the storage refuses."
+                    "{id}’s lease is still valid, but {last} wrote first, so storage rejects {id}’s write."
                 ),
-                None => format!("{id} has the lock, but the storage refuses its data."),
+                None => format!("Client {id} holds the lock, but storage rejects its write."),
             },
             RejectReason::StaleToken { highest } => match write.token {
                 Some(token) => format!(
-                    "{id} brings token {token}. The storage has seen {highest}, and refuses."
+                    "Storage rejects {id}’s token {token} because it has already seen {highest}."
                 ),
-                None => format!("{id} brings no token. The storage refuses."),
+                None => format!("Storage rejects {id}’s write because it carries no token."),
             },
             RejectReason::VersionMismatch { .. } => {
                 let newer =
-                    last_writer.map_or_else(|| "the new".into(), |last| format!("{last}’s"));
-                format!("{id} has not read {newer} data. The storage refuses.")
+                    last_writer.map_or_else(|| "the latest".into(), |last| format!("{last}’s"));
+                format!("Storage rejects {id}’s write because {id} has not read {newer} data.")
             }
             RejectReason::LockValueMismatch { .. } => {
-                "The storage finds another lock value, and refuses.".into()
+                format!("Storage rejects {id}’s write because the lock value has changed.")
             }
             RejectReason::InvalidSequencer => {
                 format!(
-                    "{} says that {id}’s lock is over. The storage refuses.",
+                    "{} reports that {id} has lost the lock, so storage rejects the write.",
                     self.service_text.name
                 )
             }

@@ -1,4 +1,4 @@
-//! Sentences about who has the lock, by the account of the service.
+//! Describes lock ownership from the lock service's point of view.
 
 use locksim_analysis::annotation::{
     Grant, GrantEffect, GrantKind, Handover, StateAtExpiry, TenureAnnotation, TenureEnd,
@@ -11,63 +11,70 @@ use crate::text::names::{actor_name, format_instant, join_with_and};
 use crate::text::phrases::{format_duration, spell_number};
 
 impl Narrator<'_> {
-    pub(super) fn log_tenure(&self, client: ClientId, moment: &TenureAnnotation) -> String {
+    pub(super) fn log_tenure(&self, client: ClientId, annotation: &TenureAnnotation) -> String {
         let service = self.service_text.name;
         let names = |servers: &[Node]| {
             join_with_and(
                 &servers.iter().map(|it| actor_name(*it, self.setup)).collect::<Vec<String>>(),
             )
         };
-        match *moment {
+        match *annotation {
             TenureAnnotation::Queued(Some(token)) => {
-                format!("{client} has to wait. {service} gives it token {token} already.")
+                format!(
+                    "Client {client} joins the queue. {service} assigns it token {token} in advance."
+                )
             }
-            TenureAnnotation::Queued(None) => format!("{client} has to wait."),
+            TenureAnnotation::Queued(None) => format!("Client {client} joins the queue."),
             TenureAnnotation::Granted(grant) => self.log_grant(client, grant),
             TenureAnnotation::Ended(end) => self.log_tenure_end(client, end),
             TenureAnnotation::UnlockIneffective { wrong_connection: true } => {
-                format!("The pool runs {client}’s unlock on another connection. The lock stays.")
+                format!(
+                    "The pool runs {client}’s unlock on a different connection, so the lock is not released."
+                )
             }
             TenureAnnotation::UnlockIneffective { wrong_connection: false } => {
                 format!(
-                    "{client} unlocks. The lock stays: its connection has taken it more than once."
+                    "Client {client} unlocks, but the lock stays held because its connection acquired it more than once."
                 )
             }
             TenureAnnotation::StaleLockRestored => {
                 format!(
-                    "The replica has not heard that {client}’s lock has ended, so {client} has it again."
+                    "The replica missed the removal of {client}’s lock, so {client} holds it again."
                 )
             }
             TenureAnnotation::LockDelayBegan { until } => format!(
-                "{service} gives the lock to nobody until {}, because its holder has failed.",
+                "{service} will not grant the lock until {} because its last holder failed.",
                 format_instant(until)
             ),
             TenureAnnotation::WaiterRemoved { has_left: true } => {
-                format!("{client} leaves the queue.")
+                format!("Client {client} leaves the queue.")
             }
             TenureAnnotation::WaiterRemoved { has_left: false } => {
-                format!("{client}’s session is over, and so is its place in the queue.")
+                format!("{client}’s session ends, so it loses its place in the queue.")
             }
             TenureAnnotation::NothingToRelease => {
-                format!("{service} has nothing to take back. {client}’s lock was gone already.")
+                format!(
+                    "{service} has nothing to release because {client} no longer holds the lock."
+                )
             }
             TenureAnnotation::RenewedByOther { by, count } => {
                 format!(
-                    "{by} renews the key without looking whose it is. It is {client}’s.{}",
+                    "Client {by} renews the key without checking its owner, which is now {client}.{}",
                     repeat_count_suffix(count)
                 )
             }
             TenureAnnotation::KeysSet { ref servers, value } => {
                 let set = if servers.len() == 1 { "sets" } else { "set" };
-                format!("{} {set} the key to {client}’s value {value}.", names(servers))
+                format!("{} {set} the key to {client}’s lock value {value}.", names(servers))
             }
             TenureAnnotation::KeysRemoved { ref servers, reason } => {
-                let (delete, clocks) =
-                    if servers.len() == 1 { ("deletes", "clock") } else { ("delete", "clocks") };
+                let delete = if servers.len() == 1 { "deletes" } else { "delete" };
                 match reason {
-                    LockEndReason::StateLost => format!("So {client}’s key there is gone."),
+                    LockEndReason::StateLost => {
+                        format!("As a result, {client}’s key on that server is lost.")
+                    }
                     LockEndReason::Expired => {
-                        format!("{client}’s key expires, by the {clocks} of {}.", names(servers))
+                        format!("{client}’s key expires on {}.", names(servers))
                     }
                     LockEndReason::Deleted { .. }
                     | LockEndReason::Released
@@ -84,24 +91,24 @@ impl Narrator<'_> {
     pub(super) fn caption_tenure(
         &self,
         client: ClientId,
-        moment: &TenureAnnotation,
+        annotation: &TenureAnnotation,
     ) -> Option<String> {
-        Some(match *moment {
+        Some(match *annotation {
             TenureAnnotation::Granted(grant) => self.caption_grant(client, grant)?,
             TenureAnnotation::Ended(end) => self.caption_tenure_end(client, end)?,
             TenureAnnotation::LockDelayBegan { until } => format!(
-                "{} gives the lock to nobody for {}, in case {client} still writes.",
+                "{} withholds the lock for {} in case {client} is still writing.",
                 self.service_text.name,
                 format_duration(until.since(self.at))
             ),
             TenureAnnotation::RenewedByOther { by, .. } => {
-                format!("{by} renews its lease. But the key is {client}’s by now.")
+                format!("Client {by} renews the key, but it now belongs to {client}.")
             }
             TenureAnnotation::StaleLockRestored => {
-                format!("The new server thinks that {client} still has the lock.")
+                format!("The new primary thinks {client} still holds the lock.")
             }
             TenureAnnotation::UnlockIneffective { wrong_connection: true } => {
-                format!("{client} unlocks on another connection. The lock stays.")
+                format!("Client {client} unlocks on the wrong connection, so the lock stays held.")
             }
             _ => return None,
         })
@@ -111,21 +118,26 @@ impl Narrator<'_> {
         let (service, all) = (self.service_text.name, self.setup.servers());
         match grant.kind {
             GrantKind::Unnoticed => {
-                format!("{service} gives the lock to {client}. {client} does not hear of it.")
+                format!(
+                    "{service} grants the lock to {client}, but {client} never receives the reply."
+                )
             }
             GrantKind::RecreatedByRenewal if self.setup.profile().is_timed_by_waiters() => {
                 format!(
-                    "{client}’s library takes the lock again. {client} never learns that it was gone."
+                    "{client}’s library reacquires the lock, and {client} never learns that it was lost."
                 )
             }
             GrantKind::RecreatedByRenewal => {
-                format!("{service} sets {client}’s key again, as if it had never been gone.")
+                format!("{service} recreates {client}’s key as if it had never been lost.")
             }
             GrantKind::Requested if all > 1 => {
-                format!("{client} has {} of {all} servers. That is a majority.", grant.server_count)
+                format!(
+                    "Client {client} holds {} of {all} servers, which is a majority.",
+                    grant.server_count
+                )
             }
             GrantKind::Requested => {
-                format!("{service} gives the lock to {client}{}.", token_suffix(grant.token))
+                format!("{service} grants the lock to {client}{}.", token_suffix(grant.token))
             }
         }
     }
@@ -133,21 +145,21 @@ impl Narrator<'_> {
     fn caption_grant(&self, id: ClientId, grant: Grant) -> Option<String> {
         Some(match grant.effect? {
             GrantEffect::ReplyDelayed(by) => {
-                let what =
-                    by.map_or("lost".into(), |by| format!("held up for {}", format_duration(by)));
-                format!("{} gives {id} the lock, but the news is {what}.", self.service_text.name)
+                let fate =
+                    by.map_or("lost".into(), |by| format!("delayed by {}", format_duration(by)));
+                format!("{} grants {id} the lock, but the reply is {fate}.", self.service_text.name)
             }
             GrantEffect::Reacquired => {
-                format!("{id}’s library takes the lock again, and tells {id} nothing.")
+                format!("{id}’s library reacquires the lock without telling {id}.")
             }
             GrantEffect::WorkStarted { period: Some(period), is_duplicate_job: true, .. } => {
-                format!("{id} finds the lock free, and begins job {period} too.")
+                format!("Client {id} finds the lock free and also starts job {period}.")
             }
             GrantEffect::WorkStarted { period: Some(period), .. } => {
-                format!("{id} gets the lock, and begins job {period}.")
+                format!("Client {id} acquires the lock and starts job {period}.")
             }
             GrantEffect::WorkStarted { .. } if self.setup.workload.kind().is_leader() => {
-                format!("{id} gets the lock, and leads.")
+                format!("Client {id} acquires the lock and becomes leader.")
             }
             GrantEffect::WorkStarted { is_token_reused, handover, .. } => {
                 self.caption_handover(id, grant, is_token_reused, handover)
@@ -155,52 +167,65 @@ impl Narrator<'_> {
         })
     }
 
-    /// That a client gets the lock, and why it does.
+    /// Returns the caption for an acquisition, including how the lock became free.
     fn caption_handover(
         &self,
         id: ClientId,
         grant: Grant,
-        is_token_used: bool,
+        is_token_reused: bool,
         handover: Handover,
     ) -> String {
-        // A token that nobody checks would only distract.
+        // Mention the token only if storage checks it.
         let token = grant.token.filter(|_| self.setup.check.kind() == StorageCheckKind::Fencing);
-        let which = if is_token_used { "used" } else { "higher" };
-        let and = token.map(|token| format!(", and a {which} token: {token}")).unwrap_or_default();
+        let kind = if is_token_reused { "reused" } else { "higher" };
+        let with_token =
+            token.map(|token| format!(" with a {kind} token ({token})")).unwrap_or_default();
         let all = usize::from(self.setup.servers());
-        let part = (all > 1 && grant.server_count < all).then(|| {
+        let quorum = (all > 1 && grant.server_count < all).then(|| {
             format!("{} of {} servers", spell_number(grant.server_count), spell_number(all))
         });
-        match (handover, part) {
-            (Handover::FirstGrant, Some(part)) => {
-                format!("{id} gets the lock from {part}. That is enough.")
+        match (handover, quorum) {
+            (Handover::FirstGrant, Some(quorum)) => {
+                format!("Client {id} acquires the lock on {quorum}, a majority.")
             }
             (Handover::FirstGrant, None) => {
                 match (token, self.setup.granted_lease().finite().map(format_duration)) {
                     _ if !self.setup.profile().has_lease() => {
-                        format!("{id} gets the lock. It lasts as long as the connection.")
+                        format!("Client {id} acquires the lock for the life of its connection.")
                     }
-                    (_, None) => format!("{id} gets the lock. It never expires."),
-                    (None, Some(lease)) => format!("{id} gets the lock. Its lease lasts {lease}."),
+                    (_, None) => format!("Client {id} acquires the lock, which never expires."),
+                    (None, Some(lease)) => {
+                        format!("Client {id} acquires the lock with a lease of {lease}.")
+                    }
                     (Some(token), Some(lease)) => {
-                        format!("{id} gets the lock on a lease of {lease}, and token {token}.")
+                        format!(
+                            "Client {id} acquires the lock with token {token} and a lease of {lease}."
+                        )
                     }
                 }
             }
-            (Handover::SameClient, _) => format!("{id} gets the lock again{and}."),
-            (Handover::ReleasedUnused, _) => format!("Now {id} gets the lock{and}."),
+            (Handover::SameClient, _) => format!("Client {id} reacquires the lock{with_token}."),
+            (Handover::ReleasedUnused, _) => {
+                format!("Client {id} now acquires the lock{with_token}.")
+            }
             (Handover::Released(last), _) => {
-                format!("{last} is done. Now {id} gets the lock{and}.")
+                format!("Client {last} is done, so {id} acquires the lock{with_token}.")
             }
-            (Handover::AfterLockDelay, _) => format!("Only now does {id} get the lock{and}."),
-            (Handover::Lost { holder_continues: true, .. }, Some(part)) => {
-                format!("{id} gets {part}. So it has the lock too.")
+            (Handover::AfterLockDelay, _) => {
+                format!("Client {id} finally acquires the lock{with_token}.")
             }
-            (Handover::Lost { .. }, Some(part)) => format!("{id} gets the lock from {part}."),
+            (Handover::Lost { holder_continues: true, .. }, Some(quorum)) => {
+                format!("Client {id} locks {quorum}, so it also holds the lock.")
+            }
+            (Handover::Lost { .. }, Some(quorum)) => {
+                format!("Client {id} acquires the lock on {quorum}.")
+            }
             (Handover::Lost { holder_continues: true, lease_expired: false }, None) => {
-                format!("So {id} gets the lock too{and}.")
+                format!("As a result, {id} also acquires the lock{with_token}.")
             }
-            (Handover::Lost { .. }, None) => format!("So {id} gets the lock{and}."),
+            (Handover::Lost { .. }, None) => {
+                format!("The lock is free, so {id} acquires it{with_token}.")
+            }
         }
     }
 
@@ -209,28 +234,33 @@ impl Narrator<'_> {
         client: ClientId,
         TenureEnd { reason, server_count, believes_held, .. }: TenureEnd,
     ) -> String {
-        let unknown =
-            if believes_held { format!(" {client} does not know.") } else { String::new() };
+        let unaware = if believes_held {
+            format!(" Client {client} is unaware of this.")
+        } else {
+            String::new()
+        };
         let all = self.setup.servers();
         match reason {
             _ if all > 1 => format!(
-                "{client} has only {server_count} of {all} servers now. That is no majority.{unknown}"
+                "Client {client} now holds {server_count} of {all} servers, which is not a \
+                 majority.{unaware}"
             ),
-            LockEndReason::StateLost => format!("So {client}’s lock is gone.{unknown}"),
+            LockEndReason::StateLost => format!("As a result, {client}’s lock is lost.{unaware}"),
             LockEndReason::Deleted { by } => format!(
-                "{by} deletes the key without looking whose it is. It is {client}’s.{unknown}"
+                "Client {by} deletes the key without checking its owner, which is now \
+                 {client}.{unaware}"
             ),
             LockEndReason::Released => {
-                format!("{} takes the lock back from {client}.", self.service_text.name)
+                format!("{} processes {client}’s release.", self.service_text.name)
             }
             LockEndReason::ConnectionReused => {
-                format!("The pool runs this request on the connection that has {client}’s lock.")
+                format!("The pool runs this request on the connection that holds {client}’s lock.")
             }
             LockEndReason::Expired | LockEndReason::Disconnected => {
                 (self.service_text.describe_expiry)(client)
             }
             LockEndReason::Revoked => {
-                format!("Somebody takes the lock away from {client}.{unknown}")
+                format!("{client}’s lock is revoked.{unaware}")
             }
         }
     }
@@ -241,41 +271,42 @@ impl Narrator<'_> {
         TenureEnd { reason, kind, .. }: TenureEnd,
     ) -> Option<String> {
         let (service, profile) = (self.service_text.name, self.setup.profile());
-        let is_told = matches!(profile.protocol, Protocol::Sessions(rules) if rules.holder_watches);
+        let is_notified =
+            matches!(profile.protocol, Protocol::Sessions(rules) if rules.holder_watches);
         Some(match (reason, kind?) {
             (LockEndReason::Deleted { by }, _) => {
-                format!("{by} gives the lock back. But it is {id}’s by now.")
+                format!("Client {by} releases the lock, but it now belongs to {id}.")
             }
             (LockEndReason::Disconnected, _) => {
-                format!("{service} sees that {id}’s connection is gone.")
+                format!("{service} detects that {id}’s connection is gone.")
             }
             (LockEndReason::ConnectionReused, _) => {
-                format!("The pool hands out the connection that has {id}’s lock.")
+                format!("The pool hands out the connection that holds {id}’s lock.")
             }
-            (LockEndReason::Revoked, _) if is_told => format!("Somebody takes the lock from {id}."),
+            (LockEndReason::Revoked, _) if is_notified => format!("{id}’s lock is revoked."),
             (LockEndReason::Revoked, _) => {
-                format!("Somebody takes the lock from {id}. {id} is not told.")
+                format!("{id}’s lock is revoked, but {id} is not notified.")
             }
             (LockEndReason::Released, _) if self.setup.workload.kind().repeats() => {
-                format!("{id} releases the lock.")
+                format!("Client {id} releases the lock.")
             }
             (_, TenureEndKind::ReleasedEarly) => {
-                format!("{id} releases the lock before its write is confirmed.")
+                format!("Client {id} releases the lock before its write is confirmed.")
             }
             (_, TenureEndKind::ClockSkew) => {
-                format!("The clocks differ, so {id}’s lease looks over.")
+                format!("Clock skew makes {id}’s lease appear expired.")
             }
             (_, TenureEndKind::Expired { state, .. }) => match state {
-                StateAtExpiry::Inactive => "The lease runs out.".into(),
+                StateAtExpiry::Inactive => "The lease expires.".into(),
                 StateAtExpiry::Aborted if profile.is_timed_by_waiters() => {
-                    "The waiter has seen no renewal for a whole lease.".into()
+                    "The waiter has seen no renewal for a full lease period.".into()
                 }
-                StateAtExpiry::Aborted => format!("{service} ends the lease."),
-                StateAtExpiry::Paused => format!("The lease is over, but {id} is still frozen."),
+                StateAtExpiry::Aborted => format!("{service} expires the lease."),
+                StateAtExpiry::Paused => format!("The lease expires while {id} is still paused."),
                 StateAtExpiry::Writing => {
-                    format!("The lease is over. {id}’s write is still on its way.")
+                    format!("The lease expires while {id}’s write is still in flight.")
                 }
-                StateAtExpiry::Working => format!("The lease is over. {id} does not notice."),
+                StateAtExpiry::Working => format!("The lease expires, but {id} does not notice."),
             },
             (_, TenureEndKind::Ordinary | TenureEndKind::ServiceFault) => return None,
         })

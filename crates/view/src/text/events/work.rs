@@ -1,4 +1,4 @@
-//! Sentences about what a client does with the lock.
+//! Describes the work that a client does while it holds the lock.
 
 use locksim_analysis::annotation::{ReadRole, WorkAnnotation};
 use locksim_model::{
@@ -10,14 +10,14 @@ use crate::text::names::quoted_value;
 use crate::text::phrases::describe_lines;
 
 impl Narrator<'_> {
-    pub(super) fn log_work(&self, me: ClientId, moment: &WorkAnnotation) -> String {
-        match *moment {
+    pub(super) fn log_work(&self, me: ClientId, annotation: &WorkAnnotation) -> String {
+        match *annotation {
             WorkAnnotation::Read { value: stored, .. } => {
-                let left = match self.setup.check.kind() {
+                let fence = match self.setup.check.kind() {
                     StorageCheckKind::Fencing if self.setup.check.fences_reads() => {
-                        ", leaves its token there,"
+                        ", records its token in storage,"
                     }
-                    StorageCheckKind::LockValue => ", leaves its lock value there,",
+                    StorageCheckKind::LockValue => ", records its lock value in storage,",
                     StorageCheckKind::Unchecked
                     | StorageCheckKind::Fencing
                     | StorageCheckKind::Conditional
@@ -25,137 +25,155 @@ impl Narrator<'_> {
                     | StorageCheckKind::Transaction => "",
                 };
                 format!(
-                    "{me} reads {} from the storage{left} and begins its work.",
+                    "Client {me} reads the stored value ({}){fence} and starts working.",
                     quoted_value(stored)
                 )
             }
             WorkAnnotation::WriteSent { .. } if self.setup.workload.kind().is_scheduled() => {
-                format!("{me} has done the job, and sends the e-mail.")
+                format!("Client {me} finishes the job and sends the email.")
             }
             WorkAnnotation::WriteSent { token, .. } => {
-                let blocks = match self.setup.clients[me].renewal == RenewalPolicy::UntilWrite {
-                    true => " It blocks until the answer comes, so its renewals stop.",
+                let blocking = match self.setup.clients[me].renewal == RenewalPolicy::UntilWrite {
+                    true => " It blocks until the reply arrives, so it stops renewing.",
                     false => "",
                 };
-                format!("{me} sends its write{}.{blocks}", token_suffix(token))
+                format!("Client {me} sends its write{}.{blocking}", token_suffix(token))
             }
             WorkAnnotation::WriteReplyReceived { accepted } => {
                 let result = match (self.setup.workload.kind(), accepted) {
                     (WorkloadKind::Update, true) if self.setup.workload.min_hold().is_zero() => {
-                        "data is saved, and gives the lock back"
+                        "write was accepted, so it releases the lock"
                     }
-                    (WorkloadKind::Update | WorkloadKind::Leader, true) => "data is saved",
-                    (WorkloadKind::Update, false) => "write was refused, and stops",
-                    (WorkloadKind::Leader, false) => "write was refused",
-                    (WorkloadKind::Cron, true) => "e-mail has arrived",
-                    (WorkloadKind::Cron, false) => "e-mail was dropped",
+                    (WorkloadKind::Update | WorkloadKind::Leader, true) => "write was accepted",
+                    (WorkloadKind::Update, false) => "write was rejected, so it stops",
+                    (WorkloadKind::Leader, false) => "write was rejected",
+                    (WorkloadKind::Cron, true) => "email was delivered",
+                    (WorkloadKind::Cron, false) => "email was dropped",
                 };
-                format!("{me} hears that its {result}.")
+                format!("Client {me} learns that its {result}.")
             }
             WorkAnnotation::Aborted { reason, has_lease, has_lock } => match reason {
                 AbortReason::LeaseCheckFailed | AbortReason::LockLost if has_lease => {
-                    format!("{me} takes its lock for lost, and stops without writing.")
+                    format!(
+                        "Client {me} assumes it has lost the lock and aborts its work without writing."
+                    )
                 }
                 AbortReason::LeaseCheckFailed => {
                     format!(
-                        "{me} looks at its lease just before it writes. It is over, so {me} stops."
+                        "Client {me} checks its lease just before writing. It has expired, so {me} aborts its work."
                     )
                 }
                 AbortReason::LockLost => {
-                    format!("{me} notices that its lease is over, and stops without writing.")
+                    format!(
+                        "Client {me} notices that its lease has expired and aborts its work without writing."
+                    )
                 }
                 AbortReason::SteppedDown if has_lock => {
-                    format!("{me} stops leading, though the lock is still its own.")
+                    format!("Client {me} steps down even though it still holds the lock.")
                 }
-                AbortReason::SteppedDown => format!("{me} stops leading."),
+                AbortReason::SteppedDown => format!("Client {me} steps down."),
                 AbortReason::AttemptsExhausted => {
-                    format!("{me} has no tries left. Its library reports an error.")
+                    format!("Client {me} runs out of attempts, and its library reports an error.")
                 }
                 AbortReason::SessionSuspended => {
-                    format!("{me} takes no chance, and stops without writing.")
+                    format!("Client {me} aborts its work as a precaution, without writing.")
                 }
                 AbortReason::SessionEnded => {
-                    format!("{me}’s library reports its session as lost. {me} stops waiting.")
+                    format!(
+                        "{me}’s library reports that the session is lost, so {me} stops waiting."
+                    )
                 }
                 AbortReason::StorageTimeout => {
                     format!(
-                        "{me} gets no answer. It cannot tell whether its data is saved, and stops."
+                        "Client {me} gets no reply and stops without knowing whether its write was accepted."
                     )
                 }
             },
-            WorkAnnotation::Retrying => format!("{me} begins again."),
+            WorkAnnotation::Retrying if self.setup.workload.kind().is_leader() => {
+                format!("Client {me} campaigns again.")
+            }
+            WorkAnnotation::Retrying => format!("Client {me} retries."),
             WorkAnnotation::JobSkipped { period, reason, was_too_late } => {
-                let why = match reason {
+                let cause = match reason {
                     SkipReason::LockDenied if was_too_late => {
-                        "it hears of its lock too late to rely on it"
+                        "the lock was granted too late to be used"
                     }
-                    SkipReason::LockDenied => "it does not get the lock",
+                    SkipReason::LockDenied => "it cannot acquire the lock",
                     SkipReason::ServiceUnavailable => "it cannot reach the lock service",
                     SkipReason::Busy => "it is still busy",
-                    SkipReason::LockLeaked => "its library still counts the lock as taken",
+                    SkipReason::LockLeaked => "its library still considers the lock held",
                 };
-                format!("{me} skips job {period}: {why}.")
+                format!("Client {me} skips job {period} because {cause}.")
             }
         }
     }
 
-    pub(super) fn caption_work(&self, me: ClientId, moment: &WorkAnnotation) -> Option<String> {
-        Some(match *moment {
+    pub(super) fn caption_work(&self, me: ClientId, annotation: &WorkAnnotation) -> Option<String> {
+        Some(match *annotation {
             WorkAnnotation::Read { ref role, .. } => match role.as_ref()? {
                 ReadRole::Fences(token) => {
-                    format!("{me} reads the file. The storage remembers its token, {token}.")
+                    format!("Client {me} reads the file, and storage records its token ({token}).")
                 }
                 ReadRole::StaleOnArrival => {
-                    format!("{me} gets its copy of the file, which was read before that save.")
+                    format!("Client {me} receives a copy of the file that predates that write.")
                 }
                 ReadRole::Stale(parts) if parts.is_empty() => {
-                    format!("{me} reads the file. It is empty.")
+                    format!("Client {me} reads the file, which is empty.")
                 }
                 ReadRole::Stale(parts) => {
-                    format!("{me} reads the file. It has {}.", describe_lines(parts))
+                    format!("Client {me} reads the file, which contains {}.", describe_lines(parts))
                 }
             },
             WorkAnnotation::WriteSent { is_slow: true, .. } => {
-                format!("{me} sends its data. It gets stuck on the way.")
+                format!("Client {me} sends its write, which is delayed in transit.")
             }
             WorkAnnotation::WriteSent { .. } | WorkAnnotation::WriteReplyReceived { .. } => {
                 return None;
             }
             WorkAnnotation::Aborted { reason, has_lease, has_lock } => match reason {
                 AbortReason::LeaseCheckFailed | AbortReason::LockLost if has_lease => {
-                    format!("{me} takes its lock for lost, and stops.")
+                    format!("Client {me} assumes it has lost the lock and aborts its work.")
                 }
                 AbortReason::LeaseCheckFailed => {
-                    format!("{me} looks at its lease. It is over, so {me} stops.")
+                    format!("Client {me} checks its lease, finds it expired, and aborts its work.")
                 }
-                AbortReason::LockLost => format!("{me} sees that its lease is over, and stops."),
+                AbortReason::LockLost => {
+                    format!("Client {me} sees that its lease has expired and aborts its work.")
+                }
                 AbortReason::SteppedDown if has_lock => {
                     format!(
-                        "{me} cannot be sure of its lock, and gives up. The lock is still its own."
+                        "Client {me} still holds the lock but cannot confirm it, so it steps down."
                     )
                 }
-                AbortReason::SteppedDown => format!("{me} has lost the lock, and stops leading."),
+                AbortReason::SteppedDown => {
+                    format!("Client {me} has lost the lock and steps down.")
+                }
                 AbortReason::SessionSuspended => {
-                    format!("{me} has lost touch with {}, and stops.", self.service_text.name)
+                    format!(
+                        "Client {me} loses contact with {} and aborts its work.",
+                        self.service_text.name
+                    )
                 }
                 AbortReason::SessionEnded => {
-                    format!("{me} has lost its place in the queue, and gives up.")
+                    format!("Client {me} loses its place in the queue and stops waiting.")
                 }
-                AbortReason::AttemptsExhausted => format!("{me} has no tries left, and gives up."),
+                AbortReason::AttemptsExhausted => {
+                    format!("Client {me} runs out of attempts and stops waiting.")
+                }
                 AbortReason::StorageTimeout => {
-                    format!("{me} gets no answer from the storage, and stops.")
+                    format!("Client {me} gets no reply from storage and stops.")
                 }
             },
-            WorkAnnotation::Retrying => self.log_work(me, moment),
+            WorkAnnotation::Retrying => self.log_work(me, annotation),
             WorkAnnotation::JobSkipped { period, reason, was_too_late } => {
-                let why = match reason {
-                    SkipReason::LockDenied if was_too_late => "hears of its lock too late",
-                    SkipReason::LockDenied => "does not get the lock",
+                let cause = match reason {
+                    SkipReason::LockDenied if was_too_late => "acquires the lock too late",
+                    SkipReason::LockDenied => "cannot acquire the lock",
                     SkipReason::ServiceUnavailable => "cannot reach the lock service",
                     SkipReason::Busy => "is still busy",
-                    SkipReason::LockLeaked => "never got rid of the old lock",
+                    SkipReason::LockLeaked => "never released the previous lock",
                 };
-                format!("{me} {why}, and skips job {period}.")
+                format!("Client {me} {cause}, so it skips job {period}.")
             }
         })
     }

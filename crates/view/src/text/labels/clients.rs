@@ -1,4 +1,4 @@
-//! The labels in the lanes of the clients.
+//! Labels for the client lanes.
 
 use locksim_analysis::run::{
     ClientAttempt, ClockChange, DelayedMessage, HolderActivity, Interval, NEVER, StaleHolderReason,
@@ -11,44 +11,45 @@ use crate::text::faults::message_name;
 use crate::text::names::service_name;
 use crate::text::phrases::{format_approx, format_duration};
 
-/// A client that never gets the lock.
-pub fn blocked_client(is_cut_off: bool, service: ServiceKind) -> LabelVariants {
-    let why = is_cut_off
-        .then(|| format!("cut off from {}, and never gets the lock", service_name(service)));
-    why.into_iter().chain(label_variants(["never gets the lock", "never gets it"])).collect()
+/// Labels a client that never acquires the lock.
+pub fn blocked_client(is_partitioned: bool, service: ServiceKind) -> LabelVariants {
+    let with_cause = is_partitioned
+        .then(|| format!("partitioned from {}, never acquires the lock", service_name(service)));
+    with_cause.into_iter().chain(label_variants(["never acquires the lock", "blocked"])).collect()
 }
 
-/// A client that waits for the lock, and for how long if that is known yet.
-pub fn waiting_client(length: Option<Duration>) -> LabelVariants {
-    length
+/// Labels a waiting client, including the wait's duration if it is already known.
+pub fn waiting_client(duration: Option<Duration>) -> LabelVariants {
+    duration
         .map(|it| format!("waits for {}", format_approx(it)))
         .into_iter()
         .chain(label_variants(["waits"]))
         .collect()
 }
 
-/// A client that is frozen.
-pub fn paused_client(length: Duration) -> LabelVariants {
-    vec![format!("frozen for {}", format_duration(length)), "frozen".into()]
+/// Labels a paused client.
+pub fn paused_client(duration: Duration) -> LabelVariants {
+    vec![format!("paused for {}", format_duration(duration)), "paused".into(), "pause".into()]
 }
 
-/// A frozen client whose lock is gone.
+/// Labels a paused client that has lost the lock.
 pub fn lock_lost() -> LabelVariants {
     label_variants(["has lost the lock", "lock lost", "no lock"])
 }
 
-/// What a client does while it has the lock.
-pub fn holder_activity(pursuit: HolderActivity, service: ServiceKind) -> LabelVariants {
+/// Labels what a client is doing while it holds the lock.
+pub fn holder_activity(activity: HolderActivity, service: ServiceKind) -> LabelVariants {
     let service = service_name(service);
-    match pursuit {
+    match activity {
         HolderActivity::Job(period) => vec![format!("job {period}"), period.to_string()],
         HolderActivity::Leading => label_variants(["leads"]),
         HolderActivity::Partitioned => vec![
-            format!("keeps working, cut off from {service}"),
-            format!("cut off from {service}"),
-            "cut off".into(),
+            format!("still working, partitioned from {service}"),
+            format!("partitioned from {service}"),
+            "partitioned".into(),
+            "isolated".into(),
         ],
-        HolderActivity::AwaitingReply => label_variants(["waits for an answer", "waits"]),
+        HolderActivity::AwaitingReply => label_variants(["waits for a reply", "waits"]),
         HolderActivity::Working(Some(work)) => {
             vec![format!("works for {}", format_duration(work)), "works".into()]
         }
@@ -56,30 +57,32 @@ pub fn holder_activity(pursuit: HolderActivity, service: ServiceKind) -> LabelVa
     }
 }
 
-/// A client that goes on without the lock.
-pub fn stale_holder(mistake: StaleHolderReason, service: ServiceKind) -> LabelVariants {
-    match mistake {
+/// Labels a client that keeps working after losing the lock.
+pub fn stale_holder(reason: StaleHolderReason, service: ServiceKind) -> LabelVariants {
+    match reason {
         StaleHolderReason::OldPrimary => {
-            label_variants(["has it only at the old server", "at the old server", "has no lock"])
+            label_variants(["holds it only on the old primary", "on old primary", "has no lock"])
         }
         StaleHolderReason::SharedConnection => {
-            label_variants(["its connection is lent out", "shares it"])
+            label_variants(["its connection is shared", "shared"])
         }
         StaleHolderReason::IgnoresLoss => {
-            label_variants(["knows it, and writes all the same", "writes all the same"])
+            label_variants(["lost the lock, but writes anyway", "writes anyway"])
         }
         StaleHolderReason::ServiceLostLock => vec![
-            format!("{} forgot the lock", service_name(service)),
-            "forgotten".into(),
-            "has no lock".into(),
+            format!("{} lost the lock", service_name(service)),
+            "lock lost".into(),
+            "no lock".into(),
         ],
-        StaleHolderReason::Unaware => {
-            label_variants(["only thinks it has the lock", "thinks it has the lock", "has no lock"])
-        }
+        StaleHolderReason::Unaware => label_variants([
+            "still thinks it holds the lock",
+            "thinks it holds the lock",
+            "has no lock",
+        ]),
     }
 }
 
-/// A message that is held up or lost.
+/// Labels a delayed or lost message.
 pub fn delayed_message(client: ClientId, delayed: &DelayedMessage, setup: &Setup) -> LabelVariants {
     let message = message_name(client, delayed.route, delayed.topic, setup);
     match delayed.delay {
@@ -87,108 +90,108 @@ pub fn delayed_message(client: ClientId, delayed: &DelayedMessage, setup: &Setup
             let late = format!("{} late", format_duration(by));
             vec![format!("{message} is {late}"), late, "late".into()]
         }
-        None => vec![format!("{message} is lost"), "a message is lost".into()],
+        None => vec![format!("{message} is lost"), "message lost".into()],
     }
 }
 
-/// A client’s clock that is set.
+/// Labels a change to a client's clock.
 pub fn clock_change(client: ClientId, clock: &ClockChange) -> LabelVariants {
-    let to = clock.direction.keyword();
-    let set = format!("clock set {to}");
+    let direction = clock.direction.keyword();
+    let set = format!("clock set {direction}");
     vec![format!("{}’s {set} by {}", client, format_duration(clock.by)), set]
 }
 
-/// A client that crashes or is shut down.
+/// Labels a client that crashes or shuts down.
 pub fn client_exit(client: &ClientAttempt) -> LabelVariants {
     let what = if client.crashed_at.is_some() { "crashes" } else { "shuts down" };
     vec![format!("{} {what}", client.id), what.into()]
 }
 
-/// A client whose work hangs.
+/// Labels a client whose work hangs.
 pub fn hung_client(renews: bool) -> LabelVariants {
     match renews {
         true => {
-            label_variants(["hangs, and its library keeps renewing", "hangs, but renews", "hangs"])
+            label_variants(["hangs, but its library keeps renewing", "hangs, but renews", "hangs"])
         }
         false => label_variants(["hangs"]),
     }
 }
 
-/// A time in which nobody works.
+/// Labels an interval of downtime.
 pub fn downtime(idle: Interval) -> LabelVariants {
     match idle.to {
-        NEVER => label_variants(["nobody works, for ever", "nobody works"]),
+        NEVER => label_variants(["no further progress", "no progress"]),
         _ => vec![format!("no leader for {}", format_approx(idle.duration())), "no leader".into()],
     }
 }
 
-/// What a client says in a bubble.
+/// The situation that a client's speech bubble expresses.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum BubbleKind {
-    /// It is the first to ask for the lock.
+    /// The client is the first to request the lock.
     WantsToWrite,
-    /// It is the first candidate.
+    /// The client is the first to campaign for leadership.
     WantsToLead,
-    /// It wants the same as the first.
+    /// The client requests the lock after another client has.
     AlsoWantsLock,
-    /// It stops waiting, or leading.
+    /// The client stops waiting or steps down.
     GivesUp,
-    /// It will never get the lock.
+    /// The client will never acquire the lock.
     StillWaiting,
-    /// It is frozen just now.
+    /// The client is paused.
     Paused,
-    /// It has got no answer to its write.
+    /// The client has received no reply to its write.
     WriteUnacknowledged,
-    /// It takes its lock for lost.
+    /// The client considers its lock lost and aborts.
     Aborts,
-    /// It is refused though it is not late.
+    /// The client's write is rejected even though it is not late.
     RejectedWhileHolding,
-    /// It has the lock, as far as it knows.
+    /// The client believes that it holds the lock.
     HoldsLock,
-    /// It has heard that its write was refused.
+    /// The client has learned that its write was rejected.
     WriteRejected,
-    /// It has heard that its data is saved.
+    /// The client has learned that its write was accepted.
     WriteAccepted,
-    /// It knows that its lock is gone, and goes on.
+    /// The client knows that it has lost the lock, but writes anyway.
     WritesAnyway,
-    /// It does not know that its lock is gone.
+    /// The client does not know that it has lost the lock.
     UnawareOfLoss,
 }
 
-/// The words of a bubble, from the longest form to the shortest.
-pub fn bubble_text(thought: BubbleKind) -> &'static [&'static str] {
-    match thought {
-        BubbleKind::WantsToWrite => &["I want to save."],
+/// Returns the variants of a speech bubble's text, from longest to shortest.
+pub fn bubble_text(kind: BubbleKind) -> &'static [&'static str] {
+    match kind {
+        BubbleKind::WantsToWrite => &["I want to write.", "Lock, please."],
         BubbleKind::WantsToLead => &["I want to lead."],
         BubbleKind::AlsoWantsLock => &["Me too."],
         BubbleKind::GivesUp => &["I give up."],
         BubbleKind::StillWaiting => &["Still waiting!"],
         BubbleKind::Paused => &["Zzz"],
-        BubbleKind::WriteUnacknowledged => &["Is it saved?", "Saved?"],
-        BubbleKind::Aborts => &["Too late. I stop.", "I stop."],
-        BubbleKind::RejectedWhileHolding => &["But it is my turn!", "My turn!"],
+        BubbleKind::WriteUnacknowledged => &["Did it work?", "Done?"],
+        BubbleKind::Aborts => &["Too late. Abort.", "Abort."],
+        BubbleKind::RejectedWhileHolding => &["But it’s my lock!", "My lock!"],
         BubbleKind::HoldsLock => &["Mine!"],
-        BubbleKind::WriteRejected => &["I must start over.", "Refused!"],
-        BubbleKind::WriteAccepted => &["Saved!"],
-        BubbleKind::WritesAnyway => &["I write anyway!", "Anyway!"],
+        BubbleKind::WriteRejected => &["I have to retry.", "Rejected!", "Failed!"],
+        BubbleKind::WriteAccepted => &["Done!"],
+        BubbleKind::WritesAnyway => &["Writing anyway!", "Anyway!"],
         BubbleKind::UnawareOfLoss => &["Still mine!"],
     }
 }
 
-/// A client whose library keeps a lock that it could not release.
+/// Labels a client whose library keeps holding the lock after a failed release.
 pub fn leaked_lock() -> LabelVariants {
     label_variants([
-        "its release failed, its library keeps the lock",
-        "its release failed",
+        "release failed, so its library keeps the lock",
+        "release failed",
         "no release",
     ])
 }
 
-/// A client that looks at its lease before it writes, and finds it good.
+/// Labels a successful lease check before a write.
 pub fn check_passed(client: ClientId) -> LabelVariants {
     vec![
-        format!("{client} checks its lease: still good"),
-        "lease still good".into(),
+        format!("{client} checks its lease: still valid"),
+        "lease still valid".into(),
         "checked".into(),
     ]
 }

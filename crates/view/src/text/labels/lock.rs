@@ -1,4 +1,4 @@
-//! The labels in the lane of the lock.
+//! Labels for the lock service lane.
 
 use locksim_analysis::Run;
 use locksim_analysis::run::{
@@ -7,106 +7,108 @@ use locksim_analysis::run::{
 use locksim_model::{ClientId, Duration, LockEndReason, ServiceKind, Setup, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
-use crate::text::names::{join_clients, server_name, service_name};
+use crate::text::names::{backend_name, join_clients, server_name, service_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 
-/// A lock that nobody gets during the lock-delay.
-pub fn lock_delay(length: Duration) -> LabelVariants {
-    let length = format_duration(length);
+/// Labels the lock-delay, during which no client can acquire the lock.
+pub fn lock_delay(duration: Duration) -> LabelVariants {
+    let duration = format_duration(duration);
     vec![
-        format!("held back for {length}: nobody gets it"),
-        format!("held back for {length}"),
-        "held back".into(),
+        format!("{duration} lock-delay: nobody can acquire it"),
+        format!("{duration} lock-delay"),
+        "lock-delay".into(),
+        "delay".into(),
     ]
 }
 
-/// A turn with the lock, which was renewed so many times.
+/// Labels a tenure during which the lease was renewed `renewals` times.
 ///
-/// Shorter forms leave out the lease first, because the sentence above the picture has it too.
-pub fn tenure(run: &Run, turn: &Tenure, renewals: usize) -> LabelVariants {
-    let client = turn.client;
-    let token = run.checked_token(turn).map(|token| format!("token {token}"));
-    let parts = [Some(client.to_string()), token, lease_text(run, turn)];
+/// Shorter variants omit the lease first, because the summary above the diagram also shows it.
+pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
+    let client = tenure.client;
+    let token = run.checked_token(tenure).map(|token| format!("token {token}"));
+    let parts = [Some(client.to_string()), token, lease_text(run, tenure)];
     let full = parts.into_iter().flatten().collect::<Vec<String>>().join(", ");
-    let mut words = Vec::new();
+    let mut variants = Vec::new();
     match renewals {
         0 => {}
-        1 => words.push(format!("{full}, renewed once")),
-        _ => words.push(format!("{full}, renewed {renewals} times")),
+        1 => variants.push(format!("{full}, renewed once")),
+        _ => variants.push(format!("{full}, renewed {renewals} times")),
     }
     if renewals > 0 {
-        words.push(format!("{client}, renewed"));
+        variants.push(format!("{client}, renewed"));
     }
-    words.push(full);
-    if let Some(token) = run.checked_token(turn) {
-        words.extend([format!("{client}, token {token}"), format!("{client}, {token}")]);
+    variants.push(full);
+    if let Some(token) = run.checked_token(tenure) {
+        variants.extend([format!("{client}, token {token}"), format!("{client}, {token}")]);
     }
-    words.push(client.to_string());
-    words
+    variants.push(client.to_string());
+    variants
 }
 
-/// What happens to the lock service.
+/// Labels a lock service fault and its effect on the holder.
 pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     let at = fault.span.from;
-    let casualty = run.displaced_holder(at);
+    let displaced = run.displaced_holder(at);
     let server = server_name(fault.server, run.setup());
     let service = service_name(run.setup().service.kind());
-    let effect = |left: &str| match (casualty, run.multi_server_count()) {
+    let backend = backend_name(run.setup().service.kind());
+    let effect = |qualifier: &str| match (displaced, run.multi_server_count()) {
         (Some(DisplacedHolder { client, servers_left }), Some(servers)) => {
-            format!(": {client} has{left} {servers_left} of {servers}")
+            format!(": {client} has{qualifier} {servers_left} of {servers}")
         }
-        (Some(DisplacedHolder { client, .. }), None) => format!(": {client}’s lock is gone"),
+        (Some(DisplacedHolder { client, .. }), None) => format!(": {client}’s lock is lost"),
         (None, _) => String::new(),
     };
     let effects = [effect(" only"), effect("")];
 
     match fault.kind {
         ServiceFaultKind::ClockJumped => vec![
-            format!("the clock of {server} jumps ahead{}", effects[0]),
+            format!("the clock on {server} jumps ahead{}", effects[0]),
             format!("{server}’s clock jumps{}", effects[1]),
             format!("clock jumps{}", effects[1]),
             "clock jumps".into(),
         ],
         ServiceFaultKind::ClockSlewed(_) => {
-            vec![format!("the clock of {server} runs fast"), "clock runs fast".into()]
+            vec![format!("the clock on {server} runs fast"), "clock runs fast".into()]
         }
         ServiceFaultKind::ReplicaPromoted if let Some(client) = run.client_on_old_primary(at) => {
             vec![
-                format!("failover: {client} still talks to the old server"),
+                format!("failover: {client} still uses the old primary"),
                 format!("failover, but not for {client}"),
                 "failover".into(),
             ]
         }
-        ServiceFaultKind::ReplicaPromoted => match casualty {
+        ServiceFaultKind::ReplicaPromoted => match displaced {
             Some(DisplacedHolder { client, .. }) => vec![
-                format!("failover: the new server has never heard of {client}"),
-                format!("failover: {client}’s lock is gone"),
+                format!("failover: the new primary never saw {client}’s lock"),
+                format!("failover: {client}’s lock is lost"),
                 "failover".into(),
             ],
             None => {
-                vec![format!("failover: a replica of {service} takes over"), "failover".into()]
+                vec![format!("failover: the {service} replica takes over"), "failover".into()]
             }
         },
         ServiceFaultKind::Leaderless if fault.span.to == NEVER => label_variants(["no leader"]),
         ServiceFaultKind::Leaderless => {
-            let length = format_duration(fault.span.duration());
+            let duration = format_duration(fault.span.duration());
             vec![
-                format!("failover: another server takes over after {length}"),
-                format!("a failover of {length}"),
+                format!("failover: another server takes over after {duration}"),
+                format!("{duration} failover"),
                 "failover".into(),
             ]
         }
         ServiceFaultKind::Outage if fault.span.to == NEVER => {
-            vec![format!("{service} is down"), "down".into()]
+            vec![format!("{backend} is down"), "down".into()]
         }
         ServiceFaultKind::Outage => vec![
-            format!("{service} is down for {}", format_duration(fault.span.duration())),
-            format!("{service} is down"),
+            format!("{backend} is down for {}", format_duration(fault.span.duration())),
+            format!("{backend} is down"),
             "down".into(),
         ],
-        ServiceFaultKind::Revoked => label_variants(["the lock is taken away", "taken away"]),
+        ServiceFaultKind::Revoked => label_variants(["the lock is revoked", "revoked"]),
         ServiceFaultKind::Restarted => vec![
-            format!("{server} restarts and forgets{}", effects[0]),
+            format!("{server} restarts empty{}", effects[0]),
             format!("{server} restarts{}", effects[1]),
             format!("{server} restarts"),
             "restart".into(),
@@ -114,44 +116,45 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     }
 }
 
-/// Two clients that may rely on the lock at once.
+/// Labels an interval in which two clients can both rely on the lock.
 pub fn overlap(overlap: &Overlap, setup: &Setup) -> LabelVariants {
     let what = if setup.profile().has_lease() { "a lease" } else { "the lock" };
     let names = join_clients(&overlap.clients);
     vec![
-        format!("{names} both have {what}"),
-        format!("both have {what}"),
-        "both have it".into(),
+        format!("{names} both hold {what}"),
+        format!("both hold {what}"),
+        "both hold it".into(),
         "both".into(),
     ]
 }
 
-/// A server that a client cannot reach.
+/// Labels a server that a client cannot reach.
 pub fn unreachable_server(id: ClientId) -> LabelVariants {
-    vec![format!("{id} cannot reach it"), format!("{id} cut off")]
+    vec![format!("{id} cannot reach it"), format!("{id} partitioned"), format!("{id} cut off")]
 }
 
-/// The keys with which a turn begins.
-pub fn quorum(run: &Run, turn: &Tenure) -> LabelVariants {
-    let (client, of) = (turn.client, format!("{} of {}", turn.server_count, run.setup().servers()));
-    let lease = lease_text(run, turn).map(|lease| format!("{client} has {of} servers, {lease}"));
+/// Labels the quorum of servers with which a tenure starts.
+pub fn quorum(run: &Run, tenure: &Tenure) -> LabelVariants {
+    let (client, of) =
+        (tenure.client, format!("{} of {}", tenure.server_count, run.setup().servers()));
+    let lease = lease_text(run, tenure).map(|lease| format!("{client} has {of} servers, {lease}"));
     let others =
         [format!("{client} has {of} servers"), format!("{client}: {of}"), client.to_string()];
     lease.into_iter().chain(others).collect()
 }
 
-/// A key on one of several servers, while its client has no majority.
+/// Labels a key on one server whose client has no quorum.
 pub fn minority_key(client: ClientId) -> LabelVariants {
     vec![format!("{client}’s key"), client.to_string()]
 }
 
-/// The part of a lease that is left when its turn ends.
-pub fn unused_lease(turn: &Tenure) -> LabelVariants {
-    let client = turn.client;
-    match turn.end_reason {
+/// Labels the part of a lease that remains when the tenure ends.
+pub fn unused_lease(tenure: &Tenure) -> LabelVariants {
+    let client = tenure.client;
+    match tenure.end_reason {
         Some(LockEndReason::Released) => vec![
-            format!("{client} gave the rest of its lease back"),
-            format!("unused rest of {client}’s lease"),
+            format!("{client} released its lease early"),
+            format!("{client}’s unused lease"),
             "unused lease".into(),
             "unused".into(),
         ],
@@ -159,37 +162,38 @@ pub fn unused_lease(turn: &Tenure) -> LabelVariants {
     }
 }
 
-/// A lock service that is down, and whose lock it keeps meanwhile.
+/// Labels an outage, naming the holder if its lock survives.
 pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
-    let is_kept = |turn: &&Tenure| turn.span.to >= fault.span.to && fault.span.to != NEVER;
-    let holder = run.tenure_at(fault.span.from).filter(is_kept).map(|turn| turn.client);
+    let is_kept = |tenure: &&Tenure| tenure.span.to >= fault.span.to && fault.span.to != NEVER;
+    let holder = run.tenure_at(fault.span.from).filter(is_kept).map(|tenure| tenure.client);
     let kept =
-        holder.map(|it| [format!("down, but it keeps {it}’s lock"), format!("keeps {it}’s lock")]);
+        holder.map(|it| [format!("down, but keeps {it}’s lock"), format!("keeps {it}’s lock")]);
     kept.into_iter().flatten().chain(label_variants(["down"])).collect()
 }
 
-/// The time from the end of a lease until the service ends the lock.
+/// Labels the lag between a lease expiring and the service removing the lock.
 pub fn expiry_lag(service: ServiceKind) -> LabelVariants {
-    vec![format!("{} notices late", service_name(service))]
+    vec![format!("{} expiry lag", service_name(service))]
 }
 
-/// The lease of a turn, if the picture shows its whole length. On a shorter bar, it would mislead.
-fn lease_text(run: &Run, turn: &Tenure) -> Option<String> {
+/// Returns the lease text for a tenure, or `None` if the diagram does not show the full lease,
+/// because the text would be misleading on a shorter bar.
+fn lease_text(run: &Run, tenure: &Tenure) -> Option<String> {
     let Some(lease) = run.setup().granted_lease().finite() else { return Some("no expiry".into()) };
-    let is_whole = turn.span.duration() >= lease * 9 / 10
-        || run.unused_lease().is_some_and(|(first, _)| first == turn);
-    is_whole.then(|| format!("lease of {}", format_duration(lease)))
+    let shows_full_lease = tenure.span.duration() >= lease * 9 / 10
+        || run.unused_lease().is_some_and(|(first, _)| first == tenure);
+    shows_full_lease.then(|| format!("{} lease", format_duration(lease)))
 }
 
-/// Jobs or leaders that are at work at once.
+/// Labels an interval in which several jobs or leaders are active at the same time.
 pub fn work_overlap(overlap: &Overlap, workload: WorkloadKind) -> LabelVariants {
-    let (count, length) =
+    let (count, duration) =
         (spell_number(overlap.clients.len()), format_approx(overlap.span.duration()));
     let what = if workload.is_scheduled() { "jobs" } else { "leaders" };
     vec![
-        format!("{count} {what} at once for {length}"),
-        format!("{count} {what} at once"),
+        format!("{count} {what} overlap for {duration}"),
+        format!("{count} {what} overlap"),
         format!("{count} {what}"),
-        "at once".into(),
+        "overlap".into(),
     ]
 }

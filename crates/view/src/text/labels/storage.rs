@@ -1,4 +1,4 @@
-//! The labels in the lane of the storage.
+//! Labels for the storage lane.
 
 use locksim_analysis::run::{RejectedWrite, ScheduledJob, StorageRead};
 use locksim_model::{
@@ -11,41 +11,42 @@ use crate::Resource;
 use crate::text::names::service_name;
 use crate::text::phrases::{describe_lines, format_approx, format_times, join_possessives};
 
-/// A client that leaves out a job.
+/// Labels a client that skips a job.
 pub fn skipped_job() -> LabelVariants {
     label_variants(["skips"])
 }
 
-/// The beginning of a period.
+/// Labels the start of a period.
 pub fn job_due(period: Period) -> LabelVariants {
     vec![format!("job {period} is due"), format!("job {period}")]
 }
 
-/// A row of periods without an e-mail.
-pub fn missed_jobs(row: &[ScheduledJob], is_for_ever: bool) -> LabelVariants {
-    match row.len() {
-        _ if is_for_ever => label_variants(["the job never runs again", "never again"]),
-        1 => vec![format!("job {} does not run", row[0].period), "missed".into()],
-        many => vec![format!("{many} jobs do not run"), format!("{many} missed")],
+/// Labels consecutive periods in which no email is sent.
+pub fn missed_jobs(jobs: &[ScheduledJob], is_permanent: bool) -> LabelVariants {
+    match jobs.len() {
+        _ if is_permanent => label_variants(["the job never runs again", "never again"]),
+        1 => vec![format!("job {} is missed", jobs[0].period), "missed".into()],
+        many => vec![format!("{many} jobs missed"), format!("{many} missed")],
     }
 }
 
-/// An e-mail that has arrived so many times by now.
+/// Labels an email that has arrived `count` times so far.
 pub fn duplicate(count: usize) -> LabelVariants {
     vec![format!("sent {}", format_times(count)), format_times(count)]
 }
 
-/// What stands on a payment: the number of its invoice. A client pays the one after the last that it has read.
+/// Labels a payment with its invoice number, which is the job's period or else the version after
+/// the one that the client read.
 pub fn invoice(write: &Write, workload: WorkloadKind) -> String {
     let number =
         write.period.map_or_else(|| write.base_version.next().to_string(), |it| it.to_string());
-    // The numbers of a leader, and those of a job after many periods, would not fit.
+    // A leader's invoice numbers, and any with more than two digits, would not fit.
     if workload.is_leader() || number.len() > 2 { "$".into() } else { format!("#{number}") }
 }
 
-/// The name of the lane for what a lock guards, and what is checked there.
-pub fn resource_lane(guards: Resource, policy: StorageCheckKind) -> (&'static str, &'static str) {
-    match guards {
+/// Returns the name and subtitle of the lane for the protected resource.
+pub fn resource_lane(resource: Resource, policy: StorageCheckKind) -> (&'static str, &'static str) {
+    match resource {
         Resource::Effect if policy == StorageCheckKind::Unchecked => ("Payments", "without keys"),
         Resource::Effect => ("Payments", "with keys"),
         Resource::Data => ("Writes", ""),
@@ -53,92 +54,93 @@ pub fn resource_lane(guards: Resource, policy: StorageCheckKind) -> (&'static st
     }
 }
 
-/// A second time for what a lock guards.
-pub fn duplicate_effect(guards: Resource) -> LabelVariants {
-    match guards {
+/// Labels a duplicate operation on the protected resource.
+pub fn duplicate_effect(resource: Resource) -> LabelVariants {
+    match resource {
         Resource::Effect => label_variants(["paid twice", "twice"]),
         Resource::Data => label_variants(["written twice", "twice"]),
         Resource::Work => label_variants(["done twice", "twice"]),
     }
 }
 
-/// A request that is dropped for its idempotency key.
+/// Labels a request that is dropped because its idempotency key was already used.
 pub fn deduplicated_request() -> LabelVariants {
-    label_variants(["dropped: the same key", "dropped"])
+    label_variants(["dropped: duplicate key", "dropped"])
 }
 
-/// A write that takes so much longer than usual.
+/// Labels a write that is in flight for an unusually long time.
 pub fn slow_write(client: ClientId, delay: Duration) -> LabelVariants {
     let delay = format_approx(delay);
     vec![
-        format!("{client}’s write is on its way for {delay}"),
-        format!("on its way for {delay}"),
-        "on its way".into(),
+        format!("{client}’s write is in flight for {delay}"),
+        format!("in flight for {delay}"),
+        "in flight".into(),
     ]
 }
 
-/// What a client finds when it reads.
+/// Labels a read with its result.
 pub fn read(StorageRead { client, authors, version, .. }: &StorageRead) -> LabelVariants {
     let found = if authors.is_empty() { "empty".into() } else { describe_lines(authors) };
     let version = version.map(|it| format!(" v{it}")).unwrap_or_default();
     vec![format!("{client} reads{version}: {found}"), format!("{client} reads{version}")]
 }
 
-/// The writes of one leader in a row.
+/// Labels consecutive writes by one leader.
 pub fn leader_writes(client: ClientId) -> LabelVariants {
     vec![format!("{client}’s writes"), client.to_string()]
 }
 
-/// Writes of several leaders in quick succession, none of which has read the one before.
+/// Labels interleaved writes by several leaders, each of which overwrites the previous write
+/// without having read it.
 pub fn conflicting_writes() -> LabelVariants {
     label_variants(["they overwrite each other", "both overwrite", "both write", "both"])
 }
 
-/// A client’s line in the file, which may be all that is left of it. `version` is that of the file, if
-/// the storage checks it.
-pub fn file_line(part: ClientId, is_all_left: bool, version: Option<Version>) -> LabelVariants {
+/// Labels a client's line in the file. `is_only_line` means that no other line survived. `version`
+/// is the file's version, if storage checks versions.
+pub fn file_line(author: ClientId, is_only_line: bool, version: Option<Version>) -> LabelVariants {
     match version {
         Some(version) => vec![
-            format!("{part}’s line, v{version}"),
-            format!("{part}, v{version}"),
-            part.to_string(),
+            format!("{author}’s line, v{version}"),
+            format!("{author}, v{version}"),
+            author.to_string(),
         ],
-        None if is_all_left => {
-            vec![format!("{part}’s line only"), format!("{part} only"), part.to_string()]
+        None if is_only_line => {
+            vec![format!("{author}’s line only"), format!("{author} only"), author.to_string()]
         }
-        None => vec![format!("{part}’s line"), part.to_string()],
+        None => vec![format!("{author}’s line"), author.to_string()],
     }
 }
 
-/// A late write that does no damage.
+/// Labels a late write that overwrites nothing.
 pub fn late_write(client: ClientId) -> LabelVariants {
     vec![
-        format!("{client} writes too late, but hits nothing"),
-        format!("{client} is late, but hits nothing"),
+        format!("{client} writes late, but nothing is lost"),
+        format!("{client} is late, nothing is lost"),
         "too late".into(),
     ]
 }
 
-/// The data of some clients, which a write has made disappear.
-pub fn lost_update(losers: &[ClientId], writer: ClientId) -> LabelVariants {
-    match losers {
+/// Labels a lost update, in which `writer` overwrote the data of `victims`.
+pub fn lost_update(victims: &[ClientId], writer: ClientId) -> LabelVariants {
+    match victims {
         [one] => {
             vec![
-                format!("{one}’s data is lost: {writer} never read it"),
+                format!("{one}’s write is lost: {writer} never read it"),
                 format!("{writer} never read {one}’s line"),
-                format!("{one}’s data is lost"),
-                format!("{one}’s data lost"),
+                format!("{one}’s write is lost"),
+                format!("{one}’s write lost"),
                 "lost".into(),
             ]
         }
         [_, last] => vec![
-            format!("{} data is lost", join_possessives(losers)),
-            format!("{last}’s data is lost"),
+            format!("{} writes are lost", join_possessives(victims)),
+            format!("{last}’s write is lost"),
             "data is lost".into(),
             "lost".into(),
         ],
         many => vec![
-            format!("The data of {} clients is lost", many.len()),
+            format!("{} clients’ writes are lost", many.len()),
             format!("{} updates lost", many.len()),
             "data is lost".into(),
             "lost".into(),
@@ -146,42 +148,42 @@ pub fn lost_update(losers: &[ClientId], writer: ClientId) -> LabelVariants {
     }
 }
 
-/// A write that the storage refuses.
-pub fn rejected_write(setup: &Setup, refusal: &RejectedWrite) -> LabelVariants {
-    let client = refusal.write.client;
+/// Labels a rejected write with the reason for the rejection.
+pub fn rejected_write(setup: &Setup, rejection: &RejectedWrite) -> LabelVariants {
+    let client = rejection.write.client;
     let service = service_name(setup.service.kind());
-    let mut words = match refusal.reason {
-        RejectReason::StaleToken { highest } => match refusal.write.token {
-            Some(token) => vec![format!("Refused: {token} is below {highest}")],
-            None => vec!["Refused: it has no token".into()],
+    let mut variants = match rejection.reason {
+        RejectReason::StaleToken { highest } => match rejection.write.token {
+            Some(token) => vec![format!("Rejected: {token} is below {highest}")],
+            None => vec!["Rejected: no token".into()],
         },
         RejectReason::VersionMismatch { stored } => vec![
             format!(
-                "Refused: {client} has read version {}, now it is {stored}",
-                refusal.write.base_version
+                "Rejected: {client} read version {}, but it is now {stored}",
+                rejection.write.base_version
             ),
-            format!("Refused: {client} has read an old version"),
+            format!("Rejected: {client} read a stale version"),
         ],
-        RejectReason::LockValueMismatch { .. } => vec![
-            "Refused: another lock value was there last".into(),
-            "Refused: wrong lock value".into(),
-        ],
-        RejectReason::TransactionAborted => vec![format!("Refused: {client}’s lock is gone")],
+        RejectReason::LockValueMismatch { .. } => {
+            vec!["Rejected: the lock value has changed".into(), "Rejected: wrong lock value".into()]
+        }
+        RejectReason::TransactionAborted => vec![format!("Rejected: {client} lost the lock")],
         RejectReason::Duplicate => return deduplicated_request(),
         RejectReason::InvalidSequencer => {
-            vec![format!("Refused: {service} says that it is not valid")]
+            vec![format!("Rejected: {service} says it is invalid")]
         }
     };
-    words.extend([format!("{client}’s write is refused"), "refused".into()]);
-    words
+    variants.extend([format!("{client}’s write is rejected"), "rejected".into(), "failed".into()]);
+    variants
 }
 
-/// The flag at the first length of a fault that loses data. `is_open`: all longer ones do too.
+/// Labels the shortest fault duration that causes data loss. `is_open` means that all longer
+/// durations do too.
 pub fn loss_threshold(run: &Resolved, is_open: bool) -> &'static [&'static str] {
     if run.setup().check.kind() == StorageCheckKind::Fencing && !is_open {
         return &[
-            "data is lost if A wakes here, even with tokens",
-            "lost if A wakes here, even with tokens",
+            "data is lost if A resumes here, even with tokens",
+            "lost if A resumes here, even with tokens",
             "lost here, even with tokens",
             "lost here",
         ];
@@ -191,14 +193,16 @@ pub fn loss_threshold(run: &Resolved, is_open: bool) -> &'static [&'static str] 
         Some(PauseMeaning::Pause | PauseMeaning::Outage | PauseMeaning::Skew) | None => true,
     };
     match (is_open, is_pause) {
-        (true, true) => {
-            &["data is lost if A wakes after this", "lost if A wakes after this", "lost after this"]
-        }
+        (true, true) => &[
+            "data is lost if A resumes after this",
+            "lost if A resumes after this",
+            "lost after this",
+        ],
         (true, false) => &["data is lost if it takes longer", "lost if it takes longer"],
-        (false, true) => &["data is lost if A wakes here", "data is lost here"],
+        (false, true) => &["data is lost if A resumes here", "data is lost here"],
         (false, false) => &["data is lost if it ends here", "data is lost here"],
     }
 }
 
-/// The shortest form of any label about lost data.
+/// The shortest variant of every data loss label.
 pub const SHORTEST_LOSS_LABEL: &str = "lost";

@@ -1,26 +1,29 @@
-//! Sentences about Chubby.
+//! Chubby-specific text.
 
 use super::{ElectionText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Chubby",
+    backend: "Chubby",
     server_software: "Chubby",
     server_prefix: "chubby",
     no_token_reason: None,
     no_value_reason: Some("Chubby has no random lock value."),
-    renewal: "The client of Chubby renews its lease by itself, whatever the program does.",
-    describe_expiry: |client| format!("{client}’s lease is over, and Chubby ends its session."),
+    renewal: "The Chubby client library renews its lease automatically in the background.",
+    describe_expiry: |client| {
+        format!("Client {client}’s lease expires, so Chubby ends its session.")
+    },
     clock_jump: Some(
-        "The paper on Chubby asks only that clocks run about equally fast, and says nothing of \
-         jumps.",
+        "The Chubby paper only requires clocks to run at about the same rate. It does not cover \
+         clock jumps.",
     ),
     election: Some(ElectionText {
-        leader_lost: "Chubby loses its master. Until there is another one, nobody gets an answer.",
-        leader_elected: "Chubby has a new master. It gives every lease its full length again.",
+        leader_lost: "Chubby loses its master and is unavailable until it elects a new one.",
+        leader_elected: "Chubby has a new master, which resets every lease to its full duration.",
     }),
     promotion: None,
     describe_in_doubt: Some(|client| {
-        format!("{client}’s session is in jeopardy: by {client}’s own clock its lease is over.")
+        format!("Client {client}’s session is in jeopardy because its local lease has expired.")
     }),
     manual_unlock: None,
     limits_caveat: None,

@@ -1,26 +1,27 @@
-//! Sentences about Consul.
+//! Consul-specific text.
 
 use super::{ElectionText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Consul",
+    backend: "Consul",
     server_software: "Consul",
     server_prefix: "consul",
     no_token_reason: None,
     no_value_reason: Some("Consul has no random lock value."),
-    renewal: "The client of Consul renews its session by itself, whatever the program does.",
+    renewal: "The Consul client renews its session automatically in the background.",
     describe_expiry: |client| {
-        format!("Consul has had no renewal for twice the lease, and ends {client}’s session.")
+        format!("Consul invalidates {client}’s session after twice the TTL without a renewal.")
     },
-    clock_jump: Some("Sessions of Consul go by a monotonic clock, which nobody can set."),
+    clock_jump: Some("Consul times sessions with a monotonic clock, which cannot be set."),
     election: Some(ElectionText {
-        leader_lost: "Consul loses its leader. Until there is another one, nobody gets an answer.",
-        leader_elected: "Consul has a new leader. It gives every session its full length again.",
+        leader_lost: "Consul loses its leader and is unavailable until it elects a new one.",
+        leader_elected: "Consul has a new leader, which resets every session to its full TTL.",
     }),
     promotion: None,
     describe_in_doubt: None,
     manual_unlock: Some("Destroy its session."),
     limits_caveat: Some(
-        "These limits rely on Consul’s waiting twice the lease. It promises only one.",
+        "These limits assume that Consul waits twice the TTL before it invalidates a session, but it only guarantees one TTL.",
     ),
 };

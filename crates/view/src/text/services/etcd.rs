@@ -1,21 +1,24 @@
-//! Sentences about etcd.
+//! etcd-specific text.
 
 use super::{ElectionText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "etcd",
+    backend: "etcd",
     server_software: "etcd",
     server_prefix: "etcd",
     no_token_reason: None,
     no_value_reason: Some("etcd has no random lock value."),
-    renewal: "A session of etcd renews its lease by itself, whatever the program does.",
+    renewal: "An etcd session renews its lease automatically in the background.",
     describe_expiry: |client| {
-        format!("etcd looks every half second. It sees that {client}’s lease is over, and ends it.")
+        format!(
+            "etcd, which checks for expired leases every half second, revokes {client}’s lease."
+        )
     },
-    clock_jump: Some("Leases of etcd go by a monotonic clock, which nobody can set."),
+    clock_jump: Some("etcd times leases with a monotonic clock, which cannot be set."),
     election: Some(ElectionText {
-        leader_lost: "etcd loses its leader. Until there is another one, nobody gets an answer.",
-        leader_elected: "etcd has a new leader. It gives every lease its full length again, and 1 s more.",
+        leader_lost: "etcd loses its leader and is unavailable until it elects a new one.",
+        leader_elected: "etcd has a new leader, which resets every lease to its full duration plus 1 s.",
     }),
     promotion: None,
     describe_in_doubt: None,

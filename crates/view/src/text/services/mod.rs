@@ -1,7 +1,6 @@
-//! Sentences about one lock service only, in a file for each.
+//! Service-specific text, with one file per lock service.
 //!
-//! There are no defaults. A new service needs every sentence, and the compiler says which ones are
-//! missing.
+//! [`ServiceText`] has no defaults, so the compiler reports any text that a new service is missing.
 
 mod chubby;
 mod consul;
@@ -15,48 +14,50 @@ mod zookeeper;
 
 use locksim_model::{ClientId, ServiceKind};
 
-/// The words for a lock service.
+/// The text specific to one lock service.
 pub struct ServiceText {
-    /// What it is called.
+    /// The display name.
     pub name: &'static str,
-    /// What its servers run.
+    /// What clients connect to, in mid-sentence form: the subject of "… is unavailable".
+    pub backend: &'static str,
+    /// The name of the software that the service's servers run.
     pub server_software: &'static str,
-    /// What one of its servers is called, if there are several. A number follows.
+    /// The prefix of a numbered server name, as in "redis 2". Used if there are several servers.
     pub server_prefix: &'static str,
-    /// Why the storage cannot compare fencing tokens. None if there always are some.
+    /// The reason that storage cannot check fencing tokens. `None` if tokens are always available.
     pub no_token_reason: Option<&'static str>,
-    /// Why it cannot compare lock values. None if there are some.
+    /// The reason that storage cannot check lock values. `None` if the service has lock values.
     pub no_value_reason: Option<&'static str>,
-    /// Who renews a holder’s lease, or that nobody does.
+    /// A description of whether and how leases are renewed by default.
     pub renewal: &'static str,
-    /// How the service ends a lock whose lease is over.
+    /// Describes how the service expires a client's lock.
     pub describe_expiry: fn(ClientId) -> String,
-    /// Why nothing follows when a clock is stepped. None if something does.
+    /// The reason that a clock jump has no effect. `None` if a jump can have an effect.
     pub clock_jump: Option<&'static str>,
-    /// What happens when the leader is lost, and when another one is elected. None if there is no
-    /// leader.
+    /// The text for leader elections. `None` if the service has no leader.
     pub election: Option<ElectionText>,
-    /// What one should know about the promotion of a replica. None if there is no replica.
+    /// A note about replica promotion. `None` if the service has no replica.
     pub promotion: Option<&'static str>,
-    /// What a client’s library says when it has heard nothing for too long. None if it says
-    /// nothing.
+    /// Describes the client library's warning that its session is in doubt. `None` if the library
+    /// gives no such warning.
     pub describe_in_doubt: Option<fn(ClientId) -> String>,
 
-    /// What a reader has to know about its limits.
+    /// A service-specific caveat about the computed limits.
     pub limits_caveat: Option<&'static str>,
-    /// How to free the lock of a dead client by hand. None if that is over before anybody could.
+    /// Instructions for manually releasing a dead client's lock. `None` if the lock expires before
+    /// an operator could intervene.
     pub manual_unlock: Option<&'static str>,
 }
 
-/// What happens to a service that elects its leader.
+/// The text for a lock service's own leader election.
 pub struct ElectionText {
-    /// The leader is lost.
+    /// The description of the service losing its leader.
     pub leader_lost: &'static str,
-    /// Another one is there.
+    /// The description of the service becoming available under a new leader.
     pub leader_elected: &'static str,
 }
 
-/// The words for a lock service.
+/// Returns the text specific to `service`.
 pub fn service_text(service: ServiceKind) -> &'static ServiceText {
     match service {
         ServiceKind::Etcd => &etcd::TEXT,

@@ -1,23 +1,26 @@
-//! Sentences about Redis.
+//! Redis-specific text.
 
 use super::ServiceText;
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Redis",
+    backend: "Redis",
     server_software: "Redis",
     server_prefix: "redis",
     no_token_reason: Some(
-        "Redis has no fencing token: its lock value is random. A counter can stand in for one, see \
-         the options.",
+        "Redis has no fencing token: its lock value is random. You can use a counter instead (see \
+         the options).",
     ),
     no_value_reason: None,
-    renewal: "Nothing renews a key of Redis by itself.",
-    describe_expiry: |client| format!("{client}’s key expires, by the clock of Redis."),
+    renewal: "Redis keys are not renewed automatically.",
+    describe_expiry: |client| {
+        format!("Client {client}’s key expires according to the Redis server’s clock.")
+    },
     clock_jump: None,
     election: None,
     promotion: Some(
-        "Sentinel waits 30 s by default before it promotes a replica. A shorter lease is over by \
-         then.",
+        "By default, Sentinel waits 30 s before it promotes a replica, so a shorter lease would \
+         have expired by then.",
     ),
     describe_in_doubt: None,
     manual_unlock: Some("Delete its key in Redis."),

@@ -1,15 +1,18 @@
-//! Sentences about Redlock.
+//! Redlock-specific text.
 
 use super::ServiceText;
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Redlock",
+    backend: "Redlock",
     server_software: "Redis",
     server_prefix: "redis",
     no_token_reason: Some("Redlock has no fencing token: its lock value is random."),
     no_value_reason: None,
-    renewal: "Nothing renews the keys of Redlock by itself.",
-    describe_expiry: |client| format!("{client}’s keys expire, by the clocks of the servers."),
+    renewal: "Redlock keys are not renewed automatically.",
+    describe_expiry: |client| {
+        format!("Client {client}’s keys expire according to the servers’ clocks.")
+    },
     clock_jump: None,
     election: None,
     promotion: None,

@@ -1,19 +1,22 @@
-//! Sentences about ShedLock.
+//! ShedLock-specific text.
 
 use super::ServiceText;
 
 pub static TEXT: ServiceText = ServiceText {
     name: "ShedLock",
+    backend: "the database",
     server_software: "PostgreSQL",
     server_prefix: "shedlock",
-    no_token_reason: Some("The row of ShedLock has no fencing token."),
+    no_token_reason: Some("A ShedLock row has no fencing token."),
     no_value_reason: Some("ShedLock has no random lock value."),
-    renewal: "ShedLock renews a lock only with its KeepAliveLockProvider.",
-    describe_expiry: |client| format!("{client}’s lock counts as over: its lock_until has passed."),
+    renewal: "ShedLock renews a lock only if you use KeepAliveLockProvider.",
+    describe_expiry: |client| {
+        format!("Client {client}’s lock expires because lock_until has passed.")
+    },
     clock_jump: None,
     election: None,
     promotion: None,
     describe_in_doubt: None,
-    manual_unlock: Some("Set lock_until of its row to the present time."),
+    manual_unlock: Some("Set lock_until in the lock’s row to the current time."),
     limits_caveat: None,
 };

@@ -1,30 +1,31 @@
-//! Sentences about ZooKeeper.
+//! ZooKeeper-specific text.
 
 use super::{ElectionText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "ZooKeeper",
+    backend: "ZooKeeper",
     server_software: "ZooKeeper",
     server_prefix: "zookeeper",
     no_token_reason: None,
     no_value_reason: Some("ZooKeeper has no random lock value."),
-    renewal: "The client of ZooKeeper keeps its session alive by itself, whatever the program does.",
+    renewal: "The ZooKeeper client keeps its session alive automatically in the background.",
     describe_expiry: |client| {
         format!(
-            "ZooKeeper ends sessions at its ticks only. Now it ends {client}’s, and {client}’s znode \
-             is gone."
+            "ZooKeeper only expires sessions on a tick. On this tick, it expires {client}’s session \
+             and deletes its znode."
         )
     },
-    clock_jump: Some("Sessions of ZooKeeper go by a monotonic clock, which nobody can set."),
+    clock_jump: Some("ZooKeeper times sessions with a monotonic clock, which cannot be set."),
     election: Some(ElectionText {
-        leader_lost: "ZooKeeper loses its leader. The other servers close the connections of all clients.",
-        leader_elected: "ZooKeeper has a new leader. It gives every session its full length again.",
+        leader_lost: "ZooKeeper loses its leader, and the remaining servers close all client connections.",
+        leader_elected: "ZooKeeper has a new leader, which resets every session to its full timeout.",
     }),
     promotion: None,
     describe_in_doubt: Some(|client| {
         format!(
-            "{client} is disconnected from ZooKeeper. Its library cannot tell whether {client} still \
-             has the lock, and connects again."
+            "Client {client} is disconnected from ZooKeeper. Its library cannot tell whether it \
+             still holds the lock, and tries to reconnect."
         )
     }),
     manual_unlock: None,

@@ -1,4 +1,4 @@
-//! The causes of a harm in words.
+//! Describes the causes of a violation.
 
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Attribution, FaultEffect, ObservedCause, UncheckedRenewal};
@@ -9,59 +9,65 @@ use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key, RenewalChoice, Resolved};
 
 use crate::text::faults::{Tense, fault_clause, message_name};
-use crate::text::names::{capitalize, join_with_and, service_name};
+use crate::text::names::{capitalize, capitalize_article, join_with_and, service_name};
 use crate::text::phrases::{format_duration, format_times, spell_number};
 
-/// Some causes as one clause in the past tense.
+/// Describes the causes as a single past-tense clause.
 pub fn describe_causes(Attribution { observed, masked }: &Attribution, run: &Resolved) -> String {
-    let struck =
-        join_with_counts(observed.iter().map(|culprit| cause_clause(*culprit, run)).collect());
+    let causes = join_with_counts(observed.iter().map(|cause| cause_clause(*cause, run)).collect());
     if masked.is_empty() {
-        return struck;
+        return causes;
     }
-    let kind_and_place =
+    let kind_and_target =
         |fault: &Fault| print_fault(fault).split(':').take(2).collect::<Vec<_>>().join(":");
     format!(
-        "{struck} (or else the fault {} would have done it)",
-        join_with_counts(masked.iter().map(kind_and_place).collect())
+        "{causes} (otherwise the fault {} would have had the same effect)",
+        join_with_counts(masked.iter().map(kind_and_target).collect())
     )
 }
 
-/// The same as the beginning of a sentence.
-pub fn describe_causes_capitalized(blame: &Attribution, run: &Resolved) -> String {
-    let is_name = matches!(blame.observed.first(), Some(ObservedCause::Fault(it, _)) if begins_with_service(it));
-    sentence_case(describe_causes(blame, run), is_name)
+/// Describes the causes like [`describe_causes`], but for the start of a sentence.
+pub fn describe_causes_capitalized(attribution: &Attribution, run: &Resolved) -> String {
+    let starts_with_service = matches!(attribution.observed.first(), Some(ObservedCause::Fault(it, _)) if begins_with_service(it));
+    sentence_case(describe_causes(attribution, run), starts_with_service)
 }
 
-/// Whether the clause for a fault begins with the name of the service.
+/// Returns whether the clause for a fault begins with the service's name.
 pub fn begins_with_service(fault: &Fault) -> bool {
     fault.target == Target::Service || fault.kind == FaultKind::SplitBrain
 }
 
-/// A service keeps the spelling of its name at the beginning of a sentence, as etcd does.
+/// Adapts a clause to the start of a sentence. A service name keeps its spelling ("etcd"), and a
+/// bare client name becomes "Client A" so that it does not read as an article.
 pub fn sentence_case(clauses: String, begins_with_service: bool) -> String {
-    if begins_with_service { clauses } else { capitalize(&clauses) }
+    if begins_with_service {
+        capitalize_article(&clauses)
+    } else if matches!(clauses.as_bytes(), [b'A'..=b'Z', b' ', ..]) {
+        format!("Client {clauses}")
+    } else {
+        capitalize(&clauses)
+    }
 }
 
-/// A list in which what is said several times in a row is counted.
-fn join_with_counts(all: Vec<String>) -> String {
-    let once = |same: &[String]| match same.len() {
-        1 => same[0].clone(),
-        count => format!("{} {}", same[0], format_times(count)),
+/// Joins clauses into a list, collapsing consecutive duplicates into one clause with a count.
+fn join_with_counts(clauses: Vec<String>) -> String {
+    let collapse = |group: &[String]| match group.len() {
+        1 => group[0].clone(),
+        count => format!("{} {}", group[0], format_times(count)),
     };
-    join_with_and(&all.chunk_by(String::eq).map(once).collect::<Vec<String>>())
+    join_with_and(&clauses.chunk_by(String::eq).map(collapse).collect::<Vec<String>>())
 }
 
-fn cause_clause(culprit: ObservedCause, run: &Resolved) -> String {
-    match culprit {
+fn cause_clause(cause: ObservedCause, run: &Resolved) -> String {
+    match cause {
         ObservedCause::Fault(it, effect) => fault_effect_clause(&it, effect, run.setup()),
         ObservedCause::UncheckedRelease { by, holder, next } => {
-            let next = next.map(|next| format!(", and let {next} in"));
+            let next = next.map(|next| format!(" and let {next} acquire the lock"));
             format!("{by} deleted {holder}’s key{}", next.unwrap_or_default())
         }
         ObservedCause::UncheckedRenewal(renewal) => unchecked_renewal_clause(renewal),
         ObservedCause::Setting(key) => setting_clause(key, run)
-            .unwrap_or_else(|| format!("the run had {}", Cause::Setting(key).to_query_text(run))),
+            .unwrap_or_else(|| format!("the run used {}", Cause::Setting(key).to_query_text(run))),
     }
 }
 
@@ -69,13 +75,13 @@ fn fault_effect_clause(fault: &Fault, effect: FaultEffect, setup: &Setup) -> Str
     let clause = fault_clause(fault, setup, Tense::Past);
     match (fault.kind, fault.target, effect) {
         (FaultKind::Revoke, Target::Client(client), FaultEffect { was_revoked: false, .. }) => {
-            format!("{client} was thrown out by {}", service_name(setup.service.kind()))
+            format!("{client} was evicted by {}", service_name(setup.service.kind()))
         }
         (FaultKind::StateLossOutage, _, FaultEffect { forgotten_holder: Some(client), .. }) => {
-            format!("{} restarted and forgot {client}’s lock", service_name(setup.service.kind()))
+            format!("{} restarted and lost {client}’s lock", service_name(setup.service.kind()))
         }
         (FaultKind::Failover, _, FaultEffect { forgotten_holder: Some(client), .. }) => {
-            format!("{clause} and forgot {client}’s lock")
+            format!("{clause} and lost {client}’s lock")
         }
         (
             _,
@@ -84,7 +90,7 @@ fn fault_effect_clause(fault: &Fault, effect: FaultEffect, setup: &Setup) -> Str
         ) => {
             let message = message_name(client, route, topic, setup);
             match delay {
-                Some(by) => format!("{message} was {} late", format_duration(by)),
+                Some(by) => format!("{message} was delayed by {}", format_duration(by)),
                 None => format!("{message} never arrived"),
             }
         }
@@ -92,7 +98,8 @@ fn fault_effect_clause(fault: &Fault, effect: FaultEffect, setup: &Setup) -> Str
     }
 }
 
-/// `None` if the key has no words of its own.
+/// Returns the clause for a setting that caused a violation, or `None` if the key has no dedicated
+/// wording.
 fn setting_clause(key: &Key, run: &Resolved) -> Option<String> {
     let (params, setup) = (*run.to_custom().params(), run.setup());
     Some(match key.name {
@@ -109,32 +116,34 @@ fn setting_clause(key: &Key, run: &Resolved) -> Option<String> {
         name::HOLD => format!("the minimum hold was {}", format_duration(params.hold)),
         name::INTERVAL => format!("renewals were {} apart", format_duration(params.interval?)),
         name::DEADLINE => {
-            format!("the deadline for a renewal was {}", format_duration(params.deadline?))
+            format!("the renewal deadline was {}", format_duration(params.deadline?))
         }
         name::STARTS if params.workload.is_scheduled() => format!(
-            "the timers were {} apart",
+            "the scheduler skew was {}",
             format_duration(setup.last_start().since(setup.first_start()))
         ),
-        name::LEASE if params.lease.finite().is_none() => "the lock had no expiry".into(),
+        name::LEASE if params.lease.finite().is_none() => "the lock had no expiration".into(),
         name::LEASE => format!("the lease was {}", format_duration(setup.granted_lease())),
         name::LATENCY => format!("each message took {}", format_duration(params.latency)),
         name::JITTER => format!("messages took up to {} longer", format_duration(params.jitter)),
-        name::CLIENTS => format!("{} clients wanted the lock", spell_number(params.clients.into())),
+        name::CLIENTS => {
+            format!("{} clients competed for the lock", spell_number(params.clients.into()))
+        }
         name::RENEW if params.renew == RenewalChoice::Off => "renewal was off".into(),
         name::RENEW if params.renew == RenewalChoice::DuringWork => {
-            "renewals stopped at the write".into()
+            "renewals stopped when the write was sent".into()
         }
-        name::RECHECK => "a waiter did not check that its own key was still there".into(),
+        name::RECHECK => "a waiter did not check that its own key still existed".into(),
         _ => return None,
     })
 }
 
-/// How a client renewed a key that was not its own any more.
+/// Describes how a client renewed a key that it no longer owned.
 pub fn unchecked_renewal_clause(renewal: UncheckedRenewal) -> String {
     match renewal {
         UncheckedRenewal::RenewedOtherKey { by, holder } => {
             format!("{by} renewed {holder}’s key as its own")
         }
-        UncheckedRenewal::RecreatedKey(client) => format!("{client} set its expired key again"),
+        UncheckedRenewal::RecreatedKey(client) => format!("{client} recreated its expired key"),
     }
 }

@@ -1,4 +1,5 @@
-//! Why nobody worked for so long. Each sentence begins with a space.
+//! Explains the duration of downtime. Complete sentences are returned with a leading space, ready
+//! to be appended.
 
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Downtime, DowntimeCause};
@@ -7,10 +8,10 @@ use locksim_params::schema;
 
 use super::causes::{begins_with_service, sentence_case};
 use crate::text::faults::{Tense, fault_clause};
-use crate::text::names::{join_with_and, service_name};
+use crate::text::names::{capitalize, join_with_and, service_name};
 use crate::text::phrases::format_duration;
 
-/// Some faults as the beginning of a sentence. `None` if there are none.
+/// Describes faults as a clause that starts a sentence. Returns `None` if there are no faults.
 pub fn describe_faults<'a>(
     faults: impl IntoIterator<Item = &'a Fault>,
     setup: &Setup,
@@ -22,36 +23,45 @@ pub fn describe_faults<'a>(
     Some(sentence_case(join_with_and(&clauses), begins_with_service(faults.first()?)))
 }
 
-/// The faults and the rules that made it so long, apart from causes that are `told` already.
-pub fn explain_downtime(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
-    let faults = describe_unmentioned_faults(downtime, setup, told).map(|it| format!(" {it}."));
-    faults.unwrap_or_default() + &describe_protocol_delays(downtime, setup, told)
+/// Describes the faults and protocol delays behind the downtime, except for the causes already
+/// `mentioned`.
+pub fn explain_downtime(downtime: &Downtime, setup: &Setup, mentioned: &[Cause]) -> String {
+    let faults =
+        describe_unmentioned_faults(downtime, setup, mentioned).map(|it| format!(" {it}."));
+    faults.unwrap_or_default() + &describe_protocol_delays(downtime, setup, mentioned)
 }
 
-/// Only the faults, as the beginning of a sentence.
+/// Describes the faults behind the downtime that are not already `mentioned`, as a clause that
+/// starts a sentence.
 pub fn describe_unmentioned_faults(
     downtime: &Downtime,
     setup: &Setup,
-    told: &[Cause],
+    mentioned: &[Cause],
 ) -> Option<String> {
-    describe_faults(downtime.faults.iter().filter(|it| !told.contains(&Cause::Fault(**it))), setup)
+    describe_faults(
+        downtime.faults.iter().filter(|it| !mentioned.contains(&Cause::Fault(**it))),
+        setup,
+    )
 }
 
-/// The same without the faults.
-pub fn describe_protocol_delays(downtime: &Downtime, setup: &Setup, told: &[Cause]) -> String {
+/// Describes the protocol delays that prolonged the downtime, such as lease expiration and polling.
+pub fn describe_protocol_delays(downtime: &Downtime, setup: &Setup, mentioned: &[Cause]) -> String {
     let Downtime { holder, awaited_lock_end, ref causes, .. } = *downtime;
     let service = service_name(setup.service.kind());
-    let who = holder.map_or("The last holder".into(), |it| it.to_string());
+    let subject = holder.map_or("The last holder".into(), |it| format!("Client {it}"));
+    let name = holder.map_or("the last holder".into(), |it| it.to_string());
     let lease = format_duration(setup.granted_lease());
-    let say = |holdup: &DowntimeCause| match holdup {
+    let describe = |cause: &DowntimeCause| match cause {
         DowntimeCause::NoRelease
             if awaited_lock_end == Some(LockEndReason::Expired)
                 && !causes.contains(&DowntimeCause::SessionGrace) =>
         {
-            format!(" {who} did not release the lock, so its lease of {lease} had to run out.")
+            format!(
+                " {subject} did not release the lock, so its {lease} lease had to expire first."
+            )
         }
-        DowntimeCause::NoRelease => format!(" {who} did not release the lock."),
-        DowntimeCause::MinimumHold if told.contains(&Cause::Setting(&schema::HOLD)) => {
+        DowntimeCause::NoRelease => format!(" {subject} did not release the lock."),
+        DowntimeCause::MinimumHold if mentioned.contains(&Cause::Setting(&schema::HOLD)) => {
             String::new()
         }
         DowntimeCause::MinimumHold => {
@@ -61,39 +71,39 @@ pub fn describe_protocol_delays(downtime: &Downtime, setup: &Setup, told: &[Caus
             )
         }
         DowntimeCause::SessionGrace => {
-            format!(" {service} ends a session only after twice its TTL of {lease}.")
+            format!(" {service} invalidates a session only after twice its {lease} TTL.")
         }
         DowntimeCause::Keepalive => {
             format!(
-                " Only TCP keepalive noticed the silent host, after {}.",
+                " TCP keepalive took {} to detect the unresponsive host.",
                 format_duration(setup.profile().keepalive())
             )
         }
         DowntimeCause::LockDelay => {
             format!(
-                " The lock-delay held the lock back for {}.",
+                " The lock-delay kept the lock unavailable for {}.",
                 format_duration(setup.profile().lock_delay())
             )
         }
         DowntimeCause::Polling => describe_polling(setup),
     };
-    let names_lease = causes
+    let mentions_lease = causes
         .iter()
         .any(|it| matches!(it, DowntimeCause::NoRelease | DowntimeCause::SessionGrace));
     let expiry = match awaited_lock_end {
-        Some(LockEndReason::Expired) if !names_lease => {
-            Some(format!(" {who}’s lease of {lease} had to run out."))
+        Some(LockEndReason::Expired) if !mentions_lease => {
+            Some(format!(" {}’s {lease} lease had to expire first.", capitalize(&name)))
         }
         Some(LockEndReason::Revoked) => {
-            Some(format!(" The lock stayed with {who} until somebody took it away."))
+            Some(format!(" The lock was held by {name} until it was revoked."))
         }
         _ => None,
     };
-    expiry.into_iter().chain(causes.iter().map(say)).collect()
+    expiry.into_iter().chain(causes.iter().map(describe)).collect()
 }
 
 fn describe_polling(setup: &Setup) -> String {
-    let (least, most) = match setup.profile().protocol {
+    let (min, max) = match setup.profile().protocol {
         Protocol::Sessions(rules) => {
             (rules.lock_delay_retry_interval, rules.lock_delay_retry_interval)
         }
@@ -103,7 +113,6 @@ fn describe_polling(setup: &Setup) -> String {
             (interval, interval + RecordRules::max_jitter(interval))
         }
     };
-    let range =
-        if least == most { String::new() } else { format!(" to {}", format_duration(most)) };
-    format!(" A waiter asks only every {}{range}.", format_duration(least))
+    let range = if min == max { String::new() } else { format!(" to {}", format_duration(max)) };
+    format!(" Waiters poll only every {}{range}.", format_duration(min))
 }

@@ -1,4 +1,4 @@
-//! The explanation of a run in words.
+//! The verdict, which explains the outcome of a run.
 
 mod causes;
 mod downtime;
@@ -14,22 +14,23 @@ use locksim_analysis::explanation::{
 use locksim_model::{ClientId, Duration, Property, RunEndReason, Time};
 use serde::{Deserialize, Serialize};
 
+use super::names::join_clients;
 use super::phrases::{format_approx, format_duration, join_possessives, spell_number};
 
-/// The end of a run in a few sentences.
+/// A short explanation of the outcome of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Verdict {
-    /// What became of the data.
+    /// The outcome, as a headline.
     pub title: String,
-    /// Why. It names every cause.
+    /// The explanation of the outcome, which mentions every cause.
     pub reason: String,
-    /// The causes as a link writes them.
+    /// The causes in query string syntax.
     pub causes: Vec<String>,
-    /// Whether real harm was done: lost data, a duplicate, or work that did not get done.
+    /// Whether the run failed: a write was lost, an email was duplicated, or work was not done.
     pub is_failure: bool,
 }
 
-/// Words the explanation of a run.
+/// Builds the verdict for a run from its explanation.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     let Explanation { diagnosis, conclusion, other_violations, downtime } = explanation;
     let (VerdictText { title, mut reason }, worst) = match conclusion {
@@ -38,10 +39,10 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             Some(&report.finding),
         ),
         Conclusion::Unknown => {
-            (VerdictText::new("The end is not known.", "Nothing is lost so far."), None)
+            (VerdictText::new("The outcome is unknown.", "Nothing is lost so far."), None)
         }
-        Conclusion::Safe(harmless) => {
-            (safe_outcome::verdict_text(run, *harmless, downtime.as_ref()), None)
+        Conclusion::Safe(outcome) => {
+            (safe_outcome::verdict_text(run, *outcome, downtime.as_ref()), None)
         }
     };
     for other @ ViolationReport { finding, attribution, .. } in other_violations {
@@ -63,16 +64,19 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     let is_outranked =
         worst.is_some_and(|it| ![Property::Stepdown, Property::MissedJob].contains(&it.property));
     if let Some(downtime) = downtime.as_ref().filter(|_| is_outranked) {
-        let why = downtime::explain_downtime(downtime, run.setup(), &mentioned_causes(explanation));
+        let details =
+            downtime::explain_downtime(downtime, run.setup(), &mentioned_causes(explanation));
         if run.workload().is_leader() {
-            reason += &format!(" Nobody led for {}.{why}", format_approx(downtime.duration));
-        } else if !why.is_empty() {
-            reason += &format!(" Nobody worked for {}.{why}", format_approx(downtime.duration));
+            reason +=
+                &format!(" There was no leader for {}.{details}", format_approx(downtime.duration));
+        } else if !details.is_empty() {
+            reason +=
+                &format!(" No work was done for {}.{details}", format_approx(downtime.duration));
         }
     }
     if run.trace.outcome.ending == RunEndReason::Truncated {
         reason += &format!(
-            " The run is cut short after {}.",
+            " The run was truncated after {}.",
             format_duration(run.trace.end.since(Time::ZERO))
         );
     }
@@ -81,21 +85,21 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
     Verdict { title, reason, causes, is_failure: diagnosis.class.is_violation() }
 }
 
-/// What stands in the place of the verdict while a run shows only what A knows.
+/// Returns the verdict for the client view, which shows only what client A knows.
 pub fn client_view_verdict(run: &Run) -> Verdict {
     let has_stopped = run
         .attempts()
         .any(|it| it.aborted.is_some() || it.crashed_at.or(it.shut_down_at).is_some());
     let title = match run.last_write_reply() {
-        Some((_, true)) if !has_stopped => "For A, all went well.",
-        Some((_, false)) => "A hears that it is refused.",
-        Some((_, true)) | None => "This is all that A knows.",
+        Some((_, true)) if !has_stopped => "To A, everything looks fine.",
+        Some((_, false)) => "A’s write is rejected.",
+        Some((_, true)) | None => "This is all A knows.",
     };
-    let reason = "A knows only its own steps, and the answers that it gets.".into();
+    let reason = "Client A sees only its own actions and the replies it receives.".into();
     Verdict { title: title.into(), reason, causes: Vec::new(), is_failure: false }
 }
 
-/// The causes that the words about the harms have named.
+/// Returns the causes that the violation descriptions already mention.
 fn mentioned_causes(explanation: &Explanation) -> Vec<Cause> {
     let conditions =
         explanation.diagnosis.findings.first().into_iter().flat_map(|it| &it.conditions);
@@ -107,68 +111,77 @@ fn mentioned_causes(explanation: &Explanation) -> Vec<Cause> {
         .collect()
 }
 
-/// The worst harm of a run, and the time without work that came with it.
+/// Describes the most severe violation of a run and any downtime associated with it.
 fn violation_verdict(
     run: &Run,
     explanation: &Explanation,
-    case: &ViolationReport,
+    report: &ViolationReport,
     conditions: Option<&Attribution>,
 ) -> VerdictText {
     let also = conditions.map(|it| format!(" Also, {}.", describe_causes(it, &run.resolved)));
     let (title, reason) = (
-        violations::title(run, case) + ".",
-        violations::reason(run, case) + &also.unwrap_or_default(),
+        violations::title(run, report) + ".",
+        violations::reason(run, report) + &also.unwrap_or_default(),
     );
     let Some(downtime) = &explanation.downtime else {
-        return VerdictText::new(title, reason + violations::describe_stepdown_tradeoff(case));
+        return VerdictText::new(title, reason + violations::describe_stepdown_tradeoff(report));
     };
-    let told = mentioned_causes(explanation);
-    let (length, why) = (
+    let mentioned = mentioned_causes(explanation);
+    let (duration, details) = (
         format_approx(downtime.duration),
-        downtime::explain_downtime(downtime, run.setup(), &told),
+        downtime::explain_downtime(downtime, run.setup(), &mentioned),
     );
-    // The smallest cause of a harm need not be that of its longest gap.
-    let own_faults = downtime::describe_unmentioned_faults(downtime, run.setup(), &told);
-    match case.finding.property {
-        // The words about missed jobs have the length, and the lock that stood in their way.
+    // The minimal cause of a violation is not necessarily the cause of the longest downtime.
+    let downtime_faults = downtime::describe_unmentioned_faults(downtime, run.setup(), &mentioned);
+    match report.finding.property {
+        // The description of missed jobs already gives the duration and the lock that blocked them.
         Property::MissedJob => {
-            let rules = downtime::describe_protocol_delays(
+            let delays = downtime::describe_protocol_delays(
                 &Downtime { awaited_lock_end: None, ..downtime.clone() },
                 run.setup(),
-                &told,
+                &mentioned,
             );
             VerdictText::new(
                 title,
-                own_faults.map(|it| it + ". ").unwrap_or_default() + &reason + &rules,
+                downtime_faults.map(|it| it + ". ").unwrap_or_default() + &reason + &delays,
             )
         }
-        // The wait has cost more than the leader's decision.
-        Property::Stepdown if downtime.is_mostly_explained && own_faults.is_none() => {
-            VerdictText::new(format!("No leader for {length}."), format!("{reason} {title}{why}"))
+        // The downtime matters more than the leader's decision to step down, so it becomes the
+        // title.
+        Property::Stepdown if downtime.is_mostly_explained && downtime_faults.is_none() => {
+            VerdictText::new(
+                format!("No leader for {duration}."),
+                format!("{reason} {title}{details}"),
+            )
         }
         Property::Stepdown => VerdictText::new(
             title,
             format!(
-                "{reason}{} Nobody led for {length}.{why}",
-                violations::describe_stepdown_tradeoff(case)
+                "{reason}{} There was no leader for {duration}.{details}",
+                violations::describe_stepdown_tradeoff(report)
             ),
         ),
-        // The verdict comes to the wait after all harms.
+        // `verdict` appends the downtime after it has described all violations.
         _ => VerdictText::new(title, reason),
     }
 }
 
-/// The answer to the question how long A's fault may last, if this length is the first that loses
-/// data. It takes the place of a verdict.
-pub fn loss_threshold_verdict(length: Duration, verdict: &Verdict) -> Verdict {
+/// Returns the verdict that answers how long client A can pause, given the shortest `duration` that
+/// loses data.
+pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict {
     Verdict {
-        title: format!("Less than {}.", format_duration(length.round_up(Duration::from_millis(100)))),
-        reason: "That holds for a freeze at this moment. At another moment, a shorter one can be enough.".into(),
+        title: format!(
+            "Less than {}.",
+            format_duration(duration.round_up(Duration::from_millis(100)))
+        ),
+        reason: "This applies to a pause that starts at this point. At another point, a shorter \
+                 pause may be enough to lose data."
+            .into(),
         ..verdict.clone()
     }
 }
 
-/// The main part of a verdict.
+/// The title and reason of a verdict, before secondary findings are appended.
 struct VerdictText {
     title: String,
     reason: String,
@@ -180,17 +193,26 @@ impl VerdictText {
     }
 }
 
-/// "A’s data", at the beginning of a sentence.
-fn data_subject(clients: &[ClientId]) -> String {
+/// Returns "Client A" or "Clients A and B", for the start of a sentence.
+fn clients_subject(clients: &[ClientId]) -> String {
+    let noun = if clients.len() > 1 { "Clients" } else { "Client" };
+    format!("{noun} {}", join_clients(clients))
+}
+
+/// Returns "A’s write is" or "A’s and B’s writes are", for the start of a sentence. The verb is
+/// `singular` or `plural`, whichever agrees with the subject.
+fn writes_subject(clients: &[ClientId], singular: &str, plural: &str) -> String {
     match clients.len() {
-        0..=2 => format!("{} data", join_possessives(clients)),
-        many => format!("The data of {} clients", spell_number(many)),
+        0 | 1 => format!("{} write {singular}", join_possessives(clients)),
+        2 => format!("{} writes {plural}", join_possessives(clients)),
+        count => format!("Writes from {} clients {plural}", spell_number(count)),
     }
 }
 
-/// Whether a harm with the same causes as the worst one goes without saying.
-fn is_implied(harm: Property, diagnosis: &Diagnosis) -> bool {
+/// Returns whether a violation with the same causes as the most severe one is too obvious to
+/// mention.
+fn is_implied(property: Property, diagnosis: &Diagnosis) -> bool {
     let has = |other| diagnosis.findings.iter().any(|it| it.property == other);
-    harm == Property::LateWrite && !diagnosis.class.is_violation()
-        || harm == Property::LeaseOverlap && has(Property::WorkOverlap)
+    property == Property::LateWrite && !diagnosis.class.is_violation()
+        || property == Property::LeaseOverlap && has(Property::WorkOverlap)
 }

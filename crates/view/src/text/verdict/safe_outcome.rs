@@ -1,4 +1,4 @@
-//! Title and reason for a run without harm.
+//! The title and reason for a run without violations.
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{
@@ -10,14 +10,14 @@ use locksim_model::{
 };
 
 use super::downtime::{describe_faults, describe_protocol_delays, explain_downtime};
-use super::{VerdictText, data_subject};
-use crate::text::names::{join_clients, policy_name, service_name};
+use super::{VerdictText, clients_subject, writes_subject};
+use crate::text::names::{backend_name, capitalize_article, policy_name, service_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 
 const NOTHING_LOST: &str = "Nothing is lost.";
 
-pub fn verdict_text(run: &Run, harmless: SafeOutcome, downtime: Option<&Downtime>) -> VerdictText {
-    let reason = match harmless {
+pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>) -> VerdictText {
+    let reason = match outcome {
         SafeOutcome::JobsDone { deduplicated, sent_without_lock, skipped } => {
             return jobs_verdict(deduplicated, sent_without_lock, skipped);
         }
@@ -28,58 +28,64 @@ pub fn verdict_text(run: &Run, harmless: SafeOutcome, downtime: Option<&Downtime
             let title = match rejection.is_late || retry != RetryOutcome::NotRetried {
                 true => safe_data_title(run),
                 false => {
-                    format!("{} {} has to try again.", safe_data_title(run), rejection.write.client)
+                    format!(
+                        "{} Client {} must retry.",
+                        safe_data_title(run),
+                        rejection.write.client
+                    )
                 }
             };
-            let all = match run.rejected_writes.len() {
+            let total = match run.rejected_writes.len() {
                 1 => String::new(),
-                many => format!(" In all, {} writes were refused.", spell_number(many)),
+                many => format!(" In total, {} writes were rejected.", spell_number(many)),
             };
             return VerdictText::new(
                 title,
-                describe_rejection(rejection, reader, retry, wrote_later) + &all,
+                describe_rejection(rejection, reader, retry, wrote_later) + &total,
             );
         }
-        SafeOutcome::Aborted { client, reason: why, lease_remaining, retry } => {
+        SafeOutcome::Aborted { client, reason, lease_remaining, retry } => {
             return VerdictText::new(
                 safe_data_title(run),
-                describe_abort(client, why, lease_remaining, retry, run.setup().service.kind()),
+                describe_abort(client, reason, lease_remaining, retry, run.setup().service.kind()),
             );
         }
         SafeOutcome::NothingToReject { late_writer } => {
-            let late = late_writer.map(|it| format!("{it} wrote late, but on the newest data. "));
+            let late = late_writer
+                .map(|it| format!("Client {it} wrote late, but had read the latest data. "));
             let check = policy_name(run.setup().check.kind());
-            format!("{}The check of {check} protects the data.", late.unwrap_or_default())
+            format!("{}Checking {check} protects the data.", late.unwrap_or_default())
         }
         SafeOutcome::WaitedAfterCrash { waiter, duration } => {
-            let why = downtime.map(|it| explain_downtime(it, run.setup(), &[])).unwrap_or_default();
+            let details =
+                downtime.map(|it| explain_downtime(it, run.setup(), &[])).unwrap_or_default();
             return VerdictText::new(
                 NOTHING_LOST,
-                format!("{waiter} had to wait for {}.{why}", format_approx(duration)),
+                format!("Client {waiter} had to wait {}.{details}", format_approx(duration)),
             );
         }
         SafeOutcome::Crashed { client, has_written: true } => {
-            format!("{client} crashed, but its data is saved.")
+            format!("Client {client} crashed, but its write was accepted.")
         }
         SafeOutcome::Crashed { client, has_written: false } => {
-            format!("{client} did not get to write.")
+            format!("Client {client} crashed before it could write.")
         }
         SafeOutcome::TerminatedBeforeWrite(client, it) => {
-            format!("{client} {}, and saved nothing.", failure_verb(it))
+            format!("Client {client} {} and wrote nothing.", failure_verb(it))
         }
-        SafeOutcome::Completed { all_written, reason: calm } => {
-            describe_safe_run(run.setup(), all_written, calm)
+        SafeOutcome::Completed { all_written, reason } => {
+            describe_safe_run(run.setup(), all_written, reason)
         }
     };
-    // A wait for a client that is only frozen is no news.
+    // Waiting for a client that is merely paused is not worth reporting.
     let wait = downtime
         .filter(|it| {
             !it.causes.is_empty()
-                || it.awaited_lock_end.is_some_and(|why| why != LockEndReason::Released)
+                || it.awaited_lock_end.is_some_and(|end| end != LockEndReason::Released)
         })
         .map(|it| {
             format!(
-                " Nobody worked for {}.{}",
+                " No work was done for {}.{}",
                 format_approx(it.duration),
                 explain_downtime(it, run.setup(), &[])
             )
@@ -88,23 +94,23 @@ pub fn verdict_text(run: &Run, harmless: SafeOutcome, downtime: Option<&Downtime
 }
 
 fn safe_data_title(run: &Run) -> String {
-    run.accepted_writes
-        .last()
-        .map_or(NOTHING_LOST.into(), |last| format!("{} is safe.", data_subject(&last.authors)))
+    run.accepted_writes.last().map_or(NOTHING_LOST.into(), |last| {
+        format!("{} safe.", writes_subject(&last.authors, "is", "are"))
+    })
 }
 
-fn retry_clause(sequel: RetryOutcome) -> String {
-    match sequel {
-        RetryOutcome::NotRetried => "has to start over".into(),
-        RetryOutcome::Succeeded => "began again".into(),
+fn retry_clause(retry: RetryOutcome) -> String {
+    match retry {
+        RetryOutcome::NotRetried => "must retry".into(),
+        RetryOutcome::Succeeded => "retried".into(),
         RetryOutcome::Failed(attempts) => {
-            format!("saved nothing in {} attempts", spell_number(attempts))
+            format!("failed to write in {} attempts", spell_number(attempts))
         }
     }
 }
 
-fn failure_verb(fate: Termination) -> &'static str {
-    match fate {
+fn failure_verb(termination: Termination) -> &'static str {
+    match termination {
         Termination::Hung => "hung",
         Termination::Crashed => "crashed",
         Termination::ShutDown => "was shut down",
@@ -112,88 +118,99 @@ fn failure_verb(fate: Termination) -> &'static str {
 }
 
 fn describe_rejection(
-    refusal: RejectedWrite,
+    rejection: RejectedWrite,
     reader: Option<ClientId>,
-    sequel: RetryOutcome,
-    has_saved_later: bool,
+    retry: RetryOutcome,
+    wrote_later: bool,
 ) -> String {
-    let (client, then) = (refusal.write.client, retry_clause(sequel));
-    let since = match (refusal.reason, refusal.write.token) {
-        (RejectReason::StaleToken { highest }, Some(token)) if refusal.is_late => {
+    let (client, next) = (rejection.write.client, retry_clause(retry));
+    let cause = match (rejection.reason, rejection.write.token) {
+        (RejectReason::StaleToken { highest }, Some(token)) if rejection.is_late => {
             return match reader {
                 Some(reader) => format!(
-                    "{reader} sent token {highest} with its read. So {token} came too late, and {client} {then}."
+                    "Client {reader} sent token {highest} with its read, so token {token} was stale \
+                     and {client} {next}."
                 ),
                 None => format!(
-                    "Each new holder gets a higher number, its fencing token. {token} came too late, \
-                     so {client} {then}."
+                    "Each new holder gets a higher fencing token. Token {token} was stale, so {client} \
+                     {next}."
                 ),
             };
         }
-        (RejectReason::StaleToken { highest }, _) => format!("it had seen token {highest}"),
+        (RejectReason::StaleToken { highest }, _) => format!("it had already seen token {highest}"),
         (RejectReason::VersionMismatch { .. }, _) => format!("{client} had read an older version"),
-        (RejectReason::LockValueMismatch { .. }, _) => "another client had read since".into(),
-        (RejectReason::Duplicate, _) => "it had seen its key".into(),
+        (RejectReason::LockValueMismatch { .. }, _) => {
+            "another client had since read the file".into()
+        }
+        (RejectReason::Duplicate, _) => "it had already seen that idempotency key".into(),
         (RejectReason::InvalidSequencer | RejectReason::TransactionAborted, _) => {
-            format!("{client}’s lock was gone")
+            format!("{client} had lost the lock")
         }
     };
-    let late = if refusal.is_late { "late " } else { "" };
-    let then = match sequel {
-        _ if has_saved_later => format!(" {client} began again, and saved."),
+    let late = if rejection.is_late { "late " } else { "" };
+    let next = match retry {
+        _ if wrote_later => format!(" Client {client} retried successfully."),
         RetryOutcome::NotRetried => String::new(),
-        RetryOutcome::Succeeded | RetryOutcome::Failed(_) => format!(" {client} {then}."),
+        RetryOutcome::Succeeded | RetryOutcome::Failed(_) => format!(" Client {client} {next}."),
     };
-    format!("The storage refused {client}’s {late}write: {since}.{then}")
+    format!("Storage rejected {client}’s {late}write because {cause}.{next}")
 }
 
 fn describe_abort(
     client: ClientId,
-    why: AbortReason,
-    left: Option<Duration>,
-    sequel: RetryOutcome,
+    reason: AbortReason,
+    remaining: Option<Duration>,
+    retry: RetryOutcome,
     service: ServiceKind,
 ) -> String {
-    let what = match why {
-        AbortReason::StorageTimeout if sequel == RetryOutcome::NotRetried => {
-            return format!("{client} got no answer, and has to look at what is saved.");
+    let event = match reason {
+        AbortReason::StorageTimeout if retry == RetryOutcome::NotRetried => {
+            return format!(
+                "Client {client} got no reply and must check whether its write succeeded."
+            );
         }
-        AbortReason::StorageTimeout => "got no answer from the storage".into(),
+        AbortReason::StorageTimeout => "got no reply from storage".into(),
         AbortReason::SessionSuspended => {
-            let left = left.map(|left| format!(" with {} of its lease left", format_approx(left)));
-            format!("was disconnected from {}{}", service_name(service), left.unwrap_or_default())
+            let remaining = remaining
+                .map(|remaining| format!(" with {} left on its lease", format_approx(remaining)));
+            format!(
+                "was disconnected from {}{}",
+                service_name(service),
+                remaining.unwrap_or_default()
+            )
         }
-        AbortReason::AttemptsExhausted => "had no tries left".into(),
+        AbortReason::AttemptsExhausted => "ran out of attempts".into(),
         AbortReason::SessionEnded => "lost its place in the queue".into(),
-        AbortReason::LeaseCheckFailed | AbortReason::LockLost if left.is_none() => {
-            "saw that its lease was over".into()
+        AbortReason::LeaseCheckFailed | AbortReason::LockLost if remaining.is_none() => {
+            "saw that its lease had expired".into()
         }
         AbortReason::LeaseCheckFailed | AbortReason::LockLost | AbortReason::SteppedDown => {
-            "took its lock for lost".into()
+            "assumed it had lost the lock".into()
         }
     };
-    format!("{client} {what}, and {}.", retry_clause(sequel))
+    format!("Client {client} {event} and {}.", retry_clause(retry))
 }
 
-fn describe_safe_run(setup: &Setup, are_all_saved: bool, calm: SafetyReason) -> String {
-    const RESUMED_IN_TIME: &str = "A woke up while the lock was still its own.";
-    const SLOW_WRITE_IN_TIME: &str = "The slow write came while its sender still had the lock.";
-    let (all, service): (Vec<ClientId>, _) =
+fn describe_safe_run(setup: &Setup, all_written: bool, reason: SafetyReason) -> String {
+    const RESUMED_IN_TIME: &str = "Client A resumed while it still held the lock.";
+    const SLOW_WRITE_IN_TIME: &str =
+        "The delayed write arrived while its sender still held the lock.";
+    let (clients, service): (Vec<ClientId>, _) =
         (setup.client_ids().collect(), service_name(setup.service.kind()));
-    let saved = match all.len() {
-        _ if !are_all_saved => String::new(),
-        2 => "Both are saved. ".into(),
-        many => format!("All {} are saved. ", spell_number(many)),
+    let written = match clients.len() {
+        _ if !all_written => String::new(),
+        2 => "Both writes succeeded. ".into(),
+        many => format!("All {} writes succeeded. ", spell_number(many)),
     };
-    let why = match calm {
+    let details = match reason {
         SafetyReason::PoolReusedConnection => {
-            "That was luck: the pool chooses the connections. Try another seed.".into()
+            "This was luck, because the pool chooses the connections. Try another seed.".into()
         }
         SafetyReason::NoLateWrite { client, had_written: true } => {
-            format!("{client} lost the lock, but only after it had saved.")
+            format!("Client {client} lost the lock, but only after writing.")
         }
         SafetyReason::NoLateWrite { client, had_written: false } => {
-            format!("{client} lost the lock, but each write was based on the newest data.")
+            format!("Client {client} lost the lock, but every write was based on the latest data.")
         }
         SafetyReason::ResumedInTime { has_slow_write: true } => {
             format!("{RESUMED_IN_TIME} {SLOW_WRITE_IN_TIME}")
@@ -201,32 +218,34 @@ fn describe_safe_run(setup: &Setup, are_all_saved: bool, calm: SafetyReason) -> 
         SafetyReason::ResumedInTime { has_slow_write: false } => RESUMED_IN_TIME.into(),
         SafetyReason::SlowWrite => SLOW_WRITE_IN_TIME.into(),
         SafetyReason::NoTakeover => {
-            format!("A’s lease ran out, but {service} gave the lock to nobody else.")
+            format!("A’s lease expired, but {service} did not grant the lock to another client.")
         }
-        SafetyReason::Renewed => "A renewed its lease in time.".into(),
-        SafetyReason::Partitioned => "A kept the lock while it was cut off.".into(),
-        SafetyReason::ServiceFault => format!("{service} kept the lock through it."),
-        SafetyReason::NoFault => format!("{} took turns.", join_clients(&all)),
+        SafetyReason::Renewed => "Client A renewed its lease in time.".into(),
+        SafetyReason::Partitioned => "Client A kept the lock during the partition.".into(),
+        SafetyReason::ServiceFault => format!("{service} preserved the lock despite the fault."),
+        SafetyReason::NoFault => format!("{} took turns.", clients_subject(&clients)),
     };
-    saved + &why
+    written + &details
 }
 
 fn jobs_verdict(
-    dropped: Option<ClientId>,
-    unlocked: Option<ClientId>,
+    deduplicated: Option<ClientId>,
+    sent_without_lock: Option<ClientId>,
     skipped: Option<ClientId>,
 ) -> VerdictText {
-    let reason = match (dropped, skipped) {
+    let reason = match (deduplicated, skipped) {
         (Some(client), _) => {
-            format!("{client} did the job too, but the receiver dropped its e-mail.")
+            format!("Client {client} also ran the job, but the receiver dropped its email.")
         }
-        (None, _) if let Some(client) = unlocked => {
-            format!("{client} lost the lock during its job, and sent the e-mail without it.")
+        (None, _) if let Some(client) = sent_without_lock => {
+            format!("Client {client} lost the lock during its job and sent the email anyway.")
         }
-        (None, Some(client)) => format!("{client} did not get the lock, and skipped the job."),
-        (None, None) => "In each period, only one e-mail went through.".into(),
+        (None, Some(client)) => {
+            format!("Client {client} could not acquire the lock, so it skipped the job.")
+        }
+        (None, None) => "Only one email was delivered in each period.".into(),
     };
-    VerdictText::new("Each e-mail arrives once.", reason)
+    VerdictText::new("Each email arrives once.", reason)
 }
 
 fn leadership_verdict(
@@ -234,17 +253,17 @@ fn leadership_verdict(
     setup: &Setup,
     downtime: Option<&Downtime>,
 ) -> VerdictText {
-    let (title, what) = match downtime {
+    let (title, summary) = match downtime {
         Some(downtime) => describe_leader_gap(downtime, setup),
         None => describe_continuous_leadership(first_leader, term, setup.service.kind()),
     };
-    let why = downtime.map(|it| describe_protocol_delays(it, setup, &[])).unwrap_or_default();
+    let delays = downtime.map(|it| describe_protocol_delays(it, setup, &[])).unwrap_or_default();
     let change = match term {
         TermOutcome::Ended { termination: end, successor }
             if downtime.is_some_and(|it| it.successor.is_none()) =>
         {
             format!(
-                " At another time, {first_leader} {}, and {successor} took over.",
+                " At another point, {first_leader} {}, and {successor} took over.",
                 end.map_or("lost the lock", failure_verb)
             )
         }
@@ -253,57 +272,60 @@ fn leadership_verdict(
         | TermOutcome::Outage { .. }
         | TermOutcome::Undisturbed => String::new(),
     };
-    let refused = rejected_client.map(|client| format!(" The storage refused {client}’s write."));
+    let rejection = rejected_client.map(|client| format!(" Storage rejected {client}’s write."));
     VerdictText::new(
         title,
-        format!("{what}{why}{change}{} {NOTHING_LOST}", refused.unwrap_or_default()),
+        format!("{summary}{delays}{change}{} {NOTHING_LOST}", rejection.unwrap_or_default()),
     )
 }
 
-/// Title and first sentence for the longest time without work.
+/// Returns the title and first sentence for the longest downtime.
 fn describe_leader_gap(downtime: &Downtime, setup: &Setup) -> (String, String) {
-    let length = format_approx(downtime.duration);
+    let duration = format_approx(downtime.duration);
     let (title, end) = match (downtime.successor, downtime.predecessor) {
         (Some(next), holder) if holder == Some(next) => {
-            (format!("No leader for {length}."), format!("{next} got the lock again"))
+            (format!("No leader for {duration}."), format!("{next} reacquired the lock"))
         }
-        (Some(next), _) => (format!("No leader for {length}."), format!("{next} took over")),
+        (Some(next), _) => (format!("No leader for {duration}."), format!("{next} took over")),
         (None, holder) => (
-            format!("No work for {length}."),
-            format!("{} went on", holder.map_or("the leader".into(), |it| it.to_string())),
+            format!("No progress for {duration}."),
+            format!("{} continued", holder.map_or("the leader".into(), |it| it.to_string())),
         ),
     };
-    let what = match describe_faults(&downtime.faults, setup) {
+    let summary = match describe_faults(&downtime.faults, setup) {
         Some(cause) if downtime.faults.len() == 1 && downtime.successor.is_some() => {
             format!("{cause}, and {end}.")
         }
         Some(cause) => format!("{cause}. Then {end}."),
         None => format!("Then {end}."),
     };
-    (title, what)
+    (title, summary)
 }
 
-/// The same where somebody has worked all the time.
+/// Returns the title and first sentence for a run without downtime.
 fn describe_continuous_leadership(
     first: ClientId,
     term: TermOutcome,
     service: ServiceKind,
 ) -> (String, String) {
-    let what = match term {
+    let summary = match term {
         TermOutcome::Ended { termination: end, successor } => {
             let end = end.map_or("lost the lock", failure_verb);
-            return (format!("{successor} took over."), format!("Before that, {first} {end}."));
+            return (
+                format!("Client {successor} took over."),
+                format!("Before that, {first} {end}."),
+            );
         }
-        TermOutcome::Paused => format!("{first} stood still for a while."),
+        TermOutcome::Paused => format!("Client {first} was temporarily stalled."),
         TermOutcome::Outage { duration, lease_expired } => format!(
-            "{} was down for {}, and {first} went on{}.",
-            service_name(service),
+            "{} was unavailable for {}, and {first} kept working{}.",
+            capitalize_article(backend_name(service)),
             format_duration(duration),
-            if lease_expired { ", even after its own lease was over" } else { "" }
+            if lease_expired { ", even after its lease had expired" } else { "" }
         ),
         TermOutcome::Undisturbed => {
-            "Nothing stopped its work, and nobody else began to lead.".into()
+            "Nothing interrupted its work, and no other client became leader.".into()
         }
     };
-    (format!("{first} stays the leader."), what)
+    (format!("Client {first} remains leader."), summary)
 }

@@ -1,4 +1,5 @@
-//! Title and reason for each harm. A sentence that follows the causes begins with a space.
+//! The title and reason for each kind of violation. Sentences that follow the causes are returned
+//! with a leading space.
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{
@@ -8,45 +9,47 @@ use locksim_analysis::explanation::{
 use locksim_analysis::run::{ClientAttempt, Tenure};
 use locksim_model::{LockEndReason, OutcomeClass, Setup, StorageCheckKind, WorkloadKind};
 
-use super::causes::{describe_causes_capitalized, unchecked_renewal_clause};
-use super::data_subject;
+use super::causes::{describe_causes_capitalized, sentence_case, unchecked_renewal_clause};
+use super::{clients_subject, writes_subject};
 use crate::text::facts::property_clause;
 use crate::text::names::{capitalize, join_clients, service_name};
 use crate::text::phrases::{
-    format_approx, format_duration, format_times, never_acquires_clause, spell_number,
+    format_approx, format_duration, format_times, join_possessives, never_acquires_clause,
+    spell_number,
 };
 
-/// What happened, without a full stop.
+/// Returns the headline for a violation, without a final period.
 pub fn title(run: &Run, ViolationReport { finding, evidence, .. }: &ViolationReport) -> String {
     let (victims, workload, outcome) =
         (&finding.affected_clients, run.workload(), &run.trace.outcome);
-    let who = join_clients(victims);
+    let subject = clients_subject(victims);
     match *evidence {
-        Evidence::LostUpdate { ref lost, .. } => format!("{} is lost", data_subject(lost)),
-        Evidence::WorkOverlap(ref overlap) => {
-            let did = if workload.is_scheduled() { "ran the job" } else { "led" };
-            format!(
-                "{} {did} at once for {}",
-                join_clients(&overlap.clients),
-                format_approx(overlap.span.duration())
-            )
+        Evidence::LostUpdate { ref lost, .. } => {
+            format!("{} lost", writes_subject(lost, "is", "are"))
         }
-        Evidence::LeaseOverlap => format!("{who} had the lock at once"),
+        Evidence::WorkOverlap(ref overlap) => {
+            let overlapping = match workload.is_scheduled() {
+                true => format!("{} jobs", join_possessives(&overlap.clients)),
+                false => format!("Leaders {}", join_clients(&overlap.clients)),
+            };
+            format!("{overlapping} overlapped for {}", format_approx(overlap.span.duration()))
+        }
+        Evidence::LeaseOverlap => format!("{subject} held the lock at the same time"),
         Evidence::LateWrite(_) if workload.is_scheduled() => {
-            format!("{who} sent an e-mail without the lock")
+            format!("{subject} sent an email without the lock")
         }
         Evidence::LateWrite(_)
             if outcome.class() == OutcomeClass::AtRisk && outcome.lease_overlap.is_zero() =>
         {
-            "Nothing is lost, by luck".into()
+            "Nothing is lost, but only by luck".into()
         }
-        Evidence::LateWrite(_) => format!("{who} wrote late"),
+        Evidence::LateWrite(_) => format!("{subject} wrote late"),
         Evidence::Duplicate { deliveries: count, .. } => {
-            format!("The e-mail is sent {}", format_times(count))
+            format!("The email is sent {}", format_times(count))
         }
 
-        Evidence::MissedJob { blocking_tenure: Some(turn), blocking_job_done: true, .. } => {
-            format!("No other job starts for {}", format_approx(turn.span.duration()))
+        Evidence::MissedJob { blocking_tenure: Some(tenure), blocking_job_done: true, .. } => {
+            format!("No other job starts for {}", format_approx(tenure.span.duration()))
         }
         Evidence::MissedJob { consecutive, .. } => {
             format!(
@@ -57,58 +60,54 @@ pub fn title(run: &Run, ViolationReport { finding, evidence, .. }: &ViolationRep
             )
         }
         Evidence::Stepdown { were_healthy: false, .. } => {
-            format!("{who} gave up before the lock was lost")
+            format!("{subject} stepped down before losing the lock")
         }
-        Evidence::Stepdown { .. } => {
-            format!(
-                "{who} gave up, though {} healthy",
-                if victims.len() > 1 { "they were" } else { "it was" }
-            )
-        }
+        Evidence::Stepdown { .. } => format!("{subject} stepped down while healthy"),
         Evidence::Stuck(_) => match workload {
             WorkloadKind::Cron => "The job never runs again".into(),
-            WorkloadKind::Leader => "No leader works any more".into(),
-            WorkloadKind::Update if victims.is_empty() => "Nothing is saved".into(),
+            WorkloadKind::Leader => "No leader can make progress".into(),
+            WorkloadKind::Update if victims.is_empty() => "Nothing is written".into(),
             WorkloadKind::Update => never_acquires_clause(run, victims),
         },
         Evidence::None => capitalize(property_clause(finding.property)),
     }
 }
 
-/// The causes, and how they led to the harm.
-pub fn reason(run: &Run, case: &ViolationReport) -> String {
+/// Describes the causes of a violation and how they led to it.
+pub fn reason(run: &Run, report: &ViolationReport) -> String {
     let service = service_name(run.setup().service.kind());
-    let is_of_client = |it: &ObservedCause| !matches!(it, ObservedCause::Fault(fault, _) if fault.target.client().is_none());
-    let lease = match (case.outlasts_lease, format_duration(run.setup().granted_lease())) {
-        (true, lease) if case.attribution.observed.iter().all(is_of_client) => {
-            format!(" on a lease of {lease}")
+    let affects_client = |it: &ObservedCause| !matches!(it, ObservedCause::Fault(fault, _) if fault.target.client().is_none());
+    let lease = match (report.outlasts_lease, format_duration(run.setup().granted_lease())) {
+        (true, lease) if report.attribution.observed.iter().all(affects_client) => {
+            format!(", so the {lease} lease expired")
         }
         (true, lease) => format!(". The lease was {lease}"),
         (false, _) => String::new(),
     };
-    let how = match case.evidence {
+    let details = match report.evidence {
         Evidence::LostUpdate { ref restored, overwrite, .. } => {
-            let how = describe_passed_check(run)
+            let details = describe_passed_check(run)
                 + &overwrite.map(|it| describe_overwrite(run, it)).unwrap_or_default();
             match restored.as_slice() {
-                [] => how,
-                back => format!(
-                    "{how} {} was overwritten too, but came back with a later write.",
-                    data_subject(back)
+                [] => details,
+                restored => format!(
+                    "{details} {} also overwritten, but a later write restored the data.",
+                    writes_subject(restored, "was", "were")
                 ),
             }
         }
         Evidence::WorkOverlap(_) if run.workload().is_scheduled() => String::new(),
         Evidence::LeaseOverlap | Evidence::WorkOverlap(_) => " Nothing was lost this time.".into(),
         Evidence::LateWrite(_) if run.workload().is_scheduled() => {
-            " Nobody else sent it this time.".into()
+            " No other client sent it this time.".into()
         }
-        Evidence::LateWrite(luck) => {
-            let luck = match luck {
-                NearMissReason::LockDelay => format!("{service} had let nobody else in"),
-                NearMissReason::ReadLatestData => "on the newest data".into(),
+        Evidence::LateWrite(near_miss) => {
+            let mitigation = match near_miss {
+                NearMissReason::LockDelay => format!("{service} had not granted the lock again"),
+                NearMissReason::ReadLatestData => "had read the latest data".into(),
             };
-            format!(" {} wrote late, but {luck}.", join_clients(&case.finding.affected_clients))
+            let subject = clients_subject(&report.finding.affected_clients);
+            format!(" {subject} wrote late, but {mitigation}.")
         }
         Evidence::Duplicate { reacquisition, .. } => {
             reacquisition.map(|it| describe_duplicate(it, run.setup())).unwrap_or_default()
@@ -121,41 +120,41 @@ pub fn reason(run: &Run, case: &ViolationReport) -> String {
                 recurs,
             )
         }
-        Evidence::Stuck(why) => match run.trace.outcome.dropped.first() {
+        Evidence::Stuck(reason) => match run.trace.outcome.dropped.first() {
             Some(client) => match run.setup().profile().max_attempts() {
-                Some(tries) => {
-                    format!(" {client} stopped waiting after {}.", format_attempts(tries))
+                Some(attempts) => {
+                    format!(" Client {client} stopped waiting after {}.", format_attempts(attempts))
                 }
-                None => format!(" {client} lost its place in the queue."),
+                None => format!(" Client {client} lost its place in the queue."),
             },
-            None => why.map(describe_stuck_lock).unwrap_or_default(),
+            None => reason.map(describe_stuck_lock).unwrap_or_default(),
         },
         Evidence::Stepdown { .. } | Evidence::None => String::new(),
     };
-    format!("{}{lease}.{how}", describe_causes_capitalized(&case.attribution, &run.resolved))
+    format!("{}{lease}.{details}", describe_causes_capitalized(&report.attribution, &run.resolved))
 }
 
-/// What a leader achieved by giving up. Empty for any other harm.
-pub fn describe_stepdown_tradeoff(case: &ViolationReport) -> &'static str {
-    let Evidence::Stepdown { effect, .. } = case.evidence else { return "" };
+/// Describes what a leader gained by stepping down. Returns an empty string for other violations.
+pub fn describe_stepdown_tradeoff(report: &ViolationReport) -> &'static str {
+    let Evidence::Stepdown { effect, .. } = report.evidence else { return "" };
     match effect {
         StepdownEffect::Unnecessary => {
-            " Holding on would have been safe this time, but a leader cannot know that."
+            " Continuing would have been safe this time, but a leader cannot know that."
         }
         StepdownEffect::Insufficient => "",
         StepdownEffect::TooLate => {
-            " It stopped only after its lease was over, too late to be safe."
+            " The leader stepped down only after its lease had expired, too late to be safe."
         }
-        StepdownEffect::PreservedSafety => " Giving up is the price of safety.",
+        StepdownEffect::PreservedSafety => " Stepping down trades availability for safety.",
     }
 }
 
-/// Why the lock never becomes free.
-pub fn describe_stuck_lock(stranded: StuckReason) -> String {
-    match stranded {
-        StuckReason::HeldByPool => " The lock stays until the pool closes its connection.".into(),
+/// Explains why the lock never becomes free.
+pub fn describe_stuck_lock(reason: StuckReason) -> String {
+    match reason {
+        StuckReason::HeldByPool => " The lock is held until the pool closes its connection.".into(),
         StuckReason::Leaked(client) => {
-            format!(" {client}’s library keeps the lock for as long as {client} lives.")
+            format!(" {client}’s library holds the lock for as long as {client} is running.")
         }
         StuckReason::NoExpiry(client) => format!(" {client}’s lock never expires."),
         StuckReason::RenewedWhileHung(client) => {
@@ -164,14 +163,15 @@ pub fn describe_stuck_lock(stranded: StuckReason) -> String {
     }
 }
 
-/// That a client which wrote without the lock had checked its lease, if one had.
+/// Notes that a client that wrote without the lock had checked its lease first. Returns an empty
+/// string if no such client did.
 fn describe_passed_check(run: &Run) -> String {
     let is_late = |it: &&ClientAttempt| {
         it.lock_lost_at.zip(it.write_sent_at).is_some_and(|(lost, sent)| sent > lost)
     };
     let client = run.attempts().filter(is_late).find(|it| !it.lease_checks.is_empty());
     client
-        .map(|it| format!(" {} had checked its lease, and found it good.", it.id))
+        .map(|it| format!(" Client {} had checked its lease and found it valid.", it.id))
         .unwrap_or_default()
 }
 
@@ -181,42 +181,46 @@ fn describe_overwrite(run: &Run, overwrite: OverwriteCause) -> String {
             replaced: (victim, old),
             replacing: (writer, new),
         } if old == new => {
-            format!(" {victim} and {writer} got the same token, {new}.")
+            format!(" Clients {victim} and {writer} received the same token ({new}).")
         }
         OverwriteCause::BothTokensAccepted {
             replaced: (victim, old),
             replacing: (writer, new),
         } => format!(
-            " {writer} read before {victim} saved. The storage had not seen {new} yet, so it took {old}."
+            " Client {writer} read before {victim} wrote. Storage had not seen token {new} yet, so it \
+             accepted {old}."
         ),
-        OverwriteCause::StaleLeader(client, length) => format!(
-            " {client} led for {} more after it woke: its library tries until its deadline.",
-            format_approx(length)
+        OverwriteCause::StaleLeader(client, duration) => format!(
+            " Client {client} acted as leader for another {} after resuming, because its library \
+             retries until its deadline.",
+            format_approx(duration)
         ),
         OverwriteCause::StaleRead { writer, replaced, renewal } => {
-            let how = match run.lease_overlap {
+            let stale_read = match run.lease_overlap {
                 Some(_) => String::new(),
-                None if replaced == writer => format!(" {writer} saved an old copy."),
-                None => format!(" {writer} had read the file before {replaced} saved."),
+                None if replaced == writer => format!(" Client {writer} wrote back a stale copy."),
+                None => format!(" Client {writer} read the file before {replaced} wrote."),
             };
-            let renewal = renewal.map(|it| format!(" {}.", unchecked_renewal_clause(it)));
-            how + &describe_quorum(run).or(renewal).unwrap_or_default()
+            let renewal = renewal
+                .map(|it| format!(" {}.", sentence_case(unchecked_renewal_clause(it), false)));
+            stale_read + &describe_quorum(run).or(renewal).unwrap_or_default()
         }
     }
 }
 
-/// How many of several servers the first holder had, or how many are enough.
+/// Describes how many servers the first holder locked or, if it locked all of them, how many form a
+/// majority. Returns `None` for a single server.
 fn describe_quorum(run: &Run) -> Option<String> {
     let all = run.multi_server_count()?;
-    Some(match run.tenures.first().filter(|turn| turn.server_count < all) {
-        Some(turn) => format!(
-            " {} had only {} of {} servers.",
-            turn.client,
-            spell_number(turn.server_count),
+    Some(match run.tenures.first().filter(|tenure| tenure.server_count < all) {
+        Some(tenure) => format!(
+            " Client {} held only {} of {} servers.",
+            tenure.client,
+            spell_number(tenure.server_count),
             spell_number(all)
         ),
         None => format!(
-            " Redlock is {} Redis servers; {} are enough for the lock.",
+            " Redlock uses {} Redis servers, and {} are enough to hold the lock.",
             spell_number(all),
             spell_number(run.setup().profile().majority().into())
         ),
@@ -227,43 +231,48 @@ fn describe_duplicate(
     DuplicateAcquisition { first_tenure, expired_by_clock_skew, was_working, second_sender }: DuplicateAcquisition,
     setup: &Setup,
 ) -> String {
-    let (id, length) = (first_tenure.client, format_approx(first_tenure.span.duration()));
-    let how = match first_tenure.end_reason {
+    let (id, duration) = (first_tenure.client, format_approx(first_tenure.span.duration()));
+    let lock_end = match first_tenure.end_reason {
         Some(LockEndReason::ConnectionReused) => {
-            return format!(" {second_sender} got it on the same connection.");
+            return format!(" Client {second_sender} acquired the lock on the same connection.");
         }
-        Some(LockEndReason::Released) => format!("{id} released the lock after {length}"),
-        _ if expired_by_clock_skew => format!("{id}’s lock only looked expired"),
+        Some(LockEndReason::Released) => format!("Client {id} released the lock after {duration}"),
+        _ if expired_by_clock_skew => format!("{id}’s lock only appeared to have expired"),
         Some(LockEndReason::Expired) if was_working => {
-            format!("{id}’s lease ended before {id} was done")
+            format!("{id}’s lease expired before {id} finished")
         }
-        _ => format!("{id}’s lock ended after {length}"),
+        _ => format!("Client {id} lost the lock after {duration}"),
     };
     let tokens = if setup.check.kind() == StorageCheckKind::Fencing {
         " Both tokens were valid."
     } else {
         ""
     };
-    format!(" {how}, and {second_sender} found it free.{tokens}")
+    format!(" {lock_end}, and {second_sender} found the lock free.{tokens}")
 }
 
-fn describe_missed_jobs(run: &Run, blocker: Option<Tenure>, row: usize, recurs: bool) -> String {
-    let blocker = blocker.map(|turn| {
-        format!(" {}’s lock stayed for {}.", turn.client, format_approx(turn.span.duration()))
+fn describe_missed_jobs(
+    run: &Run,
+    blocker: Option<Tenure>,
+    consecutive: usize,
+    recurs: bool,
+) -> String {
+    let blocker = blocker.map(|tenure| {
+        format!(" {}’s lock was held for {}.", tenure.client, format_approx(tenure.span.duration()))
     });
 
-    let count = match row {
+    let count = match consecutive {
         1 => "One job was".into(),
         many => format!("{} jobs in a row were", capitalize(&spell_number(many))),
     };
-    let again = match run.trace.outcome.missed as usize > row {
-        _ if recurs => ". Jobs are missed again and again",
-        true => ", and others too",
+    let others = match run.trace.outcome.missed as usize > consecutive {
+        _ if recurs => ", and this keeps happening",
+        true => ". Others were missed too",
         false => "",
     };
-    format!("{} {count} missed{again}.", blocker.unwrap_or_default())
+    format!("{} {count} missed{others}.", blocker.unwrap_or_default())
 }
 
-fn format_attempts(tries: u32) -> String {
-    if tries == 1 { "one try".into() } else { format!("{tries} tries") }
+fn format_attempts(attempts: u32) -> String {
+    if attempts == 1 { "one attempt".into() } else { format!("{attempts} attempts") }
 }

@@ -1,20 +1,21 @@
-//! Links as students hand them in.
+//! Tests of parsing the URLs that students submit.
 
 use locksim_view::course::parse_submissions;
 
 const ONE: &str = "exercise=1&pause=9";
 const TWO: &str = "exercise=8&service=redlock&scenario=custom&faults=crash:A:1,crash:B:2";
 
-/// The name and the query of each link. `@1` and `@2` stand for two addresses.
-fn found(text: &str) -> Vec<(String, String)> {
-    let address = |query| format!("https://example.org/exercises.html?{query}");
-    let text = text.replace("@1", &address(ONE)).replace("@2", &address(TWO));
+/// Returns the student name and query of each submission. `@1` and `@2` expand to two answer URLs.
+fn parse(text: &str) -> Vec<(String, String)> {
+    let url = |query| format!("https://example.org/exercises.html?{query}");
+    let text = text.replace("@1", &url(ONE)).replace("@2", &url(TWO));
     let all = parse_submissions(&text).into_iter();
-    all.map(|it| (it.student, it.answer.map_or_else(|why| why, |query| query.print()))).collect()
+    all.map(|it| (it.student, it.answer.map_or_else(|error| error, |query| query.print())))
+        .collect()
 }
 
 #[test]
-fn two_links_are_found_in_a_line_however_they_are_wrapped() {
+fn finds_two_urls_per_line_with_any_delimiters() {
     for line in [
         "Ada @1 @2",
         "Ada: @1. It was easy! But @2 was not.",
@@ -28,26 +29,28 @@ fn two_links_are_found_in_a_line_however_they_are_wrapped() {
         "Ada,pause=9&exercise=1,@2",
         "Ada,@1&fbclid=x,/?service=redlock&scenario=custom&faults=crash:A:1,crash:B:2&exercise=8",
     ] {
-        assert_eq!(found(line), [ONE, TWO].map(|it| ("Ada".into(), it.into())), "{line}");
+        assert_eq!(parse(line), [ONE, TWO].map(|it| ("Ada".into(), it.into())), "{line}");
     }
 }
 
 #[test]
-fn a_name_counts_for_the_links_below_it_until_another_one_comes() {
+fn name_applies_to_following_urls_until_next_name() {
     let text =
         "@1\n\nZoë Müller\n1. @1\nThis one was hard.\nExercise 8: @2\n\n\"Lee, Bo\",@1\n@2\n";
-    let names: Vec<String> = found(text).into_iter().map(|(name, _)| name).collect();
+    let names: Vec<String> = parse(text).into_iter().map(|(name, _)| name).collect();
     assert_eq!(names, ["", "Zoë Müller", "Zoë Müller", "Lee, Bo", "Lee, Bo"]);
 }
 
 #[test]
-fn a_mistake_in_a_link_is_named_and_not_cut_off() {
-    let [(_, said)] = &found("Ada @1&lease=soon, sorry")[..] else { panic!("one link") };
-    assert!(said.starts_with("lease=soon is not possible"), "{said}");
+fn invalid_value_is_reported_instead_of_truncated() {
+    let [(_, message)] = &parse("Ada @1&lease=soon, sorry")[..] else {
+        panic!("expected one submission")
+    };
+    assert!(message.starts_with("Invalid value for lease: soon."), "{message}");
 }
 
 #[test]
-fn two_students_are_never_taken_for_one() {
+fn distinguishes_two_students_in_every_format() {
     for (text, names) in [
         ("Ann\nHere is my answer: @1\n\nBob\nHere is my answer: @1", ["Ann", "Bob"]),
         ("Ann\n@1\nBob\n@1", ["Ann", "Bob"]),
@@ -60,6 +63,6 @@ fn two_students_are_never_taken_for_one() {
         ("Smith, Ann: @1\nSmith, Bob: @1", ["Smith, Ann", "Smith, Bob"]),
         ("From: Ann <a@example.org>\nLink: @1\nName: Bob\n\nEx. 1: @1", ["Ann", "Bob"]),
     ] {
-        assert_eq!(found(text), names.map(|name| (name.into(), ONE.into())), "{text}");
+        assert_eq!(parse(text), names.map(|name| (name.into(), ONE.into())), "{text}");
     }
 }

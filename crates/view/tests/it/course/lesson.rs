@@ -1,4 +1,4 @@
-//! The lesson, and what its pictures explain.
+//! Tests of the lesson and of what its diagrams show.
 
 use locksim_analysis::Run;
 use locksim_params::{Query, Quiz, QuizSubject};
@@ -11,33 +11,34 @@ use locksim_view::diagram::{
 use crate::support::Analyze as _;
 use crate::support::layout::flaw;
 
-fn words(link: &str, width: f64, form: Layout) -> Vec<String> {
-    let shapes = draw(&Run::of(&run_query(link).resolved), &DrawOptions::new(width, form)).shapes;
+fn labels(query: &str, width: f64, layout: Layout) -> Vec<String> {
+    let shapes =
+        draw(&Run::of(&run_query(query).resolved), &DrawOptions::new(width, layout)).shapes;
     shapes
         .into_iter()
         .filter_map(|it| if let Shape::Text(it) = it { Some(it.content) } else { None })
         .collect()
 }
 
-/// The stops to which the next button leads from one, until the summary.
-fn trail(first: LessonPosition) -> Vec<LessonPosition> {
+/// Returns the steps that the Next button visits from `first` until the summary.
+fn path_from(first: LessonPosition) -> Vec<LessonPosition> {
     std::iter::successors(Some(first), |it| it.next()).collect()
 }
 
 #[test]
-fn the_next_button_and_the_ways_on_reach_each_stop_once_and_the_way_back_undoes_a_step() {
+fn next_visits_each_step_once_and_previous_undoes_it() {
     let starts = [LessonPosition::default()]
         .into_iter()
         .chain(LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS));
-    let trails: Vec<Vec<LessonPosition>> = starts.map(trail).collect();
-    assert_eq!(trails.concat(), LessonPosition::all().collect::<Vec<_>>());
-    for pair in trails.iter().flat_map(|trail| trail.windows(2)) {
+    let paths: Vec<Vec<LessonPosition>> = starts.map(path_from).collect();
+    assert_eq!(paths.concat(), LessonPosition::all().collect::<Vec<_>>());
+    for pair in paths.iter().flat_map(|path| path.windows(2)) {
         assert_eq!(pair[1].previous(), Some(pair[0]));
     }
 }
 
 #[test]
-fn each_stop_has_a_link_of_its_own_in_its_shortest_form() {
+fn each_step_has_unique_canonical_query() {
     for position in LessonPosition::all() {
         let (query, notices) = Query::parse(position.step().query_string);
         assert_eq!((query.print().as_str(), notices), (position.step().query_string, vec![]));
@@ -46,30 +47,30 @@ fn each_stop_has_a_link_of_its_own_in_its_shortest_form() {
 }
 
 #[test]
-fn each_stop_ends_as_its_words_take_for_granted() {
-    let ends = |chapter: &Chapter| {
+fn step_verdicts_match_lesson_text() {
+    let verdicts = |chapter: &Chapter| {
         let titles =
             chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page).verdict.title);
         titles.collect::<Vec<String>>().join(" ").replace('\u{a0}', " ")
     };
-    let wanted = [
-        "B’s data is lost.",
-        "B’s data is safe.",
-        "B never gets the lock. Nothing is lost.",
-        "For A, all went well. B’s data is lost.",
-        "Nothing is lost. B’s data is lost.",
-        "A’s data is lost. A’s and B’s data is safe.",
-        "B’s data is lost. B’s data is safe.",
-        "A’s data is lost. Nothing is lost.",
-        "Nothing is lost. Nothing is lost. A’s data is lost.",
-        "The e-mail is sent twice. Each e-mail arrives once. Each e-mail arrives once.",
-        "A gave up, though it was healthy. A stays the leader. No leader for 13.5 s.",
+    let expected = [
+        "B’s write is lost.",
+        "B’s write is safe.",
+        "Client B never acquires the lock. Nothing is lost.",
+        "To A, everything looks fine. B’s write is lost.",
+        "Nothing is lost. B’s write is lost.",
+        "A’s write is lost. A’s and B’s writes are safe.",
+        "B’s write is lost. B’s write is safe.",
+        "A’s write is lost. Nothing is lost.",
+        "Nothing is lost. Nothing is lost. A’s write is lost.",
+        "The email is sent twice. Each email arrives once. Each email arrives once.",
+        "Client A stepped down while healthy. Client A remains leader. No leader for 13.5 s.",
     ];
-    assert_eq!(CHAPTERS.iter().map(ends).collect::<Vec<String>>(), wanted);
+    assert_eq!(CHAPTERS.iter().map(verdicts).collect::<Vec<String>>(), expected);
 }
 
 #[test]
-fn the_runs_of_a_chapter_have_one_scale_and_no_flaw_on_it() {
+fn chapter_runs_share_axis_without_layout_flaws() {
     for chapter in CHAPTERS {
         let scenes = chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page));
         let scenes: Vec<Scene> = scenes.filter(|it| !it.run.is_client_view).collect();
@@ -78,44 +79,48 @@ fn the_runs_of_a_chapter_have_one_scale_and_no_flaw_on_it() {
                 scenes.iter().map(|it| it.shared_axis(&chapter.runs(), width)).collect();
             for (scene, axis) in scenes.iter().zip(&axes) {
                 assert_eq!(*axis, axes[0], "{}", chapter.id);
-                let shown = SceneOptions { has_handles: true, ..SceneOptions::new(width, axis) };
-                assert_eq!(flaw(&scene.diagram(shown), true), None, "{}, {width} px", chapter.id);
+                let options = SceneOptions { has_handles: true, ..SceneOptions::new(width, axis) };
+                assert_eq!(flaw(&scene.diagram(options), true), None, "{}, {width} px", chapter.id);
             }
         }
     }
 }
 
 #[test]
-fn a_story_plays_from_where_it_differs_from_the_one_before() {
-    let story = |link| Story::new(&run_query(link).analyzed());
-    for (before, link, news) in [
+fn story_starts_at_first_difference_from_previous_story() {
+    let story = |query| Story::new(&run_query(query).analyzed());
+    for (before, query, expected) in [
         ("", "storage=fencing", "token 33"),
-        ("service=redlock", "service=redlock&storage=conditional", "efuse"),
+        ("service=redlock", "service=redlock&storage=conditional", "eject"),
         ("scenario=overrun", "scenario=custom&faults=pause:A:work~4:8&client-a=works", "A reads"),
     ] {
-        let (before, story) = (story(before), story(link));
+        let (before, story) = (story(before), story(query));
         let caption = &story.keyframes[story.first_new_keyframe(&before)].caption;
-        assert!(caption.contains(news), "{link}: {caption}");
+        assert!(caption.contains(expected), "{query}: {caption}");
     }
 }
 
 #[test]
-fn a_picture_shows_the_lease_the_check_and_the_lock_in_every_form() {
-    for (width, form) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone), (480.0, Layout::Sidebar)]
+fn diagram_labels_lease_check_and_lock_in_every_layout() {
+    for (width, layout) in
+        [(1_080.0, Layout::Wide), (358.0, Layout::Phone), (480.0, Layout::Sidebar)]
     {
-        for (link, wanted) in [
+        for (query, expected) in [
             ("pause=1", "lease"),
-            ("scenario=check-pause", "still good"),
+            ("scenario=check-pause", "still valid"),
             ("scenario=overrun", "renewed"),
-            ("scenario=crash", "lease of 5"),
+            ("scenario=crash", "5\u{a0}s lease"),
             ("service=redlock&scenario=clock-jump", "A’s key"),
             ("service=kubernetes&workload=leader&lease=15&pause=30", "both"),
         ] {
-            let words = words(link, width, form);
-            assert!(words.iter().any(|it| it.contains(wanted)), "{link}, {form:?}: {words:?}");
+            let labels = labels(query, width, layout);
+            assert!(
+                labels.iter().any(|it| it.contains(expected)),
+                "{query}, {layout:?}: {labels:?}"
+            );
         }
     }
-    let ticks = words(
+    let ticks = labels(
         "service=redis&workload=cron&scenario=crash&lease=24h&every=10m",
         1_080.0,
         Layout::Wide,
@@ -124,10 +129,11 @@ fn a_picture_shows_the_lease_the_check_and_the_lock_in_every_form() {
 }
 
 #[test]
-fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_checked() {
-    for (width, form) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone), (480.0, Layout::Sidebar)]
+fn diagram_labels_reads_and_shows_tokens_only_when_checked() {
+    for (width, layout) in
+        [(1_080.0, Layout::Wide), (358.0, Layout::Phone), (480.0, Layout::Sidebar)]
     {
-        for (link, wanted, times) in [
+        for (query, expected, times) in [
             ("", "A reads: empty", 1),
             ("", "33", 0),
             ("storage=conditional", "A reads v0", 1),
@@ -136,24 +142,24 @@ fn the_picture_says_what_each_client_read_and_shows_tokens_only_where_they_are_c
             ("storage=fencing&pause=5.2", "B never read", 1),
             ("storage=fencing", "is lost", 0),
             ("service=redlock&scenario=clock-jump", "redis 5", 1),
-            ("service=redlock&scenario=clock-jump", "A c", 2),
+            ("service=redlock&scenario=clock-jump", "A partitioned", 2),
         ] {
-            let words = words(link, width, form);
-            let found = words.iter().filter(|it| it.contains(wanted)).count();
-            assert_eq!(found, times, "{link}, {form:?}: {wanted} in {words:?}");
+            let labels = labels(query, width, layout);
+            let found = labels.iter().filter(|it| it.contains(expected)).count();
+            assert_eq!(found, times, "{query}, {layout:?}: {expected} in {labels:?}");
         }
-        let marked = words("storage=fencing&fence-reads=on&pause=5.2", width, form);
-        assert_eq!(marked.iter().filter(|it| *it == "34").count(), 2, "{form:?}");
+        let fenced = labels("storage=fencing&fence-reads=on&pause=5.2", width, layout);
+        assert_eq!(fenced.iter().filter(|it| *it == "34").count(), 2, "{layout:?}");
     }
 }
 
 #[test]
-fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
+fn read_arrow_starts_at_data_read() {
     for params in sample(any_setups()).take(sweep::input_count(1_000)) {
         let run = Run::of(&params.resolve());
-        // Without latency, reads and writes share an instant.
+        // With zero latency, reads and writes can happen at the same instant, so skip those runs.
         for read in run.reads.iter().filter(|_| !params.latency.is_zero()) {
-            let stored = run.accepted_writes.iter().rfind(|saved| saved.at <= read.served_at);
+            let stored = run.accepted_writes.iter().rfind(|write| write.at <= read.served_at);
             assert_eq!(
                 stored.map(|it| it.authors.clone()).unwrap_or_default(),
                 read.authors,
@@ -165,7 +171,7 @@ fn the_arrow_of_a_read_starts_at_the_data_that_it_found() {
 }
 
 #[test]
-fn the_story_before_a_question_tells_nothing_of_what_is_hidden() {
+fn story_before_quiz_does_not_reveal_hidden_events() {
     for params in sample(any_setups()).take(sweep::input_count(300)) {
         let run = Run::of(&params.resolve());
         let (story, axis) = (Story::new(&run), axis(&[&run], 900.0, Layout::Wide));
@@ -173,8 +179,8 @@ fn the_story_before_a_question_tells_nothing_of_what_is_hidden() {
             let from = Question::new(&run, Quiz { subject, at: None }).puzzle.hidden_from;
             let last =
                 story.playhead_at((story.ms_before_reveal(from, &axis) - 0.01).max(0.0), &axis);
-            let mut told = story.keyframes.iter().filter(|beat| beat.at <= from);
-            let is_known = told.any(|it| {
+            let mut visible = story.keyframes.iter().filter(|keyframe| keyframe.at <= from);
+            let is_known = visible.any(|it| {
                 it.caption == last.caption || it.in_flight_caption.as_ref() == Some(&last.caption)
             });
             assert!(is_known, "{}: {}", query_string(&params), last.caption);

@@ -1,8 +1,8 @@
-//! The lesson and the exercises.
+//! Tests of the lesson and the exercises.
 
+mod client_view;
 mod homework;
 mod lesson;
-mod veil;
 
 use locksim_model::{EventKind, LockEndReason, Outcome};
 use locksim_params::{Query, ResolvedQuery};
@@ -12,10 +12,11 @@ use locksim_view::diagram::{Placement, Scene};
 
 const TEACHING: &str = include_str!("../../../../../docs/teaching.md");
 
-fn grade(link: &str) -> Grade {
-    let (query, notices) = Query::parse(link);
-    assert_eq!(notices, [], "{link}");
-    Grading::new(Exercise::by_number(query.view.exercise).expect("it exists"), &query).finish()
+fn grade(query_string: &str) -> Grade {
+    let (query, notices) = Query::parse(query_string);
+    assert_eq!(notices, [], "{query_string}");
+    Grading::new(Exercise::by_number(query.view.exercise).expect("the exercise exists"), &query)
+        .finish()
 }
 
 fn solutions() -> Vec<&'static str> {
@@ -23,7 +24,7 @@ fn solutions() -> Vec<&'static str> {
 }
 
 #[test]
-fn every_start_keeps_the_rules_and_fails() {
+fn starting_queries_follow_rules_and_are_unsolved() {
     for (number, exercise) in (1..).zip(EXERCISES) {
         assert_ne!(*Query::parse(exercise.start_query).0, Query::default());
         assert_eq!(exercise.rule_violation(Query::parse(exercise.start_query).0.run()), None);
@@ -34,43 +35,47 @@ fn every_start_keeps_the_rules_and_fails() {
 }
 
 #[test]
-fn every_exercise_has_a_published_solution_that_passes_and_a_search_names_its_bounds() {
+fn published_solutions_pass_and_searches_report_bounds() {
     assert_eq!(solutions().len(), EXERCISES.len());
-    for ((number, exercise), link) in (1..).zip(EXERCISES).zip(solutions()) {
-        assert!(link.starts_with(&format!("exercise={number}&")), "{link}");
-        let grade = grade(link);
-        assert!(grade.is_solved, "{link}: {grade:?}");
-        let is_attack = matches!(exercise.goal, Goal::Break(_)) && !link.contains("impossible");
-        assert_eq!(grade.bounds.is_none(), is_attack, "{link}");
+    for ((number, exercise), query_string) in (1..).zip(EXERCISES).zip(solutions()) {
+        assert!(query_string.starts_with(&format!("exercise={number}&")), "{query_string}");
+        let grade = grade(query_string);
+        assert!(grade.is_solved, "{query_string}: {grade:?}");
+        let is_attack =
+            matches!(exercise.goal, Goal::Break(_)) && !query_string.contains("impossible");
+        assert_eq!(grade.bounds.is_none(), is_attack, "{query_string}");
     }
 }
 
 #[test]
-fn a_solution_that_changes_something_locked_fails_and_is_told_what() {
-    for link in solutions() {
+fn changing_locked_key_fails_and_names_key() {
+    for query_string in solutions() {
         for change in ["latency=21", "clients=3", "jitter=1"] {
-            let grade = grade(&format!("{link}&{change}"));
-            assert!(!grade.is_solved && grade.reason.starts_with(change), "{link}: {grade:?}");
+            let grade = grade(&format!("{query_string}&{change}"));
+            assert!(
+                !grade.is_solved && grade.reason.starts_with(change),
+                "{query_string}: {grade:?}"
+            );
         }
     }
-    for (link, rule) in [
+    for (query_string, rule) in [
         ("exercise=5&pause=9", "storage=any: this exercise locks storage at fencing."),
         ("exercise=3&service=redis", "allows only crash, delay"),
         ("exercise=9&scenario=revoke", "allows only"),
-        ("exercise=3&service=redis&scenario=overrun", "locks job"),
+        ("exercise=3&service=redis&scenario=overrun", "locks client-a"),
         ("exercise=1&scenario=custom&faults=pause:A:0.3:8,pause:B:9:1", "allows one."),
         ("exercise=4&scenario=normal&work=40&pause=3", "locks pause at 12"),
         ("exercise=6&storage=fencing&scenario=custom&faults=crash:B:0", "locks faults at none"),
         ("exercise=7&scenario=normal&impossible=on", "locks service at redis"),
     ] {
-        let grade = grade(link);
-        assert!(!grade.is_solved && grade.reason.contains(rule), "{link}: {grade:?}");
+        let grade = grade(query_string);
+        assert!(!grade.is_solved && grade.reason.contains(rule), "{query_string}: {grade:?}");
     }
 }
 
 #[test]
-fn other_valid_solutions_count_however_their_link_is_written() {
-    for link in [
+fn alternative_solutions_pass_with_any_query_spelling() {
+    for query_string in [
         "exercise=1&pause=8",
         "exercise=4&work=40&pause=12&lease=19",
         "exercise=2&scenario=check-pause&check=on&abort=on",
@@ -82,15 +87,15 @@ fn other_valid_solutions_count_however_their_link_is_written() {
         "exercise=7&service=redis&scenario=failover",
         "exercise=8&service=redlock&nodes=3&scenario=clock-jump",
     ] {
-        let grade = grade(link);
-        assert!(grade.is_solved, "{link}: {grade:?}");
+        let grade = grade(query_string);
+        assert!(grade.is_solved, "{query_string}: {grade:?}");
     }
 }
 
 #[test]
-fn a_wrong_claim_that_it_cannot_be_done_fails_without_giving_the_solution_away() {
-    for ((number, exercise), link) in (1..).zip(EXERCISES).zip(solutions()) {
-        if matches!(exercise.goal, Goal::Break(_)) && !link.contains("impossible") {
+fn wrong_impossibility_claim_fails_without_revealing_solution() {
+    for ((number, exercise), query_string) in (1..).zip(EXERCISES).zip(solutions()) {
+        if matches!(exercise.goal, Goal::Break(_)) && !query_string.contains("impossible") {
             let grade = grade(&format!("exercise={number}&impossible=on"));
             assert_eq!(
                 (grade.title.as_str(), grade.counterexample),
@@ -102,7 +107,7 @@ fn a_wrong_claim_that_it_cannot_be_done_fails_without_giving_the_solution_away()
 }
 
 #[test]
-fn a_right_claim_counts_only_with_an_attack_that_would_beat_redis() {
+fn correct_impossibility_claim_requires_attack_that_breaks_redis() {
     for faults in
         ["", "&scenario=custom&faults=pause:A:work:8", "&scenario=custom&faults=failover:service:3"]
     {
@@ -112,7 +117,7 @@ fn a_right_claim_counts_only_with_an_attack_that_would_beat_redis() {
 }
 
 #[test]
-fn another_beginning_alone_does_not_beat_the_check() {
+fn changing_only_pause_start_does_not_beat_lease_check() {
     let start = EXERCISES[1].start_query;
     for anchor in ["acquired", "work", "checked", "write"] {
         assert!(!grade(&format!("exercise=2&{}", start.replace("work~0.25", anchor))).is_solved);
@@ -120,12 +125,13 @@ fn another_beginning_alone_does_not_beat_the_check() {
 }
 
 #[test]
-fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
-    let attack = grade("exercise=6").counterexample.expect("it is beaten");
+fn failed_defense_includes_counterexample() {
+    let attack = grade("exercise=6").counterexample.expect("the defense has a counterexample");
     assert!(Outcome::of(*attack.setup()).lost_updates > 0);
     for lease in 2..=25 {
         let grade = grade(&format!("exercise=4&scenario=normal&work=40&pause=12&lease={lease}"));
-        let trace = SimulatedRun::of(&grade.counterexample.expect("it is attacked"));
+        let trace =
+            SimulatedRun::of(&grade.counterexample.expect("the grade includes the worst-case run"));
         let is_beaten = has_event(&trace, |it| {
             it == EventKind::LockEnded { client: A, reason: LockEndReason::Expired }
         });
@@ -134,18 +140,18 @@ fn a_defence_that_fails_comes_with_the_run_that_beats_it() {
 }
 
 #[test]
-fn an_attack_gets_the_same_grade_from_its_scene_and_none_from_another() {
+fn attack_is_graded_from_its_own_scene_only() {
     let mut attacks = 0;
-    for link in solutions() {
-        let query = Query::parse(link).0;
-        let exercise = Exercise::by_number(query.view.exercise).expect("it exists");
+    for query_string in solutions() {
+        let query = Query::parse(query_string).0;
+        let exercise = Exercise::by_number(query.view.exercise).expect("the exercise exists");
         let Grading::Attacking(attack) = Grading::new(exercise, &query) else { continue };
         let grade_by = |query: &ResolvedQuery| {
             let scene = Scene::of(query, Placement::Page);
             attack.grade_from_run(&scene.run, &scene.verdict)
         };
-        assert_eq!(grade_by(&query), Some(grade(link)), "{link}");
-        assert_eq!(grade_by(&Query::parse(exercise.start_query).0), None, "{link}");
+        assert_eq!(grade_by(&query), Some(grade(query_string)), "{query_string}");
+        assert_eq!(grade_by(&Query::parse(exercise.start_query).0), None, "{query_string}");
         attacks += 1;
     }
     assert_eq!(attacks, 10);

@@ -1,4 +1,4 @@
-//! Files that a run can be saved to, and opening them again.
+//! Exporting a run to a file and importing it again.
 
 use locksim_analysis::Run;
 use locksim_model::{Duration, ServiceKind};
@@ -13,24 +13,24 @@ use serde_json::json;
 
 const REDLOCK: &str = "service=redlock&scenario=clock-jump&clients=5";
 
-fn trace(link: &str) -> Run {
-    Run::of(parse_query(link).run())
+fn simulate(query: &str) -> Run {
+    Run::of(parse_query(query).run())
 }
 
-fn address(query: &Query) -> String {
+fn page_url(query: &Query) -> String {
     export::page_url("https://your.host/locks/?pause=3#reading", query)
 }
 
 #[test]
-fn an_address_leads_to_the_whole_page_and_to_the_moment() {
-    assert_eq!(address(&parse_query("")), "https://your.host/locks/");
+fn page_url_opens_full_page_at_same_time() {
+    assert_eq!(page_url(&parse_query("")), "https://your.host/locks/");
     let shown = parse_query("lease=4&t=1.5&embed=on&theme=dark");
-    assert_eq!(address(&shown), "https://your.host/locks/?lease=4&t=1.5&theme=dark");
+    assert_eq!(page_url(&shown), "https://your.host/locks/?lease=4&t=1.5&theme=dark");
 }
 
 #[test]
-fn a_file_is_called_after_its_run() {
-    let name = |link| file_name(parse_query(link).run(), "svg");
+fn file_name_identifies_run() {
+    let name = |query| file_name(parse_query(query).run(), "svg");
     assert_eq!(name(""), "lock-etcd-pause.svg");
     assert_eq!(name("storage=fencing"), "lock-etcd-pause-fencing.svg");
     assert!(name(REDLOCK).starts_with("lock-redlock-clock-jump-"));
@@ -38,23 +38,23 @@ fn a_file_is_called_after_its_run() {
 }
 
 #[test]
-fn the_log_begins_with_the_run_and_its_result() {
+fn log_starts_with_settings_and_verdict() {
     let query = parse_query("storage=fencing");
-    let log = export::log(&query.resolve(), &address(&query));
+    let log = export::log(&query.resolve(), &page_url(&query));
     let head = "https://your.host/locks/?storage=fencing\n\n\
-                Lock service: etcd\nScenario: A freezes\nThe storage checks: fencing tokens\n\
+                Lock service: etcd\nScenario: A pauses\nStorage check: fencing tokens\n\
                 Lease: 5 s\nPause: 8 s\nClients: 2\n\n\
-                B’s data is safe. ";
+                B’s write is safe. ";
     assert!(log.starts_with(head), "{log}");
-    assert!(log.ends_with(&log_text(&trace("storage=fencing"))), "{log}");
+    assert!(log.ends_with(&log_text(&simulate("storage=fencing"))), "{log}");
 }
 
 #[test]
-fn an_exported_run_is_opened_as_the_query_that_it_was_made_from() {
-    let link = "service=redis&pause=3&t=1.5";
-    assert_eq!(import_json(&export::json(&trace(link), link)), Ok(parse_query(link)));
+fn import_restores_exported_query() {
+    let query = "service=redis&pause=3&t=1.5";
+    assert_eq!(import_json(&export::json(&simulate(query), query)), Ok(parse_query(query)));
     assert_eq!(
-        import_json(&format!("\u{feff}{}\r\n", export::json(&trace(""), ""))),
+        import_json(&format!("\u{feff}{}\r\n", export::json(&simulate(""), ""))),
         Ok(parse_query(""))
     );
 }
@@ -64,43 +64,40 @@ fn exported_with(query: &str) -> String {
 }
 
 #[test]
-fn the_error_says_why_a_text_cannot_be_opened_and_what_is_expected() {
+fn import_error_states_cause_and_expected_format() {
     let long = exported_with(&"a".repeat(MAX_FILE_SIZE));
     let cases = [
-        ("", "There is nothing in this."),
-        (" \n", "There is nothing in this."),
-        ("<svg></svg>", "This is not JSON, or not all of it, from line 1, column 1 on."),
-        (
-            &exported_with("")[..20],
-            "This is not JSON, or not all of it, from line 1, column 20 on.",
-        ),
-        ("[1, 2]", "This is JSON, but no run."),
-        ("\"query\"", "This is JSON, but no run."),
-        (r#"{"query": "", "events": []}"#, "This is JSON, but no run."),
-        (r#"{"query": 3, "outcome": {}, "events": []}"#, "This is JSON, but no run."),
-        (&long, "This has more than 5 MB, which is not read."),
+        ("", "The input is empty."),
+        (" \n", "The input is empty."),
+        ("<svg></svg>", "Invalid or incomplete JSON at line 1, column 1."),
+        (&exported_with("")[..20], "Invalid or incomplete JSON at line 1, column 20."),
+        ("[1, 2]", "The JSON does not contain a run."),
+        ("\"query\"", "The JSON does not contain a run."),
+        (r#"{"query": "", "events": []}"#, "The JSON does not contain a run."),
+        (r#"{"query": 3, "outcome": {}, "events": []}"#, "The JSON does not contain a run."),
+        (&long, "The input exceeds the 5 MB limit."),
     ];
-    for (text, what) in cases {
-        let wanted = format!("{what} A file that was taken along as JSON is expected.");
-        assert_eq!(import_json(text), Err(wanted), "{}", text.get(..50).unwrap_or(text));
+    for (text, message) in cases {
+        let expected = format!("{message} Expected a run exported as JSON.");
+        assert_eq!(import_json(text), Err(expected), "{}", text.get(..50).unwrap_or(text));
     }
-    for (link, what) in [
-        ("colour=red", "There is no key colour."),
+    for (query, message) in [
+        ("color=red", "Unknown key: color."),
         (
             "lease=0",
-            "lease=0 is not possible: it takes none, or 0.5 to 48h, in seconds or with ms, s, m or h.",
+            "Invalid value for lease: 0. Expected none, or 0.5 to 48h (in seconds, or with the unit ms, s, m or h).",
         ),
-        ("seed=1&seed=2", "seed is given more than once."),
-        (&"a".repeat(70_000), "The link is longer than 64 KiB and was not read."),
+        ("seed=1&seed=2", "Duplicate key: seed."),
+        (&"a".repeat(70_000), "The URL exceeds 64 KiB and was ignored."),
     ] {
-        let said = import_json(&exported_with(link)).expect_err(what);
-        let wanted = format!("The query in this file is not in order. {what} A file");
-        assert!(said.starts_with(&wanted), "{said}");
+        let error = import_json(&exported_with(query)).expect_err(message);
+        let expected = format!("The query in this file is invalid. {message} Expected a run");
+        assert!(error.starts_with(&expected), "{error}");
     }
 }
 
 #[test]
-fn json_that_is_nested_too_deeply_is_refused() {
+fn rejects_deeply_nested_json() {
     assert!(import_json(&"[".repeat(100_000)).is_err());
     assert!(import_json(&r#"{"query":"#.repeat(100_000)).is_err());
 }
@@ -109,7 +106,7 @@ proptest! {
     #![proptest_config(ProptestConfig::with_cases(100))]
 
     #[test]
-    fn every_exported_run_is_opened_as_the_same_query(
+    fn every_exported_run_round_trips(
         given in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
         theme in proptest::sample::select(ThemeChoice::ALL),
         time in (0_u64..3_600_000).prop_map(Duration::from_millis),
@@ -117,33 +114,33 @@ proptest! {
         let view = ViewOptions { theme, time, ..Query::default().view };
         let text = Query { params: given, view }.print();
         let exported = export::json(&Run::of(&given.resolve()), &text);
-        // If many clients try again and again, the file can be too long to be opened.
+        // With many clients retrying, the export can exceed the import size limit.
         prop_assume!(exported.len() <= MAX_FILE_SIZE);
-        let opened = import_json(&exported).expect("an exported run");
-        prop_assert_eq!(*opened.run().params(), given);
-        prop_assert_eq!((opened.view, opened.print()), (view, text));
+        let imported = import_json(&exported).expect("an exported run should import");
+        prop_assert_eq!(*imported.run().params(), given);
+        prop_assert_eq!((imported.view, imported.print()), (view, text));
     }
 
     #[test]
-    fn any_text_is_opened_or_refused_in_words(
+    fn arbitrary_input_imports_or_gives_short_error(
         text in prop_oneof![
             ".{0,300}",
             "[\\[\\]{}\":,0-9a-z \\\\]{0,300}",
             "[a-z&=.:,0-9]{0,60}".prop_map(|query| exported_with(&query)),
         ],
     ) {
-        if let Err(said) = import_json(&text) {
-            prop_assert!(said.ends_with("A file that was taken along as JSON is expected."));
-            prop_assert!(said.chars().count() < 600, "{}", said);
+        if let Err(error) = import_json(&text) {
+            prop_assert!(error.ends_with("Expected a run exported as JSON."));
+            prop_assert!(error.chars().count() < 600, "{}", error);
         }
     }
 
     #[test]
-    fn every_run_has_a_poster_and_a_log(
+    fn every_run_has_poster_and_log(
         given in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
     ) {
         let query = Query { params: given, view: Query::default().view };
-        let href = address(&query);
+        let href = page_url(&query);
         let poster = diagram::poster(&diagram::Scene::new(given.resolve()), &href);
         let svg = diagram::svg_file(&poster, diagram::Theme::Light);
         prop_assert!(svg.starts_with("<svg ") && svg.ends_with("</svg>\n"));
@@ -152,13 +149,13 @@ proptest! {
 }
 
 #[test]
-fn a_run_that_was_saved_with_the_map_open_is_still_opened() {
+fn imports_run_with_legacy_map_option() {
     assert_eq!(import_json(&exported_with("pause=3&ask=map")), Ok(parse_query("pause=3")));
 }
 
 #[test]
-fn a_saved_picture_says_what_its_run_is() {
+fn exported_diagram_includes_summary() {
     let scene = Scene::of(&Query::default().resolve(), Placement::Page);
     let svg = diagram::svg_file(&diagram::titled_diagram(&scene, None), Theme::Light);
-    assert!(svg.contains("With etcd, A freezes for 8"));
+    assert!(svg.contains("With etcd, A pauses for 8"));
 }

@@ -1,4 +1,4 @@
-//! Picture and story over random runs.
+//! Diagram layout and story timing over random runs.
 
 use locksim_analysis::{Run, explain};
 use locksim_model::StorageCheckKind;
@@ -13,7 +13,7 @@ use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 use crate::support::layout::flaw;
 
-/// The widths in pixels at which a run is drawn, and the form at each.
+/// The widths at which each run is drawn, in pixels, and the layout for each width.
 const SIZES: [(f64, Layout); 7] = [
     (1_080.0, Layout::Wide),
     (820.0, Layout::Wide),
@@ -24,15 +24,16 @@ const SIZES: [(f64, Layout); 7] = [
     (360.0, Layout::Sidebar),
 ];
 
-fn told_well(run: &Run, story: &Story) -> Result<(), String> {
+fn check_story(run: &Run, story: &Story) -> Result<(), String> {
     if !(7_900.0..=14_100.0).contains(&story.duration_ms) {
         return Err(format!("the story takes {} ms", story.duration_ms));
     }
-    let long = story.keyframes.iter().find(|beat| beat.caption.chars().count() > 100);
-    if let Some(beat) = long {
-        return Err(format!("a long caption: {}", beat.caption));
+    let long = story.keyframes.iter().find(|keyframe| keyframe.caption.chars().count() > 100);
+    if let Some(keyframe) = long {
+        return Err(format!("a long caption: {}", keyframe.caption));
     }
-    // The judge counts lost updates. The picture finds the blocks that break by itself.
+    // The outcome tracker counts lost updates, while the analysis finds the overwritten writes
+    // independently. The two must agree.
     let verdict = verdict(run, &explain(run));
     if (run.trace.outcome.lost_updates > 0) == run.overwritten_clients().is_empty() {
         return Err(format!("{verdict:?}"));
@@ -40,45 +41,48 @@ fn told_well(run: &Run, story: &Story) -> Result<(), String> {
     Ok(())
 }
 
-/// Draws a run at each width, at rest and in the middle of its story.
-fn looks_well(run: &Run, story: &Story) -> Result<(), String> {
-    for (width, form) in SIZES {
-        let still = DrawOptions {
-            has_handles: matches!(form, Layout::Wide | Layout::Phone),
-            ..DrawOptions::new(width, form)
+/// Checks the diagram for layout defects at each width, both at rest and during playback.
+fn check_layout(run: &Run, story: &Story) -> Result<(), String> {
+    for (width, layout) in SIZES {
+        let options = DrawOptions {
+            has_handles: matches!(layout, Layout::Wide | Layout::Phone),
+            ..DrawOptions::new(width, layout)
         };
-        let axis = diagram::axis(&[run], width, form);
-        let moments = [0.35, 0.8].map(|part| story.playhead_at(story.duration_ms * part, &axis));
-        let moments = [None, Some(&moments[0]), Some(&moments[1])];
-        for playhead in moments {
-            let picture = diagram::draw(run, &DrawOptions { playhead, ..still.clone() });
-            if let Some(flaw) = flaw(&picture, playhead.is_none()) {
-                let now = playhead.map(|moment| moment.now);
-                return Err(format!("{form:?}, {width} px, at {now:?}: {flaw}"));
+        let axis = diagram::axis(&[run], width, layout);
+        let playheads = [0.35, 0.8].map(|part| story.playhead_at(story.duration_ms * part, &axis));
+        let playheads = [None, Some(&playheads[0]), Some(&playheads[1])];
+        for playhead in playheads {
+            let diagram = diagram::draw(run, &DrawOptions { playhead, ..options.clone() });
+            if let Some(flaw) = flaw(&diagram, playhead.is_none()) {
+                let now = playhead.map(|it| it.now);
+                return Err(format!("{layout:?}, {width} px, at {now:?}: {flaw}"));
             }
         }
     }
     Ok(())
 }
 
-/// How many random runs are looked at.
+/// The number of random runs to check.
 const RUNS: usize = 10_000;
 
 #[test]
-fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
-    // Each thread has a seed, so their number must not depend on the machine.
+fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
+    // Each thread has its own seed, so the thread count must not depend on the machine.
     let threads = 2;
-    let look = |thread: usize| {
+    let check_runs = |thread: usize| {
         let seed = [thread as u8; 32];
         let random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed);
         let mut runner = TestRunner::new_with_rng(Config::default(), random);
         let strategy = mixed_setups();
         let mut flaws = Vec::new();
         for _ in 0..sweep::input_count(RUNS) / threads {
-            let params = strategy.new_tree(&mut runner).expect("there is a setup").current();
+            let params = strategy
+                .new_tree(&mut runner)
+                .expect("the strategy should generate a setup")
+                .current();
             let run = Run::of(&params.resolve());
             let story = Story::new(&run);
-            if let Err(flaw) = told_well(&run, &story).and_then(|()| looks_well(&run, &story)) {
+            if let Err(flaw) = check_story(&run, &story).and_then(|()| check_layout(&run, &story)) {
                 flaws.push(format!("{flaw}\n  ?{}", query_string(&params)));
             }
         }
@@ -86,26 +90,30 @@ fn every_run_is_told_in_8_to_14_seconds_and_no_word_is_covered_or_cut_off() {
     };
     let flaws: Vec<String> = std::thread::scope(|scope| {
         let threads: Vec<_> =
-            (0..threads).map(|thread| scope.spawn(move || look(thread))).collect();
-        threads.into_iter().flat_map(|thread| thread.join().expect("it ends")).collect()
+            (0..threads).map(|thread| scope.spawn(move || check_runs(thread))).collect();
+        threads
+            .into_iter()
+            .flat_map(|thread| thread.join().expect("the thread should not panic"))
+            .collect()
     });
-    let some = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
-    assert!(flaws.is_empty(), "{} runs:\n{some}", flaws.len());
+    let examples = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
+    assert!(flaws.is_empty(), "{} runs:\n{examples}", flaws.len());
 }
 
-/// How many random pairs of runs are looked at.
+/// The number of random pairs of runs to check.
 const PAIRS: usize = 400;
 
 #[test]
-fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
+fn compared_runs_have_no_layout_defects() {
     let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32]);
     let mut runner = TestRunner::new_with_rng(Config::default(), random);
     let strategy = mixed_setups();
-    let mut any = || strategy.new_tree(&mut runner).expect("there is a setup").current();
+    let mut any =
+        || strategy.new_tree(&mut runner).expect("the strategy should generate a setup").current();
     let mut flaws = Vec::new();
     for pair in 0..sweep::input_count(PAIRS) {
         let upper = any();
-        // In every other pair, only the check differs.
+        // In every other pair, only the storage check differs.
         let params = upper;
         let same = Params { storage: StorageCheckKind::Conditional, ..params }.try_resolve();
         let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any().resolve() };
@@ -121,22 +129,22 @@ fn two_runs_stand_below_each_other_and_no_word_is_covered_or_cut_off() {
             }
         }
     }
-    let some = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
-    assert!(flaws.is_empty(), "{} flaws:\n{some}", flaws.len());
+    let examples = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
+    assert!(flaws.is_empty(), "{} flaws:\n{examples}", flaws.len());
 }
 
 #[test]
-fn a_run_of_hours_has_a_picture_and_a_log_of_a_readable_size() {
+fn long_runs_have_bounded_diagram_and_log() {
     for params in sample(long_setups()).take(sweep::input_count(60)) {
-        let (run, link) = (Run::of(&params.resolve()), query_string(&params));
+        let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         let story = Story::new(&run);
         assert_eq!(
-            told_well(&run, &story).and_then(|()| looks_well(&run, &story)),
+            check_story(&run, &story).and_then(|()| check_layout(&run, &story)),
             Ok(()),
-            "{link}"
+            "{query}"
         );
         let shapes = diagram::draw(&run, &DrawOptions::new(1_080.0, Layout::Wide)).shapes.len();
         let lines = step_log(&run).len();
-        assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {link}");
+        assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {query}");
     }
 }

@@ -1,45 +1,46 @@
-//! However the page comes by a scene, it is the same one.
+//! Every way of building a scene produces the same result.
 
 use locksim_params::Query;
 use locksim_test_support::{any_setups, query_string, sample, sweep};
 use locksim_view::course::LessonPosition;
 use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
 
-const LONG: &str =
+const LONG_QUERY: &str =
     "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
 
-fn assert_same(one: &Scene, other: &Scene, link: &str) {
+fn assert_same(one: &Scene, other: &Scene, input: &str) {
     let traces =
         |it: &Scene| (it.run.trace.clone(), it.compared.as_ref().map(|it| it.trace.clone()));
-    assert!(traces(one) == traces(other), "{link}");
-    assert_eq!(one.verdict, other.verdict, "{link}");
+    assert!(traces(one) == traces(other), "{input}");
+    assert_eq!(one.verdict, other.verdict, "{input}");
 }
 
 #[test]
-fn a_run_in_slices_with_the_verdict_of_a_worker_is_the_run_in_one_go() {
-    let others =
-        [LONG, "compare=service:redis", "scenario=check-pause&client-view=on"].map(String::from);
-    for link in
+fn incremental_scene_with_worker_verdict_matches_direct_scene() {
+    let others = [LONG_QUERY, "compare=service:redis", "scenario=check-pause&client-view=on"]
+        .map(String::from);
+    for input in
         sample(any_setups()).take(sweep::input_count(300)).map(|it| query_string(&it)).chain(others)
     {
-        let query = Query::parse(&link).0;
-        let (runs, whole) = (SceneSpec::of(&query), Scene::of(&query, Placement::Page));
-        let mut draft = PendingScene::new(runs);
-        while draft.advance(7) {}
-        let asked = SceneSpec::of(&Query::parse(&runs.query_string()).0);
-        let sliced =
-            draft.finish(Placement::Page, |_| Some(asked.verdict())).expect("it has a verdict");
-        assert_same(&sliced, &whole, &link);
-        if let Some(quick) = Scene::try_quick(runs, Placement::Page) {
-            assert_same(&quick, &whole, &link);
+        let query = Query::parse(&input).0;
+        let (spec, direct) = (SceneSpec::of(&query), Scene::of(&query, Placement::Page));
+        let mut pending = PendingScene::new(spec);
+        while pending.advance(7) {}
+        let worker_spec = SceneSpec::of(&Query::parse(&spec.query_string()).0);
+        let incremental = pending
+            .finish(Placement::Page, |_| Some(worker_spec.verdict()))
+            .expect("the verdict is available");
+        assert_same(&incremental, &direct, &input);
+        if let Some(quick) = Scene::try_quick(spec, Placement::Page) {
+            assert_same(&quick, &direct, &input);
         }
     }
 }
 
 #[test]
-fn the_runs_of_the_lesson_are_quick_and_one_of_two_days_is_not() {
+fn lesson_runs_are_quick_but_two_day_run_is_not() {
     let is_quick =
         |query: Query| Scene::try_quick(SceneSpec::of(&query.resolve()), Placement::Page).is_some();
     assert!(LessonPosition::all().all(|it| is_quick(*it.step().query())));
-    assert!(!is_quick(*Query::parse(LONG).0));
+    assert!(!is_quick(*Query::parse(LONG_QUERY).0));
 }

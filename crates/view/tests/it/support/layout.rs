@@ -2,43 +2,44 @@
 
 use locksim_view::diagram::{ColorRole, Diagram, Shape, Text};
 
-/// The room that the letters of a text take up. The table of widths is a little generous.
+/// Returns the bounding box of a label's glyphs, narrowed because the character width table
+/// overestimates slightly.
 fn room(text: &Text) -> (f64, f64, f64, f64) {
     let (left, top, right, bottom) = text.bounds();
-    let spare = (right - left) * 0.035;
-    (left + spare, top, right - spare, bottom)
+    let inset = (right - left) * 0.035;
+    (left + inset, top, right - inset, bottom)
 }
 
 fn overlaps(one: (f64, f64, f64, f64), other: (f64, f64, f64, f64)) -> bool {
     one.0 < other.2 - 1.0 && one.2 > other.0 + 1.0 && one.1 < other.3 - 1.0 && one.3 > other.1 + 1.0
 }
 
-/// Whether a line is the shaft of an arrow, or an edge of a tear.
-fn is_arrow_or_tear(shapes: &[Shape], place: usize) -> bool {
-    let Shape::Line { points, stroke } = &shapes[place] else { return false };
-    let has_head = matches!(shapes.get(place + 1),
+/// Returns whether the shape at `index` is an arrow shaft or an edge of an axis break.
+fn is_arrow_or_tear(shapes: &[Shape], index: usize) -> bool {
+    let Shape::Line { points, stroke } = &shapes[index] else { return false };
+    let has_head = matches!(shapes.get(index + 1),
         Some(Shape::Polygon { corners, style }) if corners.len() == 3 && style.fill == Some(stroke.color));
     has_head && matches!(stroke.color, ColorRole::Client(..))
         || points.len() > 2 && stroke.color == ColorRole::Muted
 }
 
-/// Whether a line passes through an area.
+/// Returns whether a polyline passes through `area`.
 fn crosses(points: &[(f64, f64)], area: (f64, f64, f64, f64)) -> bool {
     points.windows(2).any(|ends| {
-        let ((x, y), (across, down)) = (ends[0], (ends[1].0 - ends[0].0, ends[1].1 - ends[0].1));
-        let steps = (across.hypot(down) / 3.0).ceil().max(1.0);
-        let mut parts = (0..=steps as u32).map(|step| f64::from(step) / steps);
-        parts.any(|part| {
-            let (x, y) = (x + across * part, y + down * part);
+        let ((x, y), (dx, dy)) = (ends[0], (ends[1].0 - ends[0].0, ends[1].1 - ends[0].1));
+        let steps = (dx.hypot(dy) / 3.0).ceil().max(1.0);
+        let mut fractions = (0..=steps as u32).map(|step| f64::from(step) / steps);
+        fractions.any(|fraction| {
+            let (x, y) = (x + dx * fraction, y + dy * fraction);
             overlaps((x, y, x, y), area)
         })
     })
 }
 
-/// What is wrong with a picture: words over words, a disc, an arrow or a tear, or cut off. Or the
-/// name of a lane that reaches into the lane.
-pub fn flaw(picture: &Diagram, is_at_rest: bool) -> Option<String> {
-    let texts: Vec<&Text> = picture
+/// Describes the first layout defect in a diagram: a label that is clipped, overlaps another label,
+/// or is covered by a circle, an arrow or an axis break, or a lane name that extends into its lane.
+pub fn flaw(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
+    let texts: Vec<&Text> = diagram
         .shapes
         .iter()
         .filter_map(|shape| match shape {
@@ -46,30 +47,30 @@ pub fn flaw(picture: &Diagram, is_at_rest: bool) -> Option<String> {
             _ => None,
         })
         .collect();
-    for (place, text) in texts.iter().enumerate() {
+    for (index, text) in texts.iter().enumerate() {
         let area = room(text);
         if !(area.0.is_finite() && area.1.is_finite()) {
-            return Some(format!("“{}” is nowhere", text.content));
+            return Some(format!("“{}” has no finite position", text.content));
         }
         if area.0 < -1.0
-            || area.2 > picture.width + 1.0
+            || area.2 > diagram.width + 1.0
             || area.1 < -1.0
-            || area.3 > picture.height + 1.0
+            || area.3 > diagram.height + 1.0
         {
-            return Some(format!("“{}” is cut off", text.content));
+            return Some(format!("“{}” is clipped", text.content));
         }
-        if area.0 < picture.axis_left / 2.0 && area.2 > picture.axis_left + 1.0 {
-            return Some(format!("“{}” reaches into its lane", text.content));
+        if area.0 < diagram.axis_left / 2.0 && area.2 > diagram.axis_left + 1.0 {
+            return Some(format!("“{}” extends into its lane", text.content));
         }
-        if let Some(other) = texts[..place].iter().find(|other| overlaps(area, room(other))) {
-            return Some(format!("“{}” is over “{}”", text.content, other.content));
+        if let Some(other) = texts[..index].iter().find(|other| overlaps(area, room(other))) {
+            return Some(format!("“{}” overlaps “{}”", text.content, other.content));
         }
     }
-    // A message in the air may pass over words.
+    // During playback, an in-flight message may pass over labels.
     if !is_at_rest {
         return None;
     }
-    for (place, shape) in picture.shapes.iter().enumerate() {
+    for (index, shape) in diagram.shapes.iter().enumerate() {
         let Shape::Text(text) = shape else {
             continue;
         };
@@ -79,18 +80,19 @@ pub fn flaw(picture: &Diagram, is_at_rest: bool) -> Option<String> {
             }
             _ => false,
         };
-        if picture.shapes[place..].iter().any(covers) {
-            return Some(format!("a disc covers “{}”", text.content));
+        if diagram.shapes[index..].iter().any(covers) {
+            return Some(format!("a circle covers “{}”", text.content));
         }
     }
-    // A token stands on its arrow, in a disc, and the number of an invoice on its mark.
-    let is_on_mark = |text: &&&Text| text.is_centered && text.content.chars().count() <= 5;
-    for (place, shape) in picture.shapes.iter().enumerate() {
+    // Tokens and invoice numbers are deliberately drawn on top of their arrow or marker.
+    let is_on_marker = |text: &&&Text| text.is_centered && text.content.chars().count() <= 5;
+    for (index, shape) in diagram.shapes.iter().enumerate() {
         if let Shape::Line { points, .. } = shape
-            && is_arrow_or_tear(&picture.shapes, place)
-            && let Some(text) = texts.iter().find(|it| !is_on_mark(it) && crosses(points, room(it)))
+            && is_arrow_or_tear(&diagram.shapes, index)
+            && let Some(text) =
+                texts.iter().find(|it| !is_on_marker(it) && crosses(points, room(it)))
         {
-            return Some(format!("an arrow or a tear crosses “{}”", text.content));
+            return Some(format!("an arrow or an axis break crosses “{}”", text.content));
         }
     }
     None

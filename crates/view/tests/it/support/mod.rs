@@ -1,4 +1,4 @@
-//! Helpers for the tests of the view.
+//! Shared helpers for the view tests.
 
 pub mod layout;
 
@@ -18,13 +18,13 @@ impl Analyze for SimulatedRun {
     }
 }
 
-/// The page's verdict on a run, with plain spaces.
+/// Returns a run's verdict title and reason, with non-breaking spaces replaced by regular spaces.
 pub fn said(trace: &SimulatedRun) -> String {
     let verdict = verdict_of(&trace.analyzed());
     format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
 }
 
-/// The verdict of a run.
+/// Explains a run and returns its verdict.
 pub fn verdict_of(run: &Run) -> Verdict {
     verdict(run, &explain(run))
 }

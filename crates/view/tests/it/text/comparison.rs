@@ -14,11 +14,11 @@ fn any_setup() -> impl Strategy<Value = Params> {
 }
 
 proptest! {
-    // Some runs are long, so there are fewer cases.
+    // Some runs are long, so this uses fewer cases than the default.
     #![proptest_config(ProptestConfig::with_cases(48))]
 
     #[test]
-    fn a_run_differs_from_itself_in_nothing(run in any_setup()) {
+    fn run_does_not_differ_from_itself(run in any_setup()) {
         let mut query = Query { params: run, ..Query::default() };
         query.set_comparison(run);
         prop_assert_eq!(query.view.compare, None);
@@ -26,14 +26,14 @@ proptest! {
     }
 
     #[test]
-    fn the_first_difference_is_the_same_in_either_order_of_the_runs(
+    fn first_difference_is_symmetric(
         run in any_setup(),
         other in any_setup(),
     ) {
         let [this, that] = [run, other].map(|params| Run::of(&params.resolve()));
         let found = first_difference(&this, &that);
-        let turned = first_difference(&that, &this);
-        prop_assert_eq!(found.map(|found| found.at), turned.map(|found| found.at));
+        let reversed = first_difference(&that, &this);
+        prop_assert_eq!(found.map(|found| found.at), reversed.map(|found| found.at));
         let Some(Difference { at, steps }) = found else {
             return Ok(());
         };
@@ -46,67 +46,82 @@ proptest! {
     }
 }
 
-/// A step of the log.
+/// The number and text of a step in the log.
 type Step = Option<(u32, String)>;
 
-/// The first difference between the run of a link and the one beside it: its time in seconds, and
-/// the step of each run.
-fn difference(link: &str) -> Option<(String, [Step; 2])> {
-    let (query, notices) = Query::parse(link);
-    assert_eq!(notices, [], "{link}");
+/// Returns the first difference between a query's run and its comparison run: the time in seconds,
+/// and the step in each run.
+fn difference(input: &str) -> Option<(String, [Step; 2])> {
+    let (query, notices) = Query::parse(input);
+    assert_eq!(notices, [], "{input}");
     let traces = [query.run(), query.compared().unwrap_or(query.run())].map(Run::of);
     let found = first_difference(&traces[0], &traces[1])?;
-    let step = |place: usize| {
-        let lines = step_log(&traces[place]);
-        let line = lines.into_iter().find(|line| Some(line.number) == found.steps[place])?;
+    let step = |index: usize| {
+        let lines = step_log(&traces[index]);
+        let line = lines.into_iter().find(|line| Some(line.number) == found.steps[index])?;
         Some((line.number, line.text))
     };
     Some((elapsed_rounded(found.at).to_string(), [step(0), step(1)]))
 }
 
 #[test]
-fn runs_differ_first_where_their_stories_part() {
-    for (link, at, this, that) in [
+fn finds_time_and_steps_of_first_difference() {
+    for (query, at, this, that) in [
         (
             "compare=storage:fencing",
             "8.6",
-            (21, "The storage saves A’s data"),
-            (21, "The storage refuses A’s write"),
+            (21, "Storage accepts A’s write"),
+            (21, "Storage rejects A’s write"),
         ),
-        ("compare=lease:6", "5", (8, "A’s lease is over"), (8, "A’s lease is over")),
-        ("compare=pause:3", "3.33", (8, "A’s lease is over"), (8, "A wakes up")),
-        ("compare=service:redis", "0.27", (6, "B has to wait"), (6, "B does not get the lock")),
-        ("compare=service:redlock", "0.27", (6, "B has to wait"), (7, "B gets 0 of 5 servers")),
+        ("compare=lease:6", "5", (8, "A’s lease expires"), (8, "A’s lease expires")),
+        ("compare=pause:3", "3.33", (8, "A’s lease expires"), (8, "Client A resumes")),
+        (
+            "compare=service:redis",
+            "0.27",
+            (6, "Client B joins the queue"),
+            (6, "B’s request is denied"),
+        ),
+        (
+            "compare=service:redlock",
+            "0.27",
+            (6, "Client B joins the queue"),
+            (7, "Client B locks 0 of 5 servers"),
+        ),
         (
             "compare=service:zookeeper",
             "5.5",
-            (9, "etcd looks every half second"),
-            (9, "ZooKeeper ends sessions at its ticks only"),
+            (9, "etcd, which checks for expired leases"),
+            (9, "ZooKeeper only expires sessions on a tick"),
         ),
         (
             "compare=service:chubby",
             "5.02",
-            (9, "etcd looks every half second"),
-            (9, "A’s lease is over, and Chubby"),
+            (9, "etcd, which checks for expired leases"),
+            (9, "Client A’s lease expires, so Chubby"),
         ),
         (
             "service=redis&compare=service:redlock",
             "4.948",
-            (8, "A’s lease is over"),
-            (9, "A’s lease is over"),
+            (8, "A’s lease expires"),
+            (9, "A’s lease expires"),
         ),
-        ("compare=scenario:normal", "0.33", (7, "A freezes for 8 s"), (7, "A sends its write")),
+        (
+            "compare=scenario:normal",
+            "0.33",
+            (7, "Client A pauses for 8 s"),
+            (7, "Client A sends its write"),
+        ),
         (
             "compare=latency:30",
             "0.02",
-            (2, "etcd gives the lock to A"),
-            (2, "etcd gives the lock to A"),
+            (2, "etcd grants the lock to A"),
+            (2, "etcd grants the lock to A"),
         ),
         (
             "service=redlock&scenario=clock-jump&compare=clock:slew",
             "0.05",
-            (6, "The clock of redis 3 jumps"),
-            (6, "The clock of redis 3 is set ahead"),
+            (6, "The clock on redis 3 jumps"),
+            (6, "The clock on redis 3 gradually gains"),
         ),
         (
             "scenario=failover&compare=service:redis",
@@ -115,51 +130,59 @@ fn runs_differ_first_where_their_stories_part() {
             (4, "The Redis server fails"),
         ),
     ] {
-        let (when, steps) = difference(link).unwrap_or_else(|| panic!("{link}"));
-        assert_eq!(when, at, "{link} {steps:?}");
+        let (when, steps) = difference(query).unwrap_or_else(|| panic!("{query}"));
+        assert_eq!(when, at, "{query} {steps:?}");
         for (step, (number, text)) in steps.into_iter().zip([this, that]) {
-            let (found, said) = step.unwrap_or_else(|| panic!("{link}"));
-            assert_eq!(found, number, "{link}: {said}");
-            assert!(said.starts_with(text), "{link}: {said}");
+            let (found, actual) = step.unwrap_or_else(|| panic!("{query}"));
+            assert_eq!(found, number, "{query}: {actual}");
+            assert!(actual.starts_with(text), "{query}: {actual}");
         }
     }
 }
 
 #[test]
-fn runs_that_only_differ_in_words_take_the_same_course() {
-    for link in [
+fn wording_differences_are_not_divergence() {
+    for query in [
         "",
-        // No write is late, so nothing is refused.
+        // No write is late, so none is rejected.
         "pause=3&compare=storage:fencing",
-        // Only the names of the services are not the same.
+        // Only the service names differ.
         "scenario=normal&compare=service:zookeeper",
         "service=redis&compare=token:incr",
         "scenario=normal&compare=lease:60",
     ] {
-        assert_eq!(difference(link), None, "{link}");
+        assert_eq!(difference(query), None, "{query}");
     }
 }
 
 #[test]
-fn a_crash_and_one_more_client_are_differences() {
-    let (at, [this, that]) = difference("scenario=crash&compare=scenario:pause").expect("A stops");
+fn crash_and_extra_client_are_differences() {
+    let (at, [this, that]) =
+        difference("scenario=crash&compare=scenario:pause").expect("the runs should differ");
     assert_eq!(at, "0.33");
     assert!(this.is_some() && that.is_some());
-    let (_, steps) = difference("scenario=normal&compare=clients:3").expect("C asks as well");
-    assert!(steps[1].as_ref().is_some_and(|(_, text)| text.starts_with("C asks")), "{steps:?}");
+    let (_, steps) =
+        difference("scenario=normal&compare=clients:3").expect("the runs should differ");
+    assert!(
+        steps[1].as_ref().is_some_and(|(_, text)| text.starts_with("Client C requests")),
+        "{steps:?}"
+    );
 }
 
 #[test]
-fn the_first_difference_is_told_with_both_steps() {
-    let tell = |link: &str| {
-        let (query, _) = Query::parse(link);
+fn divergence_description_includes_both_steps() {
+    let describe = |input: &str| {
+        let (query, _) = Query::parse(input);
         let traces = [query.run(), query.compared().unwrap_or(query.run())].map(Run::of);
-        let told = traces.each_ref();
-        let difference = first_difference(told[0], told[1])?;
-        Some(describe_divergence(difference, told).replace('\u{a0}', " "))
+        let runs = traces.each_ref();
+        let difference = first_difference(runs[0], runs[1])?;
+        Some(describe_divergence(difference, runs).replace('\u{a0}', " "))
     };
-    assert_eq!(tell(""), None);
-    let told = tell("compare=storage:fencing").expect("they differ");
-    assert!(told.starts_with("They part at 8.6 s. Above: The storage saves A’s data"), "{told}");
-    assert!(told.contains(" Below: The storage refuses A’s write"), "{told}");
+    assert_eq!(describe(""), None);
+    let description = describe("compare=storage:fencing").expect("the runs should differ");
+    assert!(
+        description.starts_with("The runs diverge at 8.6 s. Above: Storage accepts A’s write"),
+        "{description}"
+    );
+    assert!(description.contains(" Below: Storage rejects A’s write"), "{description}");
 }

@@ -1,4 +1,5 @@
-//! The verdict on each failure mode. The tests of `locksim-model` check the outcomes of the same runs.
+//! The verdict for each failure mode. The `locksim-model` tests check the outcomes of the same
+//! runs.
 
 use locksim_analysis::Run;
 use locksim_model::{OutcomeClass, ServiceKind, SpanKind};
@@ -13,231 +14,248 @@ use locksim_view::text::log_text;
 use crate::support::{Analyze as _, said, verdict_of};
 
 #[test]
-fn the_verdict_says_whether_a_client_began_again_or_still_has_to() {
+fn verdict_reports_retry_outcome() {
     let run = Run::of(&run_query("storage=fencing&retry-work=on").resolved);
-    assert!(verdict_of(&run).reason.ends_with("so A began again."), "{:?}", verdict_of(&run));
+    assert!(verdict_of(&run).reason.ends_with("so A retried."), "{:?}", verdict_of(&run));
     let story = Story::new(&run);
-    assert!(story.keyframes.iter().any(|beat| beat.caption == "A begins again."));
-    let vain =
+    assert!(story.keyframes.iter().any(|keyframe| keyframe.caption == "Client A retries."));
+    let exhausted =
         Run::of(&run_query("service=redis&scenario=overrun&abort=on&retry-work=on").resolved);
     assert!(
-        verdict_of(&vain).reason.contains("saved nothing in three attempts"),
+        verdict_of(&exhausted).reason.contains("failed to write in three attempts"),
         "{:?}",
-        verdict_of(&vain)
+        verdict_of(&exhausted)
     );
 }
 
 #[test]
-fn a_fault_is_blamed_only_for_the_part_of_it_that_did_the_harm() {
-    let gone_in_time =
+fn verdict_blames_only_relevant_part_of_split_brain() {
+    let brief_split =
         said(&run_query("service=redis&work=3&lag=1000&scenario=custom&faults=split:B:0.1:0.1"));
-    assert!(gone_in_time.contains("Redis failed over and forgot A’s lock."), "{gone_in_time}");
-    assert!(!gone_in_time.contains("old server"), "{gone_in_time}");
-    let stays = said(&run_query("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
-    assert!(stays.contains("A stayed with the old server"), "{stays}");
+    assert!(brief_split.contains("Redis failed over and lost A’s lock."), "{brief_split}");
+    assert!(!brief_split.contains("old primary"), "{brief_split}");
+    let permanent_split =
+        said(&run_query("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
+    assert!(permanent_split.contains("A stayed on the old primary"), "{permanent_split}");
 }
 
-/// Asserts that the verdict on the run of `link` contains `text`.
+/// Asserts that the verdict for `query` contains `text`.
 #[track_caller]
-fn assert_contains(link: &str, text: &str) {
-    let said = said(&run_query(link));
-    assert!(said.contains(text), "{link}: {said}");
+fn assert_contains(query: &str, text: &str) {
+    let verdict = said(&run_query(query));
+    assert!(verdict.contains(text), "{query}: {verdict}");
 }
 
-/// Asserts that the verdict on the run of `link` starts with `text`.
+/// Asserts that the verdict for `query` starts with `text`.
 #[track_caller]
-fn assert_starts_with(link: &str, text: &str) {
-    let said = said(&run_query(link));
-    assert!(said.starts_with(text), "{link}: {said}");
+fn assert_starts_with(query: &str, text: &str) {
+    let verdict = said(&run_query(query));
+    assert!(verdict.starts_with(text), "{query}: {verdict}");
 }
 
 #[test]
-fn the_verdict_reports_overlapping_jobs_and_split_brain() {
+fn verdict_reports_overlapping_jobs_and_split_brain() {
     assert_starts_with(
         OVERRUN_QUERY,
-        "A and B ran the job at once for 5 min. The work took 10 min",
+        "A’s and B’s jobs overlapped for 5 min. The work took 10 min",
     );
-    assert!(log_text(&run_query(OVERRUN_QUERY).analyzed()).contains("A and B both run the job"));
-    assert_starts_with(SPLIT_BRAIN_QUERY, "A and B led at once for ");
+    assert!(
+        log_text(&run_query(OVERRUN_QUERY).analyzed())
+            .contains("Clients A and B now both run the job")
+    );
+    assert_starts_with(SPLIT_BRAIN_QUERY, "Leaders A and B overlapped for ");
     assert_contains(
         &format!("{SPLIT_BRAIN_QUERY}&storage=conditional"),
-        "A and B led at once for ",
+        "Leaders A and B overlapped for ",
     );
 }
 
 #[test]
-fn every_verdict_on_concurrent_work_mentions_it() {
+fn verdict_always_mentions_concurrent_work() {
     for trace in runs_with_concurrent_work() {
-        let said = said(&trace);
-        assert!(said.contains(" at once for "), "{}: {said}", query_string(trace.params()));
+        let verdict = said(&trace);
+        assert!(
+            verdict.contains(" overlapped for "),
+            "{}: {verdict}",
+            query_string(trace.params())
+        );
     }
 }
 
 #[test]
-fn the_verdict_says_how_long_a_resumed_leader_kept_leading() {
+fn verdict_reports_how_long_resumed_leader_kept_leading() {
     assert_contains(
         "service=kubernetes&workload=leader&lease=15&pause=30",
-        "A led for 10 s more after it woke",
+        "Client A acted as leader for another 10 s after resuming",
     );
 }
 
 #[test]
-fn the_verdict_attributes_the_wait_for_a_dead_host_to_tcp_keepalive() {
+fn verdict_attributes_dead_host_wait_to_tcp_keepalive() {
     assert_contains(
         "service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3",
-        "2 h 11 min. A was cut off from PostgreSQL. Only TCP keepalive",
+        "2 h 11 min. Client A was partitioned from PostgreSQL. TCP keepalive",
     );
 }
 
 #[test]
-fn the_verdict_names_the_connection_pool() {
+fn verdict_names_connection_pool() {
     for class in [OutcomeClass::Corrupted, OutcomeClass::Stuck] {
         assert!(said(&pooled_run(class)).contains("pooled connection"), "{class:?}");
     }
 }
 
 #[test]
-fn the_verdict_says_whether_the_lock_survived_a_failover() {
+fn verdict_reports_whether_lock_survived_failover() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
-        let said =
+        let verdict =
             said(&run(Params { service, scenario: Scenario::Failover, ..Params::default() }));
-        assert!(said.contains("kept the lock through it"), "{said}");
+        assert!(verdict.contains("preserved the lock despite the fault"), "{verdict}");
     }
-    assert_contains("service=redis&scenario=failover", "failed over and forgot A’s lock");
-    for mark in ["", "&fence-reads=on"] {
+    assert_contains("service=redis&scenario=failover", "failed over and lost A’s lock");
+    for fence_reads in ["", "&fence-reads=on"] {
         assert_contains(
-            &format!("service=redis&scenario=failover&token=incr&storage=fencing{mark}"),
-            "A and B got the same token, 33",
+            &format!("service=redis&scenario=failover&token=incr&storage=fencing{fence_reads}"),
+            "Clients A and B received the same token (33)",
         );
     }
 }
 
 #[test]
-fn the_verdict_names_the_client_whose_key_was_deleted() {
+fn verdict_names_owner_of_deleted_key() {
     let trace =
         run_query("service=redis&scenario=pause&clients=3&work=4&pause=3&renew=off&release=naive");
-    let (second, said) = (spans_of(&trace, SpanKind::Ownership)[1].client, said(&trace));
-    assert!(said.contains(&format!("A deleted {second}’s key")), "{said:?}");
+    let (second, verdict) = (spans_of(&trace, SpanKind::Ownership)[1].client, said(&trace));
+    assert!(verdict.contains(&format!("A deleted {second}’s key")), "{verdict:?}");
 }
 
 #[test]
-fn the_verdict_distinguishes_two_holders_from_an_expired_lease() {
-    for link in [
+fn verdict_distinguishes_two_holders_from_expired_lease() {
+    for query in [
         "service=redis&scenario=clock-jump",
         "service=redlock&scenario=clock-jump",
         "service=redis&scenario=failover",
         "service=redlock&scenario=failover",
     ] {
-        let trace = run_query(link);
-        let said = said(&trace);
-        assert!(said.contains("A and B had the lock at once"), "{link}: {said}");
+        let trace = run_query(query);
+        let verdict = said(&trace);
+        assert!(
+            verdict.contains("Clients A and B held the lock at the same time"),
+            "{query}: {verdict}"
+        );
     }
     for &service in FAST_EXPIRY_SERVICES {
         for scenario in ["pause", "check-pause", "overrun&renew=off", "partition"] {
             let trace = run_query(&format!("service={}&scenario={scenario}", service.keyword()));
-            let said = said(&trace);
+            let verdict = said(&trace);
             assert!(
-                said.contains("on a lease of 5 s") && !said.contains("at once"),
-                "{service:?} {scenario}: {said}"
+                verdict.contains("so the 5 s lease expired")
+                    && !verdict.contains("at the same time")
+                    && !verdict.contains("overlapped"),
+                "{service:?} {scenario}: {verdict}"
             );
         }
     }
 }
 
 #[test]
-fn the_verdict_explains_a_failed_release() {
+fn verdict_explains_failed_release() {
     for service in ServiceKind::KEYWORDS {
         for workload in ["update", "cron"] {
-            let link = format!(
+            let query = format!(
                 "service={service}&workload={workload}&renew=on&scenario=custom&faults=leak:A:0"
             );
-            assert_contains(&link, "A’s release failed. A’s library keeps the lock");
+            assert_contains(&query, "A’s release failed. A’s library holds the lock");
         }
     }
 }
 
 #[test]
-fn the_verdict_names_a_delayed_read() {
+fn verdict_names_delayed_read() {
     assert_contains(
         "service=redis&scenario=custom&faults=delay:storage-A:0:8",
-        "The answer to A’s read was 8 s late",
+        "The reply to A’s read was delayed by 8 s",
     );
 }
 
 #[test]
-fn the_verdict_names_a_restart_that_lost_the_lock() {
+fn verdict_reports_lock_lost_in_restart() {
     assert_contains(
         "library=redis-py&work=7&scenario=outage&outage-mode=forget&pause=1",
-        "Redis restarted and forgot A’s lock.",
+        "Redis restarted and lost A’s lock.",
     );
 }
 
 #[test]
-fn the_verdict_reports_a_duplicated_job() {
+fn verdict_reports_duplicate_job() {
     assert_starts_with(
         "service=redis&workload=cron&scenario=normal&starts=0,2&lease=30",
-        "The e-mail is sent twice. The timers were 2 s apart.",
+        "The email is sent twice. The scheduler skew was 2 s.",
     );
 }
 
 #[test]
-fn the_verdict_and_the_log_summarize_a_day_of_missed_jobs() {
-    let link = "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2";
-    assert_starts_with(link, "The job did not run for 24 h. A crashed.");
-    let log = log_text(&run_query(link).analyzed());
-    assert!(log.contains("Jobs 3 to 144 go like job 2.") && log.lines().count() < 40, "{log}");
+fn verdict_and_log_summarize_day_of_missed_jobs() {
+    let query =
+        "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2";
+    assert_starts_with(query, "The job did not run for 24 h. Client A crashed.");
+    let log = log_text(&run_query(query).analyzed());
+    assert!(
+        log.contains("Jobs 3 to 144 run the same way as job 2.") && log.lines().count() < 40,
+        "{log}"
+    );
 }
 
 #[test]
-fn the_verdict_reports_a_healthy_leader_that_stepped_down() {
+fn verdict_reports_healthy_leader_stepping_down() {
     assert_starts_with(
         "workload=leader&lease=30&interval=10&deadline=2&scenario=custom&faults=outage:service:8:7",
-        "A gave up, though it was healthy.",
+        "Client A stepped down while healthy.",
     );
 }
 
 #[test]
-fn the_verdict_on_a_leader_change_starts_with_the_downtime() {
+fn leader_change_verdict_starts_with_downtime() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         for rest in ["crash", "stop", "stop&shutdown=keep"] {
-            let link = format!("service={service}&workload=leader&scenario={rest}");
-            assert_starts_with(&link, "No leader for ");
+            let query = format!("service={service}&workload=leader&scenario={rest}");
+            assert_starts_with(&query, "No leader for ");
         }
     }
 }
 
 #[test]
-fn the_verdict_and_the_log_say_that_a_run_was_truncated() {
-    for link in [
+fn verdict_and_log_report_truncation() {
+    for query in [
         "service=redis&renew=on&work=48h&scenario=normal",
         "workload=cron&every=1&scenario=custom&faults=crash:B:48h",
     ] {
-        assert_contains(link, "cut short");
-        assert!(log_text(&run_query(link).analyzed()).contains("cut short"), "{link}");
+        assert_contains(query, "was truncated");
+        assert!(log_text(&run_query(query).analyzed()).contains("is truncated"), "{query}");
     }
 }
 
 #[test]
-fn the_verdict_explains_lost_keys_and_a_missing_quorum_in_redlock() {
-    assert_contains("service=redlock&scenario=failover", "Redis 3 forgot its keys");
+fn verdict_explains_redlock_key_loss_and_missing_quorum() {
+    assert_contains("service=redlock&scenario=failover", "Redis 3 lost its keys");
     assert_contains(
         "service=redlock&scenario=custom&faults=partition:A-redis3:0,partition:A-redis4:0,partition:A-redis5:0",
-        "A never gets the lock",
+        "Client A never acquires the lock",
     );
 }
 
 #[test]
-fn the_verdict_distinguishes_a_conflict_from_a_rejected_late_write() {
+fn verdict_distinguishes_conflict_from_rejected_late_write() {
     assert_contains(
         "service=redis&scenario=clock-jump&storage=conditional",
-        "The storage refused B’s write",
+        "Storage rejected B’s write",
     );
-    assert_contains("storage=conditional", "The storage refused A’s late write");
+    assert_contains("storage=conditional", "Storage rejected A’s late write");
 }
 
 #[test]
-fn the_verdict_reports_a_waiter_that_ran_out_of_attempts() {
-    for link in ["library=node-redlock&work=3", "library=redsync&work=7"] {
-        assert_contains(&format!("{link}&scenario=normal"), "B stopped waiting after");
+fn verdict_reports_exhausted_attempts() {
+    for query in ["library=node-redlock&work=3", "library=redsync&work=7"] {
+        assert_contains(&format!("{query}&scenario=normal"), "B stopped waiting after");
     }
 }

@@ -1,5 +1,5 @@
-//! Snapshots of whole runs, which somebody has read and found to be true. After a change, accept
-//! the new ones with `cargo insta review` or `INSTA_UPDATE=always cargo test goldens`.
+//! Snapshots of whole runs, each reviewed by hand. After a change, accept the new snapshots with
+//! `cargo insta review` or `INSTA_UPDATE=always cargo test goldens`.
 
 use std::fmt::Write as _;
 
@@ -14,7 +14,7 @@ use serde_json::{Value, json};
 
 use crate::support::Analyze as _;
 
-/// A run as a person can read it: the verdict, the log, and every event with its details.
+/// Formats a run for review: the verdict, the alt text, the log, and every event with its details.
 fn as_text(trace: &SimulatedRun) -> String {
     let mut text =
         format!("{}: {}\n", trace.outcome.class().keyword(), crate::support::said(trace));
@@ -31,7 +31,7 @@ fn as_text(trace: &SimulatedRun) -> String {
         }
         .unwrap_or_default();
         let line = format!("{:>9} µs  {actor:<9}  {name} {details}", event.at.as_micros());
-        writeln!(text, "{}", line.trim_end()).expect("a string takes everything");
+        writeln!(text, "{}", line.trim_end()).expect("writing to a String cannot fail");
     }
     text
 }
@@ -50,21 +50,21 @@ fn assert_golden_named(name: &str, params: Params) {
 }
 
 #[test]
-fn a_pause_in_every_service_without_a_check_matches_its_snapshot() {
+fn pause_without_storage_check_matches_snapshots() {
     for &service in ServiceKind::ALL {
         assert_golden(Params { service, ..Params::default() });
     }
 }
 
 #[test]
-fn a_pause_with_fencing_matches_its_snapshot() {
+fn pause_with_fencing_matches_snapshots() {
     for &service in services_with_tokens() {
         assert_golden(Params { service, storage: StorageCheckKind::Fencing, ..Params::default() });
     }
 }
 
 #[test]
-fn a_clock_jump_and_a_failover_in_redis_and_redlock_match_their_snapshots() {
+fn redis_and_redlock_clock_jump_and_failover_match_snapshots() {
     for &service in services_with_lock_values() {
         for scenario in [Scenario::ClockJump, Scenario::Failover] {
             assert_golden(Params { service, scenario, ..Params::default() });
@@ -73,21 +73,21 @@ fn a_clock_jump_and_a_failover_in_redis_and_redlock_match_their_snapshots() {
 }
 
 #[test]
-fn a_failover_of_a_service_with_a_quorum_matches_its_snapshot() {
+fn quorum_service_failover_matches_snapshots() {
     for &service in services_with_tokens() {
         assert_golden(Params { service, scenario: Scenario::Failover, ..Params::default() });
     }
 }
 
 #[test]
-fn a_partition_in_every_service_matches_its_snapshot() {
+fn partition_matches_snapshots() {
     for &service in ServiceKind::ALL {
         assert_golden(Params { service, scenario: Scenario::Partition, ..Params::default() });
     }
 }
 
 #[test]
-fn a_lock_delay_longer_than_the_rest_of_the_pause_matches_its_snapshot() {
+fn lock_delay_outlasting_pause_matches_snapshots() {
     let (service, lock_delay) = (ServiceKind::Chubby, Some(seconds(10)));
     let params = Params { service, lock_delay, ..Params::default() };
     assert_golden_named("chubby-pause-any-lockdelay-10", params);
@@ -97,8 +97,8 @@ fn a_lock_delay_longer_than_the_rest_of_the_pause_matches_its_snapshot() {
 }
 
 #[test]
-fn scheduled_jobs_and_leaders_match_their_snapshots() {
-    for (name, link) in [
+fn scheduled_jobs_and_leaders_match_snapshots() {
+    for (name, query) in [
         ("job-redis-late", "service=redis&workload=cron&scenario=late&lease=30&pause=2"),
         ("job-redis-crash", "service=redis&workload=cron&scenario=crash&lease=90"),
         ("job-etcd-idempotent", "workload=cron&scenario=late&pause=2&storage=idempotent"),
@@ -110,6 +110,6 @@ fn scheduled_jobs_and_leaders_match_their_snapshots() {
         ("leader-zookeeper-revoke", "service=zookeeper&workload=leader&scenario=revoke&work=2"),
         ("leader-consul-crash", "service=consul&workload=leader&scenario=crash&lease=10&work=4"),
     ] {
-        assert_golden_named(name, *run_query(link).params());
+        assert_golden_named(name, *run_query(query).params());
     }
 }

@@ -5,8 +5,8 @@ use locksim_view::text::library::library_config;
 use locksim_view::text::limits::caveats;
 
 #[test]
-fn other_numbers_get_the_same_code() {
-    for (link, line) in [
+fn snippet_substitutes_custom_values() {
+    for (query, line) in [
         ("library=client-go&interval=1.5", "RetryPeriod:   1500 * time.Millisecond,"),
         ("library=node-redlock&lease=30&retry=500&nodes=5", "retryCount: 10, retryDelay: 500"),
         ("library=curator&lease=70&max-session=70", "maxSessionTimeout=70000"),
@@ -15,40 +15,40 @@ fn other_numbers_get_the_same_code() {
         ("library=redisson&workload=cron", "lock.tryLock()"),
         ("library=redis-py&lease=30&renew=on", "thread_local=False"),
     ] {
-        let printed = library_config(parse_query(link).run()).expect(link);
-        assert!(printed.is_code && printed.text.contains(line), "{link}: {}", printed.text);
+        let printed = library_config(parse_query(query).run()).expect(query);
+        assert!(printed.is_code && printed.text.contains(line), "{query}: {}", printed.text);
     }
 }
 
 #[test]
-fn a_combination_that_was_not_run_gets_its_settings_by_name() {
-    for (link, line) in [
+fn untested_combination_lists_settings_by_name() {
+    for (query, line) in [
         ("library=laravel&once=on", "onOneServer(): yes"),
-        ("library=laravel&hold=20", "Also: A holder keeps the lock for at least 20 s."),
-        ("library=redisson&interval=1", "Also: Renewals are 1 s apart."),
+        ("library=laravel&hold=20", "Also: Holders keep the lock for at least 20 s."),
+        ("library=redisson&interval=1", "Also: The renewal interval is 1 s."),
         ("library=redisson&workload=leader", "lockWatchdogTimeout: 30000 ms"),
         ("library=redis-py", "timeout: none"),
         ("library=redsync&latency=300", "WithTries: 32"),
         ("library=redisson&renew=work", "lock(): without a lease time"),
-        ("library=laravel&release=safe", "Also: A release frees only one’s own lock."),
+        ("library=laravel&release=safe", "Also: Clients release the lock only if they own it."),
         ("library=redsync&nodes=3", "Redis servers: 3"),
-        ("library=redsync&tries=unlimited", "WithTries: endless"),
+        ("library=redsync&tries=unlimited", "WithTries: unlimited"),
         ("library=etcd&lease=2.5", "WithTTL: 2.5 s"),
         ("library=etcd&workload=leader&recheck=off", "Campaign: alone"),
         ("library=shedlock&renew=on", "usingDbTime: no"),
     ] {
-        let printed = library_config(parse_query(link).run()).expect(link);
+        let printed = library_config(parse_query(query).run()).expect(query);
         let text = printed.text.replace('\u{a0}', " ");
-        assert!(!printed.is_code && text.lines().any(|it| it == line), "{link}: {text}");
-        assert!(printed.provenance.starts_with("We did not run"), "{link}");
+        assert!(!printed.is_code && text.lines().any(|it| it == line), "{query}: {text}");
+        assert!(printed.provenance.starts_with("We have not tested"), "{query}");
     }
 }
 
 #[test]
-fn a_transaction_rules_out_a_loss_only_with_synchronous_replication() {
-    let link = "service=shedlock&storage=transaction&lag=5000";
+fn transaction_check_has_replication_caveat() {
+    let query = "service=shedlock&storage=transaction&lag=5000";
     assert!(
-        caveats(parse_query(link).run().setup())
+        caveats(parse_query(query).run().setup())
             .any(|it| it.contains("assumes synchronous replication"))
     );
 }

@@ -1,7 +1,7 @@
-//! The text about a run.
+//! The text that describes a run.
 
 mod comparison;
-mod corners;
+mod corner_cases;
 mod downtime;
 mod editor;
 mod failure_modes;
@@ -14,4 +14,4 @@ mod sentences;
 mod summary;
 mod table;
 mod verdict;
-mod words;
+mod wording;

@@ -1,4 +1,4 @@
-//! The sentences about a run: its log and its facts.
+//! The sentences in a run's step log, alt text and facts.
 
 use locksim_params::Query;
 use locksim_test_support::SimulatedRun;
@@ -18,179 +18,192 @@ fn lines(query: &str) -> Vec<String> {
 }
 
 #[test]
-fn repeated_tries_are_told_in_one_line_even_if_the_service_said_yes() {
-    for (query, told) in [
+fn repeated_attempts_collapse_to_one_line_even_if_granted() {
+    for (query, expected) in [
         (
             "service=redis&latency=5000&lease=0.5",
-            "A had got the lock when it asked, but hears of it only after its lease. A gives it back. That \
-             happens 58 times.",
+            "Client A was granted the lock, but the reply arrives after the lease has expired, so A \
+             releases it. This happens 58 times.",
         ),
         (
             "service=redlock&latency=300&lease=0.5",
-            "A had got the lock when it asked, but hears of it only after its lease. A gives it back. That \
-             happens 343 times.",
+            "Client A was granted the lock, but the reply arrives after the lease has expired, so A \
+             releases it. This happens 343 times.",
         ),
-        ("service=redis", "B does not get the lock: it is taken. That happens 18 times."),
+        (
+            "service=redis",
+            "B’s request is denied because the lock is already held. This happens 18 times.",
+        ),
         (
             "service=redlock",
-            "B gets 0 of 5 servers. That is no majority, so B gives them back. That happens 18 times.",
+            "Client B locks 0 of 5 servers. That is not a majority, so B releases any keys it set. This happens 18 times.",
         ),
     ] {
         let lines = lines(query);
-        assert!(lines.iter().any(|line| line == told), "{query}: {lines:#?}");
+        assert!(lines.iter().any(|line| line == expected), "{query}: {lines:#?}");
         assert!(lines.len() < 25, "{query}: {lines:#?}");
     }
-    // There is one line for each client and each reason why it does not get the lock.
+    // The log has one line per client and per reason for failing to acquire the lock.
     assert_eq!(lines("service=redis&latency=5000&lease=0.5").len(), 5);
 }
 
 #[test]
-fn repeated_renewals_are_told_in_one_line() {
+fn repeated_renewals_collapse_to_one_line() {
     let lines = lines("renew=on&pause=3&work=20");
-    let told = "A’s lease of 5 s is renewed. It now ends at 8.33 s, by A’s clock. A renews it 11 \
-                times more, until 26.663 s.";
-    assert_eq!(lines.iter().filter(|line| line.contains("is renewed")).count(), 2, "{lines:#?}");
-    assert!(lines.iter().any(|line| line == told), "{lines:#?}");
+    let expected = "Client A renews its 5 s lease. By its own clock, the lease is now valid until \
+                    8.33 s. Another 11 renewals extend it to 26.663 s.";
+    assert_eq!(lines.iter().filter(|line| line.contains("renews its")).count(), 2, "{lines:#?}");
+    assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
 }
 
 #[test]
-fn renewals_that_come_too_late_again_and_again_are_told_once() {
+fn repeatedly_late_renewals_collapse_to_one_line() {
     let lines = lines("scenario=normal&renew=on&work=75&latency=1570");
-    let told = "A’s lease of 5 s is renewed. It now ends at 8.14 s, by A’s clock. A renews it 24 \
-                times more, until 83.5 s, but not always in time.";
-    assert!(lines.iter().any(|line| line == told), "{lines:#?}");
+    let expected = "Client A renews its 5 s lease. By its own clock, the lease is now valid until \
+                    8.14 s. Another 24 renewals extend it to 83.5 s, but not always in time.";
+    assert!(lines.iter().any(|line| line == expected), "{lines:#?}");
     assert!(lines.len() < 35, "{lines:#?}");
 }
 
 #[test]
-fn the_log_says_what_a_client_does_when_its_lease_is_over() {
-    for (query, told) in [
-        ("", "A’s lease is over. A is frozen and cannot notice."),
-        ("service=redis&scenario=overrun", "A’s lease is over. A does not look at the clock."),
-        ("service=redis&scenario=overrun&abort=on", "A’s lease is over."),
-        ("scenario=crash", "A’s lease is over."),
+fn log_reports_client_state_at_lease_expiry() {
+    for (query, expected) in [
+        ("", "A’s lease expires, but A is paused and cannot notice."),
+        ("service=redis&scenario=overrun", "A’s lease expires, but A does not check the time."),
+        ("service=redis&scenario=overrun&abort=on", "A’s lease expires."),
+        ("scenario=crash", "A’s lease expires."),
     ] {
         let lines = lines(query);
-        assert!(lines.iter().any(|line| line == told), "{query}: {lines:#?}");
+        assert!(lines.iter().any(|line| line == expected), "{query}: {lines:#?}");
     }
 }
 
 #[test]
-fn the_picture_in_words_tells_what_happened_to_whom() {
+fn alt_text_describes_key_events() {
     let scene = Scene::new(trace("service=redlock&scenario=clock-jump").resolved);
-    let told = scene.alt_text();
-    for part in ["A gets", "clock", "A’s data is lost"] {
-        assert!(told.contains(part), "{told}");
+    let alt_text = scene.alt_text();
+    for part in ["A acquires", "clock", "A’s write is lost"] {
+        assert!(alt_text.contains(part), "{alt_text}");
     }
 }
 
 #[test]
-fn the_picture_is_told_in_a_bounded_number_of_words() {
+fn alt_text_length_is_bounded() {
     let long = "service=redlock&nodes=3&clients=5&retry=50&lease=0.5&latency=100&jitter=200";
-    let told = Scene::new(trace(long).resolved).alt_text();
-    assert!(told.len() < 5_000, "{} bytes", told.len());
+    let alt_text = Scene::new(trace(long).resolved).alt_text();
+    assert!(alt_text.len() < 5_000, "{} bytes", alt_text.len());
 }
 
 #[test]
-fn what_happens_to_the_service_and_its_links_is_told_in_the_log() {
-    let cut = "scenario=custom&renew=on&work=100&faults=partition:A-service:2:90";
-    for (query, told) in [
+fn log_describes_service_and_network_faults() {
+    let partition = "scenario=custom&renew=on&work=100&faults=partition:A-service:2:90";
+    for (query, expected) in [
         (
             "service=zookeeper&scenario=custom&work=10&renew=on&faults=partition:A-service:2:4",
             &[
-                "A cannot reach ZooKeeper for 4 s, but it can reach the storage.",
+                "Client A is partitioned from ZooKeeper for 4 s, but can still reach storage.",
                 "A is disconnected from ZooKeeper.",
                 "A can reach ZooKeeper again.",
-                "A is in touch with ZooKeeper again.",
+                "Client A reconnects to ZooKeeper.",
             ][..],
         ),
-        (&["service=chubby&", cut].concat(), &["A’s session is in jeopardy"]),
-        ("service=chubby&lock-delay=10", &["Chubby gives the lock to nobody until 15.02 s"]),
+        (&["service=chubby&", partition].concat(), &["A’s session is in jeopardy"]),
+        ("service=chubby&lock-delay=10", &["Chubby will not grant the lock until 15.02 s"]),
         (
             "scenario=failover",
             &[
-                "etcd loses its leader.",
+                "etcd loses its leader and is unavailable",
                 "etcd has a new leader",
-                "gives every lease its full length again, and 1 s more.",
+                "resets every lease to its full duration plus 1 s.",
             ],
         ),
         (
             "service=redis&scenario=failover&token=incr",
             &[
-                "The Redis server fails. Its replica takes over, and is 0.1 s behind.",
-                "Sentinel waits 30 s by default before it promotes a replica.",
-                "A’s lock is gone. A does not know.",
+                "The Redis server fails, and its replica takes over with a replication lag of 0.1 s.",
+                "By default, Sentinel waits 30 s before it promotes a replica",
+                "A’s lock is lost. Client A is unaware of this.",
             ],
         ),
         (
             "service=redis&scenario=custom&faults=crash:redis1:0.3:0.1",
-            &["Redis is down for 0.1 s, and forgets everything.", "Redis is back."],
+            &["Redis goes down for 0.1 s and loses all its state.", "Redis is back up."],
         ),
         (
             "service=redis&scenario=clock-jump&clock=slew",
-            &["it runs 500 ppm too fast. A lease of 5 s ends up to 2.5 ms early."],
+            &["by running 500 ppm fast, so each 5 s lease expires up to 2.5 ms early."],
         ),
         (
             "service=redis&scenario=pause&clients=3&work=4&pause=3&release=naive",
-            &["A deletes the key without looking whose it is. It is C’s. C does not know."],
+            &[
+                "Client A deletes the key without checking its owner, which is now C. Client C is unaware of this.",
+            ],
         ),
         (
             "service=redis&scenario=custom&extend=naive&renew=on&work=3&\
              faults=pause:A:work~0.25:8,pause:B:0.3:20",
-            &["Redis sets A’s key again, as if it had never been gone."],
+            &["Redis recreates A’s key as if it had never been lost."],
         ),
     ] {
         let lines = lines(query);
-        for part in told {
+        for part in expected {
             assert!(lines.iter().any(|line| line.contains(part)), "{query}: {part}: {lines:#?}");
         }
     }
 }
 
 #[test]
-fn a_client_that_is_out_of_touch_again_and_again_takes_only_a_few_lines() {
-    let cuts = "service=zookeeper&scenario=custom&work=30&renew=on&faults=partition:A-service:2:4,\
+fn repeated_disconnections_collapse_to_few_lines() {
+    let partitions = "service=zookeeper&scenario=custom&work=30&renew=on&faults=partition:A-service:2:4,\
                 partition:A-service:9:3.6,partition:A-service:15:3.6,partition:A-service:22:20";
-    let told: Vec<String> = lines(cuts)
+    let session_lines: Vec<String> = lines(partitions)
         .into_iter()
         .filter(|line| {
-            ["disconnected", "in touch", "lock is lost"].iter().any(|part| line.contains(part))
+            ["disconnected", "reconnects", "lock is lost"].iter().any(|part| line.contains(part))
         })
         .collect();
-    let doubt = "A is disconnected from ZooKeeper. Its library cannot tell whether A still has the \
-                 lock, and connects again.";
-    let first = [doubt, " That happens 4 times."].concat();
-    let (back, lost) = (
-        "A is in touch with ZooKeeper again.",
-        "A’s library has heard nothing for too long, and assumes that the lock is lost. A does not check for that, and goes on.",
+    let in_doubt = "Client A is disconnected from ZooKeeper. Its library cannot tell whether it \
+                    still holds the lock, and tries to reconnect.";
+    let first = [in_doubt, " This happens 4 times."].concat();
+    let (reconnected, lost) = (
+        "Client A reconnects to ZooKeeper.",
+        "A’s library times out and assumes the lock is lost. Client A does not check for this and keeps working.",
     );
-    assert_eq!(told, [&first, back, doubt, lost]);
-    // Here each answer comes a moment too late.
+    assert_eq!(session_lines, [&first, reconnected, in_doubt, lost]);
+    // In this run, every reply arrives slightly too late.
     let slow = "service=zookeeper&scenario=normal&renew=on&clients=3&latency=1667&work=167.5";
     assert!(lines(slow).len() < 50);
 }
 
 #[test]
-fn every_reason_of_the_storage_for_a_refusal_is_told() {
-    for (query, told) in [
-        ("storage=fencing", "token 33 is lower than 34, which it has seen."),
-        ("storage=conditional", "A read version 0, and the storage has version 1 by now."),
-        ("service=redis&storage=value", "somebody newer has left the value f761."),
+fn log_explains_every_rejection_reason() {
+    for (query, in_log, in_verdict) in [
+        ("storage=fencing", "it carries token 33, and storage has already seen 34.", "was stale"),
+        ("storage=conditional", "A read version 0, but the current version is 1.", "late write"),
+        (
+            "service=redis&storage=value",
+            "another client has since recorded the lock value f761.",
+            "late write",
+        ),
         (
             "service=chubby&storage=fencing&sequencer=checked",
-            "asks Chubby about A’s sequencer. It is not valid any more",
+            "asks Chubby to validate A’s sequencer. It is no longer valid",
+            "late write",
         ),
     ] {
         let lines = lines(query);
-        let refusals = lines.iter().filter(|line| line.contains("refuses"));
-        assert!(refusals.clone().count() == 1 && refusals.clone().all(|line| line.contains(told)));
-        let what = said(&trace(query));
-        assert!(what.contains("B’s data is safe.") && what.contains("late"), "{query}: {what}");
+        let rejections: Vec<_> = lines.iter().filter(|line| line.contains("rejects")).collect();
+        assert!(rejections.len() == 1 && rejections[0].contains(in_log), "{query}: {lines:#?}");
+        let verdict = said(&trace(query));
+        assert!(
+            verdict.contains("B’s write is safe.") && verdict.contains(in_verdict),
+            "{query}: {verdict}"
+        );
     }
 }
 
 #[test]
-fn a_state_that_lasts_for_0_s_is_no_fact() {
+fn facts_omit_zero_duration_states() {
     let query = "service=chubby&latency=0&scenario=custom&faults=pause:A:0:1,pause:B:work:8";
     let trace = trace(query);
     let facts = facts(&trace, &step_log(&trace.analyzed()));

@@ -13,8 +13,8 @@ use proptest::prelude::*;
 
 use crate::support::Analyze as _;
 
-/// Values that a reader can set.
-static TYPED: [(&Key, &str); 8] = [
+/// Values that a user can enter.
+static USER_VALUES: [(&Key, &str); 8] = [
     (&schema::LEASE, "none"),
     (&schema::LEASE, "15"),
     (&schema::LEASE, "7"),
@@ -25,73 +25,79 @@ static TYPED: [(&Key, &str); 8] = [
     (&schema::DEADLINE, "2"),
 ];
 
-fn said(params: Params) -> String {
+fn summary(params: Params) -> String {
     run_summary(&Run::of(&params.resolve())).replace('\u{a0}', " ")
 }
 
-/// Whether the sentence would be another one if a key had its default.
-fn is_seen(params: Params, key: &Key) -> bool {
-    let mut usual = Query::from(params);
-    (key.set)(&mut usual, key.default_value());
-    said(params) != said(usual.params)
+/// Returns whether the summary would change if `key` had its default value.
+fn is_in_summary(params: Params, key: &Key) -> bool {
+    let mut with_default = Query::from(params);
+    (key.set)(&mut with_default, key.default_value());
+    summary(params) != summary(with_default.params)
 }
 
 #[test]
-fn after_any_choices_the_link_has_no_setting_that_the_reader_neither_typed_nor_sees() {
+fn every_query_setting_is_user_entered_or_in_summary() {
     let steps = prop::collection::vec((0..4_usize, any::<prop::sample::Index>()), 1..8);
-    let stops = LessonPosition::all().map(|it| it.step().query().params);
+    let lesson_steps = LessonPosition::all().map(|it| it.step().query().params);
     let starts: Vec<Params> =
-        stops.chain(LibraryId::ALL.iter().map(|it| it.default_params())).collect();
+        lesson_steps.chain(LibraryId::ALL.iter().map(|it| it.default_params())).collect();
     for (mut params, steps) in
         sample((prop::sample::select(starts), steps)).take(sweep::input_count(1_500))
     {
-        let mut picker = ChoiceTracker::default();
-        let mut typed: Vec<&Key> = Vec::new();
+        let mut tracker = ChoiceTracker::default();
+        let mut entered: Vec<&Key> = Vec::new();
         for (kind, which) in steps {
             params = match kind {
-                0 => picker.apply(&params, UserChoice::Service(*which.get(ServiceKind::ALL))),
-                1 => picker.apply(&params, UserChoice::Workload(*which.get(WorkloadKind::ALL))),
-                2 => picker.apply(
+                0 => tracker.apply(&params, UserChoice::Service(*which.get(ServiceKind::ALL))),
+                1 => tracker.apply(&params, UserChoice::Workload(*which.get(WorkloadKind::ALL))),
+                2 => tracker.apply(
                     &params,
                     UserChoice::Scenario(*which.get(Scenario::for_workload(params.workload))),
                 ),
                 _ => {
-                    let (key, word) = *which.get(&TYPED);
-                    typed.push(key);
-                    picker.apply(
+                    let (key, input) = *which.get(&USER_VALUES);
+                    entered.push(key);
+                    tracker.apply(
                         &params,
-                        UserChoice::Value(key, key.kind.parse(word).expect("a value")),
+                        UserChoice::Value(
+                            key,
+                            key.kind.parse(input).expect("the value should be valid"),
+                        ),
                     )
                 }
             };
             let printed = query_string(&params);
             for name in printed.split('&').filter_map(|pair| Some(pair.split_once('=')?.0)) {
-                let key = KEYS.iter().find(|key| key.name == name).expect("a key");
-                assert!(typed.contains(key) || is_seen(params, key), "{name} in {printed}");
+                let key = KEYS.iter().find(|key| key.name == name).expect("the key should exist");
+                assert!(entered.contains(key) || is_in_summary(params, key), "{name} in {printed}");
             }
         }
     }
 }
 
 #[test]
-fn the_sentence_names_what_a_verdict_blames() {
-    for (link, words) in [
+fn summary_names_causes_from_verdict() {
+    for (query, expected) in [
         (
             "service=postgres&scenario=normal&pool=transaction",
-            "PgBouncer pools connections by transaction.",
+            "PgBouncer uses transaction pooling.",
         ),
-        ("service=redlock&scenario=clock-jump", "A reaches only three of five servers."),
-        ("scenario=custom&faults=delay:A-storage:write:8", "With etcd, A’s write is 8 s late."),
+        ("service=redlock&scenario=clock-jump", "A can reach only three of five servers."),
+        (
+            "scenario=custom&faults=delay:A-storage:write:8",
+            "With etcd, A’s write is delayed by 8 s.",
+        ),
         ("scenario=custom&faults=crash:B:1,hang:A:0.3:2", "B crashes and A’s work hangs for 2 s."),
         ("workload=cron&scenario=normal&starts=0,3", "B at 3 s"),
     ] {
-        let said = said(Query::parse(link).0.params);
-        assert!(said.contains(words), "{said}");
+        let text = summary(Query::parse(query).0.params);
+        assert!(text.contains(expected), "{text}");
     }
 }
 
 #[test]
-fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
+fn removing_any_cause_changes_summary() {
     let mut causes = 0;
     for run in sample(any_setups())
         .take(sweep::input_count(1_500))
@@ -104,22 +110,25 @@ fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
                     Cause::Setting(key)
                         if (key.is_relevant)(&params) && params.get(key) == custom.get(key) =>
                     {
-                        is_seen(params, key)
+                        is_in_summary(params, key)
                     }
-                    // The scenario has brought it.
+                    // The cause comes from the scenario.
                     _ if params.scenario != Scenario::Custom => {
-                        is_seen(params, &schema::SCENARIO)
+                        is_in_summary(params, &schema::SCENARIO)
                             || params.scenario == Scenario::Pause
-                                && said(params).contains("A freezes")
+                                && summary(params).contains("A pauses")
                     }
-                    _ => said(params) != said(*without_causes(&run.resolved, &[cause]).params()),
+                    _ => {
+                        summary(params)
+                            != summary(*without_causes(&run.resolved, &[cause]).params())
+                    }
                 };
                 assert!(
                     is_named,
                     "{} in {}: {}",
                     cause.to_query_text(&run.resolved),
                     query_string(&params),
-                    said(params)
+                    summary(params)
                 );
                 causes += 1;
             }
@@ -129,7 +138,7 @@ fn without_any_cause_that_a_verdict_names_the_sentence_is_another_one() {
 }
 
 #[test]
-fn the_sentence_shows_each_setting_that_a_scenario_changes() {
+fn summary_shows_settings_implied_by_scenario() {
     for params in sample(any_setups())
         .filter(|it| it.scenario != Scenario::Custom)
         .take(sweep::input_count(1_000))
@@ -139,19 +148,20 @@ fn the_sentence_shows_each_setting_that_a_scenario_changes() {
         let sentence = run_summary(&run(params).analyzed());
         let changed = KEYS.iter().filter(|key| (key.get)(&given) != (key.get)(&custom));
         for key in changed.filter(|key| (key.is_relevant)(&custom.params)) {
-            let words = match key.kind.print((key.get)(&custom)).as_str() {
+            let expected = match key.kind.print((key.get)(&custom)).as_str() {
                 _ if ["scenario", "faults"].contains(&key.name) => continue,
                 "same" => continue,
-                "checks" => "looks at its lease",
-                "works" | "renews" => "A works for",
-                "work" => "Renewals stop at the write.",
-                _ if key.name == "starts" => "B’s timer is late",
-                _ if key.name == "lag" => "The replica is",
-                other => panic!("no words for {}={other}", key.name),
+                "checks" => "checks its lease",
+                "works" | "renews" if params.scenario == Scenario::Overrun => "A works for",
+                "works" | "renews" => "A works throughout",
+                "work" => "Renewals stop at write time.",
+                _ if key.name == "starts" => "B’s timer is delayed",
+                _ if key.name == "lag" => "The replica lags by",
+                other => panic!("no expected text for {}={other}", key.name),
             };
-            assert!(sentence.contains(words), "{}: {sentence}", query_string(&params));
+            assert!(sentence.contains(expected), "{}: {sentence}", query_string(&params));
         }
     }
     let jump = run_summary(&run_query("service=redlock&scenario=clock-jump").analyzed());
-    assert!(jump.ends_with("A reaches only three of five servers."), "{jump}");
+    assert!(jump.ends_with("A can reach only three of five servers."), "{jump}");
 }

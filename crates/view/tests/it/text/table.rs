@@ -8,12 +8,12 @@ use locksim_test_support::run;
 use locksim_view::text::class_name;
 
 #[test]
-fn with_its_usual_lengths_each_service_ends_each_scenario_as_its_row_says() {
+fn table_matches_expected_outcomes_with_default_durations() {
     for (service, row) in [
-        (ServiceKind::Kubernetes, "fine lost lost fine lost fine lost fine fine"),
-        (ServiceKind::Postgres, "fine fine fine fine fine fine fine fine lost"),
-        (ServiceKind::ShedLock, "fine lost lost lost lost fine lost lost lost"),
-        (ServiceKind::Consul, "fine lost lost fine lost fine lost fine fine"),
+        (ServiceKind::Kubernetes, "safe lost lost safe lost safe lost safe safe"),
+        (ServiceKind::Postgres, "safe safe safe safe safe safe safe safe lost"),
+        (ServiceKind::ShedLock, "safe lost lost lost lost safe lost lost lost"),
+        (ServiceKind::Consul, "safe lost lost safe lost safe lost safe safe"),
     ] {
         let lock = column_params(&Params::default(), service);
         let classes = |storage| {

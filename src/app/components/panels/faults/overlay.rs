@@ -39,8 +39,8 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
     Some(view! {
         <Portal mount=stage>
             <div hidden=move || !is_shown.get()>
-                <For each=move || lanes.get() key=|&who| who let:who>
-                    <LaneTarget editor who hint />
+                <For each=move || lanes.get() key=|&node| node let:node>
+                    <LaneTarget editor node hint />
                 </For>
                 <For each=move || 0..count.get() key=|&index| index let:index>
                     <FaultBody editor index />
@@ -49,7 +49,7 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
                     <FaultEdge editor index is_end />
                 </For>
                 {move || hint.get().map(|(x, y, text)| {
-                    view! { <div class="ghost" style=format!("left: {x}px; top: {y}px")>{text}</div> }
+                    view! { <div class="tooltip" style=format!("left: {x}px; top: {y}px")>{text}</div> }
                 })}
             </div>
         </Portal>
@@ -57,9 +57,9 @@ pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
 }
 
 /// Returns the lane of a client or of the lock service.
-fn lane(timeline: TimelineState, who: Node) -> Option<Lane> {
+fn lane(timeline: TimelineState, node: Node) -> Option<Lane> {
     let frame = timeline.frame();
-    match who {
+    match node {
         Node::Client(client) => frame.diagram.lanes.clients.get(client.index()).copied(),
         Node::Server(_) => Some(frame.diagram.lanes.lock),
         Node::Storage => None,
@@ -156,24 +156,24 @@ fn round_to_step(time: Duration) -> Duration {
 #[component]
 fn LaneTarget(
     editor: Editor,
-    who: Node,
+    node: Node,
     hint: RwSignal<Option<(f64, f64, String)>>,
 ) -> impl IntoView {
     let timeline = use_timeline();
     let Editor { times, .. } = editor;
     let style = move || {
-        let (frame, lane) = (timeline.frame(), lane(timeline, who));
+        let (frame, lane) = (timeline.frame(), lane(timeline, node));
         let (left, width) = (frame.diagram.axis_left, frame.diagram.axis.width());
         let Lane { top, height } = lane.unwrap_or(Lane { top: 0.0, height: 0.0 });
         format!("left: {left}px; width: {width}px; top: {top}px; height: {height}px")
     };
-    let added = move |at| times.with_untracked(|times| fault_for_click(times, who, at));
+    let added = move |at| times.with_untracked(|times| fault_for_click(times, node, at));
     let on_move = move |event: web_sys::PointerEvent| {
         let x = pointer_x(&event);
         let at = time_at(timeline, x);
         let text = added(at)
             .map(|fault| times.with_untracked(|it| click_hint(&fault, at, it.run().setup())));
-        let top = untrack(|| lane(timeline, who)).map_or(0.0, |lane| lane.top);
+        let top = untrack(|| lane(timeline, node)).map_or(0.0, |lane| lane.top);
         let half = text.as_ref().map_or(0.0, |text| text.len() as f64 * 4.0 + 9.0);
         let x = x.min(untrack(|| timeline.width()) - half).max(half);
         hint.set(text.map(|text| (x, top - 8.0, text)));
@@ -186,7 +186,7 @@ fn LaneTarget(
     };
     view! {
         <div
-            class="spot"
+            class="fault-target"
             style=style
             on:pointermove=on_move
             on:pointerleave=move |_| hint.set(None)
@@ -199,7 +199,7 @@ fn LaneTarget(
 #[component]
 fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
     let timeline = use_timeline();
-    let fault = Memo::new(move |_| editor.sentence(index));
+    let fault = Memo::new(move |_| editor.fields(index));
     let style = move || {
         let (fault, frame) = (fault.get()?, timeline.frame());
         let (left, right) =
@@ -222,7 +222,7 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
     let on_up = move |_: web_sys::PointerEvent| gesture.end();
     view! {
         <div
-            class="middle"
+            class="move-handle"
             hidden=move || style().is_none()
             style=style
             on:pointerdown=on_down
@@ -238,7 +238,7 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
 fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
     let (url, timeline) = (use_url(), use_timeline());
     let Editor { times, .. } = editor;
-    let fault = Memo::new(move |_| editor.sentence(index));
+    let fault = Memo::new(move |_| editor.fields(index));
     let at = move || {
         let fault = fault.get()?;
         if is_end { fault.end() } else { fault.start }
@@ -253,10 +253,10 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
             return String::new();
         };
         times.with(|times| {
-            let what =
+            let kind =
                 fault_option_labels(target, times).into_iter().nth(kind_index).unwrap_or_default();
-            let end = if is_end { "How long" } else { "When" };
-            format!("{end}: {} {what}", target_name(target, times.run().setup()))
+            let field = if is_end { "Duration" } else { "Start time" };
+            format!("{field}: {} {kind}", target_name(target, times.run().setup()))
         })
     };
     let value = move || match fault.get() {
@@ -265,13 +265,13 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
         Some(_) | None => Duration::ZERO,
     };
     let set = move |to: Duration| {
-        let word = if is_end {
+        let edit = if is_end {
             FaultEdit::Amount(to.max(STEP))
         } else {
             FaultEdit::Start(Time::ZERO + to)
         };
         if to != untrack(value) {
-            editor.edit(Change::Adjustment(schema::FAULTS.name), index, word);
+            editor.edit(Change::Adjustment(schema::FAULTS.name), index, edit);
         }
     };
     let gesture = FaultDrag::new();
@@ -290,7 +290,7 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
     let (_, max) = ranges::FAULT.into_inner();
     view! {
         <button
-            class="pull"
+            class="resize-handle"
             role="slider"
             aria-label=label
             aria-valuemin="0"

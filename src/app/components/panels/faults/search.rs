@@ -68,13 +68,13 @@ pub fn Search() -> impl IntoView {
 
     // The query can request a search.
     let error = RwSignal::new(None);
-    if let Some(ask) =
+    if let Some(request) =
         url.query_untracked().view.analysis.filter(|it| it.kind == AnalysisKind::Search)
     {
-        match ask.parse_options() {
-            Ok(_) if ask.options_text().is_empty() => {}
-            Ok(asked) => bounds.set(asked),
-            Err(why) => error.set(Some(why)),
+        match request.parse_options() {
+            Ok(_) if request.options_text().is_empty() => {}
+            Ok(requested) => bounds.set(requested),
+            Err(message) => error.set(Some(message)),
         }
         start();
     }
@@ -89,15 +89,15 @@ pub fn Search() -> impl IntoView {
         start();
     };
     view! {
-        {move || error.get().map(|why| view! { <p class="notice" role="alert">{why}</p> })}
+        {move || error.get().map(|message| view! { <p class="notice" role="alert">{message}</p> })}
         <p class="row">
             <button class="btn" on:click=on_click>{move || if is_running() { "Stop" } else { "Find a fault that breaks this" }}</button>
-            <Show when=is_running><progress max="1" prop:value=progress aria-label="How much of it is searched"></progress></Show>
+            <Show when=is_running><progress max="1" prop:value=progress aria-label="Search progress"></progress></Show>
             <span class="small">{move || summarize_bounds(&run.get().search_space(bounds.get()))}</span>
         </p>
         <div role="status">{move || result_view(url, navigator, job, status.get())}</div>
         <details>
-            <summary>"What is searched"</summary>
+            <summary>"Search bounds"</summary>
             <BoundsForm bounds />
             <p class="small">{move || describe_bounds(&run.get(), bounds.get())}</p>
         </details>
@@ -124,8 +124,8 @@ fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
 #[component]
 fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     let url = use_url();
-    let set_property = move |word: String| {
-        if let Some(property) = Property::from_keyword(&word) {
+    let set_property = move |keyword: String| {
+        if let Some(property) = Property::from_keyword(&keyword) {
             bounds.update(|bounds| *bounds = bounds.with_property(property));
         }
     };
@@ -134,47 +134,47 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
             bounds.update(|bounds| bounds.max_faults = max);
         }
     };
-    let violations = Property::SEARCHABLE.iter().map(|&one| {
-        let is_chosen = move || bounds.get().property == one;
-        let is_idle = move || !one.applies_to(url.run().setup().workload.kind()) && !is_chosen();
-        view! { <option value=one.keyword() selected=is_chosen hidden=is_idle disabled=is_idle>{property_clause(one)}</option> }
+    let violations = Property::SEARCHABLE.iter().map(|&property| {
+        let is_chosen = move || bounds.get().property == property;
+        let is_inapplicable = move || !property.applies_to(url.run().setup().workload.kind()) && !is_chosen();
+        view! { <option value=property.keyword() selected=is_chosen hidden=is_inapplicable disabled=is_inapplicable>{property_clause(property)}</option> }
     });
     let numbers = (0..=Bounds::MAX_FAULTS).map(|number| {
         let is_chosen = move || bounds.get().max_faults == number;
-        let words = match number {
-            0 => "no fault".into(),
+        let label = match number {
+            0 => "0 faults".into(),
             1 => "1 fault".into(),
             more => format!("{more} faults"),
         };
-        view! { <option value=number.to_string() selected=is_chosen>{words}</option> }
+        view! { <option value=number.to_string() selected=is_chosen>{label}</option> }
     });
     let possible = Memo::new(move |_| FaultKinds::applicable_to(url.run().setup()));
-    let tick = move |kind: FaultKind| {
-        let is_in = move || bounds.get().kinds.contains(kind);
-        let tick =
-            move |is_in| bounds.update(|bounds| bounds.kinds = bounds.kinds.with(kind, is_in));
+    let checkbox = move |kind: FaultKind| {
+        let is_included = move || bounds.get().kinds.contains(kind);
+        let set_included =
+            move |include| bounds.update(|bounds| bounds.kinds = bounds.kinds.with(kind, include));
         view! {
             <label class="opt">
-                <input type="checkbox" prop:checked=is_in on:change:target=move |event| tick(event.target().checked()) />
+                <input type="checkbox" prop:checked=is_included on:change:target=move |event| set_included(event.target().checked()) />
                 <span>{fault_names(kind).noun}</span>
             </label>
         }
     };
     view! {
-        <p class="tale">
-            "Can it happen that "
-            <select aria-label="What to look for" on:change:target=move |event| set_property(event.target().value())>
+        <p class="sentence">
+            "Is there a run in which "
+            <select aria-label="Violation to search for" on:change:target=move |event| set_property(event.target().value())>
                 {violations.collect_view()}
             </select>
             " with at most "
-            <select aria-label="How many faults" on:change:target=move |event| set_max_faults(event.target().value())>
+            <select aria-label="Maximum number of faults" on:change:target=move |event| set_max_faults(event.target().value())>
                 {numbers.collect_view()}
             </select>
             "?"
         </p>
         <fieldset class="kinds">
-            <legend>"Faults that can come at any step"</legend>
-            {move || possible.get().iter().map(tick).collect_view()}
+            <legend>"Faults to inject at any step"</legend>
+            {move || possible.get().iter().map(checkbox).collect_view()}
         </fieldset>
     }
 }
@@ -197,8 +197,9 @@ fn result_view(
     if shown != run && Some(shown) != found {
         return None;
     }
-    let stopped = (status == Status::Stopped)
-        .then(|| format!("Stopped after {}. This is not final. ", format_run_count(result.runs)));
+    let stopped = (status == Status::Stopped).then(|| {
+        format!("Stopped after {}. The result is preliminary. ", format_run_count(result.runs))
+    });
     let show = found.filter(|found| *found != shown).map(|found| {
         let on_click = move |_| navigator.edit(Change::Step, |params| *params = *found.params());
         view! { " " <button class="txt line" on:click=on_click>"Show this run"</button> }

@@ -24,9 +24,9 @@ const THEMES: [(ThemeChoice, &str); 3] =
 
 /// The quiz questions of a figure, with their labels.
 const QUESTIONS: [(Option<QuizSubject>, &str); 3] = [
-    (None, "nothing"),
+    (None, "none"),
     (Some(QuizSubject::Stored), "what will be stored"),
-    (Some(QuizSubject::Holder), "who has the lock"),
+    (Some(QuizSubject::Holder), "who holds the lock"),
 ];
 
 /// The snippet for the current run, with a preview while the section is expanded.
@@ -60,14 +60,14 @@ pub fn Embed(
     let support_file = move || support_file(&current_site_url(), &choices.get());
     view! {
         <details class="embedding" on:toggle=move |_| is_open.update(|open| *open = !*open)>
-            <summary>"Put it into your own page"</summary>
+            <summary>"Embed in your own page"</summary>
             <div class="opts">
-                <OptionSelect choices label="For " names=Host::KEYWORDS.into() set=|it, index| it.host = Host::ALL[index] />
+                <OptionSelect choices label="Platform " names=Host::KEYWORDS.into() set=|it, index| it.host = Host::ALL[index] />
                 <OptionSelect choices label="Readers can change " names=names(&EditScope::ALL) set=|it, index| it.editable = EditScope::ALL[index].0 />
-                <OptionSelect choices label="It asks readers " names=names(&QUESTIONS) set=|it, index| it.question = QUESTIONS[index].0 />
-                <OptionSelect choices label="Colours " names=names(&THEMES) set=|it, index| it.theme = THEMES[index].0 />
+                <OptionSelect choices label="Quiz question " names=names(&QUESTIONS) set=|it, index| it.question = QUESTIONS[index].0 />
+                <OptionSelect choices label="Theme " names=names(&THEMES) set=|it, index| it.theme = THEMES[index].0 />
                 {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
-                    <OptionSelect choices label="Script from " names=vec!["this site", "npm, by jsDelivr"] set=|it, index| it.package = PACKAGE.filter(|_| index > 0) />
+                    <OptionSelect choices label="Script from " names=vec!["this site", "npm, via jsDelivr"] set=|it, index| it.package = PACKAGE.filter(|_| index > 0) />
                 })}
                 <label class="opt">
                     "Title "
@@ -81,15 +81,15 @@ pub fn Embed(
                 <textarea readonly rows="5" spellcheck="false" aria-label="Snippet" prop:value=text></textarea>
                 <button class="btn" on:click=move |_| copy(text(), status)>"Copy"</button>
             </p>
-            <p class="small">{move || choices.get().host.hint()} " " <a href="embedding.html">"All about embedding"</a></p>
+            <p class="small">{move || choices.get().host.hint()} " " <a href="embedding.html">"Embedding guide"</a></p>
             {move || support_file().map(|file| view! {
                 <label class="small">
                     {file.name}
                     <textarea readonly rows="8" spellcheck="false" prop:value=file.text></textarea>
                 </label>
             })}
-            <For each=preview key=Clone::clone let((address, height))>
-                <div class="preview"><iframe src=address title="Preview" height=height></iframe></div>
+            <For each=preview key=Clone::clone let((url, height))>
+                <div class="preview"><iframe src=url title="Preview" height=height></iframe></div>
             </For>
         </details>
         <SingleFile shown choices status />
@@ -105,11 +105,11 @@ fn SingleFile(
 ) -> impl IntoView {
     let save = move |_| {
         let (run, choices) = (shown.get_untracked(), choices.get_untracked());
-        status.set("Loading the program …".into());
+        status.set("Loading the simulator …".into());
         spawn_local(async move {
             let file = (fetch_text("v1/single.html").await)
-                .and_then(|blank| single_file(&blank, &current_site_url(), &run, &choices))
-                .ok_or("v1/single.html could not be loaded from this site. Try again.")
+                .and_then(|template| single_file(&template, &current_site_url(), &run, &choices))
+                .ok_or("Failed to load v1/single.html from this site. Try again.")
                 .and_then(|html| blob(html.as_bytes(), "text/html"));
             status.set(
                 file.map_or_else(Into::into, |file| download(&file_name(run.run(), "html"), &file)),
@@ -118,14 +118,14 @@ fn SingleFile(
     };
     view! {
         <p class="share">
-            <button class="btn" on:click=save>"Figure as one file (HTML)"</button>
-            <span class="small">"It plays without a network. Upload it to a course, or send it."</span>
+            <button class="btn" on:click=save>"Standalone figure (HTML)"</button>
+            <span class="small">"The file works offline, so you can upload it to a course site or email it."</span>
         </p>
     }
 }
 
-async fn fetch_text(address: &str) -> Option<String> {
-    let response = JsFuture::from(window().fetch_with_str(address)).await.ok()?;
+async fn fetch_text(url: &str) -> Option<String> {
+    let response = JsFuture::from(window().fetch_with_str(url)).await.ok()?;
     JsFuture::from(response.unchecked_into::<web_sys::Response>().text().ok()?)
         .await
         .ok()?

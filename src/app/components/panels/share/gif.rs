@@ -20,7 +20,7 @@ pub fn GifExport() -> impl IntoView {
             return;
         }
         is_busy.set_value(true);
-        status.set("Drawing the story …".into());
+        status.set("Rendering the animation …".into());
         let (scene, name) = (run.scene_untracked(), file_name(url.query_untracked().run(), "gif"));
         spawn_local(async move {
             status.set(encode(&scene).await.map_or_else(Into::into, |file| download(&name, &file)));
@@ -28,7 +28,7 @@ pub fn GifExport() -> impl IntoView {
         });
     };
     view! {
-        <button class="btn" data-id="gif" on:click=move |_| save()>"Story (GIF)"</button>
+        <button class="btn" data-id="gif" on:click=move |_| save()>"Animation (GIF)"</button>
         " " <span class="small" role="status">{status}</span>
     }
 }

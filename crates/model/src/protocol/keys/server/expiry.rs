@@ -1,4 +1,4 @@
-//! When a key is over, and by whose clock.
+//! Key expiry, by either the server's clock or the clients' clocks.
 
 use super::KeyService;
 use crate::clock::{ClientClock, Ppm};
@@ -7,12 +7,12 @@ use crate::node::{ClientId, ServerId};
 use crate::time::{Duration, Time};
 
 impl KeyService {
-    /// Deletes a server's key if it is over by every clock that counts.
+    /// Deletes a server's key if it has expired by every relevant clock.
     pub fn check_expiry(&mut self, id: ServerId, context: &mut Context) {
         self.delete_if_expired(id, self.slowest_clock_reading(id, context.now), context);
     }
 
-    /// Sets a server's clock forward, which may end its key.
+    /// Moves a server's clock forward, which may expire its key.
     pub fn advance_clock(
         &mut self,
         id: ServerId,
@@ -30,33 +30,36 @@ impl KeyService {
         self.schedule_expiry_check(id, context);
     }
 
-    /// A client's clock was set. Its statements carry that time from now on, if they carry any.
+    /// Records an adjustment of a client's clock. Has no effect unless keys expire by client
+    /// clocks.
     pub fn set_client_clock(
         &mut self,
         client: ClientId,
         clock: ClientClock,
         context: &mut Context,
     ) {
-        if let Some(known) = self.client_clocks.get_mut(client.index()) {
-            *known = clock;
+        if let Some(stored) = self.client_clocks.get_mut(client.index()) {
+            *stored = clock;
             self.schedule_expiry_check(ServerId::FIRST, context);
         }
     }
 
-    /// The time by which a server handles the request of a client.
+    /// Returns the clock reading that a server uses to handle a request from `client`.
     pub(super) fn request_clock_reading(&self, id: ServerId, client: ClientId, now: Time) -> Time {
-        let own = self.client_clocks.get(client.index());
-        own.map_or_else(|| self.slowest_clock_reading(id, now), |clock| clock.reading_at(now))
+        let client_clock = self.client_clocks.get(client.index());
+        client_clock
+            .map_or_else(|| self.slowest_clock_reading(id, now), |clock| clock.reading_at(now))
     }
 
     pub(super) fn slowest_clock_reading(&self, id: ServerId, now: Time) -> Time {
-        let of_clients = self.client_clocks.iter().map(|clock| clock.reading_at(now)).min();
-        of_clients
+        let slowest_client = self.client_clocks.iter().map(|clock| clock.reading_at(now)).min();
+        slowest_client
             .or_else(|| Some(self.servers.get(id.index())?.clock.reading_at(now)))
             .unwrap_or(now)
     }
 
-    /// The reading at which a key that is set at `reading` is gone. Keys count whole milliseconds.
+    /// Returns the reading at which a key set at `reading` expires. TTLs have millisecond
+    /// resolution.
     pub(super) fn expiry(&self, reading: Time) -> Time {
         Time::ZERO + Duration::from_millis(reading.as_micros() / 1_000 + self.ttl.as_millis() + 1)
     }
@@ -72,11 +75,12 @@ impl KeyService {
         if let Some(server) = self.servers.get(id.index())
             && let Some(key) = server.key.filter(|key| key.expires_at != Time::NEVER)
         {
-            let ends = self
+            let expiry_times = self
                 .client_clocks
                 .iter()
                 .map(|clock| clock.time_of_reading(key.expires_at, context.now));
-            let at = ends.max().unwrap_or_else(|| server.clock.time_of_reading(key.expires_at));
+            let at =
+                expiry_times.max().unwrap_or_else(|| server.clock.time_of_reading(key.expires_at));
             context.schedule_lease_check(id, key.client, at);
         }
     }

@@ -1,4 +1,4 @@
-//! Holds the lock back after its holder has failed.
+//! The lock-delay, during which a failed holder's lock cannot be acquired.
 
 use super::{SERVICE_NODE, SessionService};
 use crate::context::Context;
@@ -7,10 +7,14 @@ use crate::event_queue::ScheduledEvent;
 use crate::time::Time;
 
 impl SessionService {
-    /// Gives the lock to the next client, now or after the lock-delay.
-    pub(super) fn hand_over_after_lock_delay(&mut self, why: LockEndReason, context: &mut Context) {
+    /// Hands the lock to the next waiter, either immediately or after the lock-delay.
+    pub(super) fn hand_over_after_lock_delay(
+        &mut self,
+        reason: LockEndReason,
+        context: &mut Context,
+    ) {
         let delay = self.rules.lock_delay;
-        if why != LockEndReason::Released && !delay.is_zero() {
+        if reason != LockEndReason::Released && !delay.is_zero() {
             let until = self.clock.reading_at(context.now) + delay;
             self.lock_delay_until = Some(until);
             context.emit(
@@ -32,16 +36,19 @@ impl SessionService {
         }
     }
 
-    /// When the lock is handed on, by the clock of the service: at the first waiter's first try
-    /// after the lock-delay.
+    /// Returns when the lock is handed over, by the service's clock: at the first waiter's first
+    /// attempt after the lock-delay.
     pub(super) fn delayed_handover_time(&self) -> Option<Time> {
         let until = self.lock_delay_until?;
-        let first_try =
+        let first_attempt =
             self.queue.first().map_or(until, |it| it.joined_at.max(until - self.rules.lock_delay));
-        Some(first_try + until.since(first_try).round_up(self.rules.lock_delay_retry_interval))
+        Some(
+            first_attempt
+                + until.since(first_attempt).round_up(self.rules.lock_delay_retry_interval),
+        )
     }
 
-    /// The queue has changed, and another waiter tries at other times.
+    /// Reschedules the handover after a queue change, because each waiter polls at different times.
     pub(super) fn reschedule_lock_delay_check(&self, context: &mut Context) {
         if !self.rules.lock_delay_retry_interval.is_zero() {
             self.schedule_lock_delay_check(context);

@@ -1,4 +1,4 @@
 <div>
   <script src="@script@" async></script>
-  <lock-simulator@attributes@ style={{ display: "block", minHeight: @height@ }}><a href="@address@">@title@</a></lock-simulator>
+  <lock-simulator@attributes@ style={{ display: "block", minHeight: @height@ }}><a href="@url@">@title@</a></lock-simulator>
 </div>

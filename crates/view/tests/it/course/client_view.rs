@@ -1,4 +1,4 @@
-//! What a run shows behind the veil.
+//! Tests of the client view, which shows only what client A can observe.
 
 use locksim_analysis::Run;
 use locksim_model::{Duration, EventKind, Time};
@@ -9,7 +9,7 @@ use locksim_view::text::{log_text, run_summary};
 
 use crate::support::layout::flaw;
 
-fn veiled(params: Params) -> Scene {
+fn client_view_scene(params: Params) -> Scene {
     Scene::of(
         &Query { params, view: ViewOptions { client_view: true, ..Query::default().view } }
             .resolve(),
@@ -17,25 +17,26 @@ fn veiled(params: Params) -> Scene {
     )
 }
 
-/// All that a page makes of a veiled run.
-fn shown(params: Params) -> String {
-    let scene = veiled(params);
-    let pictures = [358.0, 1_080.0].map(|width| scene.static_diagram(width));
-    let words = (run_summary(&scene.run), log_text(&scene.run), scene.alt_text());
-    format!("{pictures:?} {words:?} {:?} {:?}", scene.verdict, scene.story())
+/// Returns everything that the page renders for a run in the client view.
+fn rendered(params: Params) -> String {
+    let scene = client_view_scene(params);
+    let diagrams = [358.0, 1_080.0].map(|width| scene.static_diagram(width));
+    let texts = (run_summary(&scene.run), log_text(&scene.run), scene.alt_text());
+    format!("{diagrams:?} {texts:?} {:?} {:?}", scene.verdict, scene.story())
 }
 
-/// What A's program does and hears, each with the time for which it has run by then. Its timers and
-/// its checks tell it the true time.
-fn heard(run: &Run) -> Vec<(Duration, EventKind)> {
-    let (mut heard, mut awake, mut since) = (Vec::new(), Duration::ZERO, Some(Time::ZERO));
+/// Returns the events that A's application code observes, each with the running time that A has
+/// experienced by then. Timers and lease checks reveal the true elapsed time.
+fn observations(run: &Run) -> Vec<(Duration, EventKind)> {
+    let (mut observations, mut running_time, mut since) =
+        (Vec::new(), Duration::ZERO, Some(Time::ZERO));
     for event in run.trace.events.iter().filter(|it| it.client() == Some(A)) {
-        awake += since.map_or(Duration::ZERO, |since| event.at.since(since));
+        running_time += since.map_or(Duration::ZERO, |since| event.at.since(since));
         if matches!(
             event.kind,
             EventKind::JobDue { .. } | EventKind::LeaseChecked { .. } | EventKind::Aborted { .. }
         ) {
-            awake = event.at.since(Time::ZERO);
+            running_time = event.at.since(Time::ZERO);
         }
         since = match event.kind {
             EventKind::Paused { .. } => None,
@@ -52,43 +53,46 @@ fn heard(run: &Run) -> Vec<(Duration, EventKind)> {
                 | EventKind::Finished
         );
         if !is_library && !matches!(event.kind, EventKind::Paused { .. } | EventKind::Resumed) {
-            heard.push((awake, event.kind));
+            observations.push((running_time, event.kind));
         }
     }
-    heard
+    observations
 }
 
 #[test]
-fn a_safe_run_and_a_fatal_one_look_the_same_to_a() {
-    for [safe, fatal] in [
+fn safe_and_failing_runs_look_identical_to_client() {
+    for [safe, failing] in [
         ["scenario=normal&check=on", "scenario=check-pause"],
         ["pause=3", "pause=8"],
         ["service=redis&scenario=normal", "service=redis&scenario=failover"],
         ["storage=fencing&pause=3", "storage=fencing&pause=5.2"],
     ] {
-        let [safe, fatal] = [safe, fatal].map(|it| Query::parse(it).0.params);
+        let [safe, failing] = [safe, failing].map(|it| Query::parse(it).0.params);
         assert!(
             Run::of(&safe.resolve()).overwritten_clients().is_empty()
-                && !Run::of(&fatal.resolve()).overwritten_clients().is_empty()
+                && !Run::of(&failing.resolve()).overwritten_clients().is_empty()
         );
-        assert!(shown(safe) == shown(fatal), "{}", query_string(&fatal));
+        assert!(rendered(safe) == rendered(failing), "{}", query_string(&failing));
     }
 }
 
 #[test]
-fn a_learns_of_lost_time_only_when_it_looks_at_its_clock() {
-    let params = |link| Query::parse(link).0.params;
+fn client_detects_pause_only_when_it_reads_its_clock() {
+    let params = |query| Query::parse(query).0.params;
     assert!(
-        shown(params("workload=cron&scenario=pause&pause=2"))
-            == shown(params("workload=cron&pause=3"))
+        rendered(params("workload=cron&scenario=pause&pause=2"))
+            == rendered(params("workload=cron&pause=3"))
     );
-    let told = log_text(&Run::of(&params("check=on&abort=on").resolve()).client_view());
-    assert!(told.contains("8.33 s  A          A notices that its lease is over"), "{told}");
+    let text = log_text(&Run::of(&params("check=on&abort=on").resolve()).client_view());
+    assert!(
+        text.contains("8.33 s  A          Client A notices that its lease has expired"),
+        "{text}"
+    );
 }
 
 #[test]
-fn two_runs_in_which_a_hears_the_same_show_the_same() {
-    let mut telling = 0;
+fn runs_with_same_observations_render_identically() {
+    let mut differing_outcomes = 0;
     for params in sample(any_setups()).take(sweep::input_count(3_000)) {
         let run = Run::of(&params.resolve());
         let others = [
@@ -99,30 +103,38 @@ fn two_runs_in_which_a_hears_the_same_show_the_same() {
         for other in others
             .map(|params| Run::of(&params.resolve()))
             .iter()
-            .filter(|it| it.resolved != run.resolved && heard(it) == heard(&run))
+            .filter(|it| it.resolved != run.resolved && observations(it) == observations(&run))
         {
             assert!(
-                shown(*run.params()) == shown(*other.params()),
+                rendered(*run.params()) == rendered(*other.params()),
                 "{}\n{}",
                 query_string(run.params()),
                 query_string(other.params())
             );
-            telling += usize::from(
+            differing_outcomes += usize::from(
                 run.overwritten_clients().is_empty() != other.overwritten_clients().is_empty(),
             );
         }
     }
-    assert!(telling > sweep::min_hits(30), "only {telling} pairs of a safe run and a fatal one");
+    assert!(
+        differing_outcomes > sweep::min_hits(30),
+        "only {differing_outcomes} pairs of a safe run and a failing run"
+    );
 }
 
 #[test]
-fn any_run_can_be_veiled_and_then_has_no_flaw_and_no_word_of_a_freeze_or_a_loss() {
+fn client_view_has_no_layout_flaws_and_never_mentions_pause_or_loss() {
     for params in sample(any_setups()).take(sweep::input_count(1_000)) {
-        let scene = veiled(params);
+        let scene = client_view_scene(params);
         for width in [288.0, 358.0, 1_080.0] {
             assert_eq!(flaw(&scene.static_diagram(width), true), None, "{}", query_string(&params));
         }
-        let told = run_summary(&scene.run) + &scene.alt_text();
-        assert!(!["freez", "wakes", "data is lost"].iter().any(|it| told.contains(it)), "{told}");
+        let text = run_summary(&scene.run) + &scene.alt_text();
+        assert!(
+            !["pause", "resumes", "data is lost", "write is lost"]
+                .iter()
+                .any(|it| text.contains(it)),
+            "{text}"
+        );
     }
 }

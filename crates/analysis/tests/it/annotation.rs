@@ -1,4 +1,4 @@
-//! The moments of a run.
+//! Event annotation.
 
 use std::mem::discriminant;
 
@@ -7,34 +7,34 @@ use locksim_analysis::{Run, annotate};
 use locksim_model::{EventKind, FaultKind, LockEndReason, ServiceKind};
 use locksim_params::{Keyword, Query, faults};
 
-fn run(link: &str) -> Run {
-    Run::of(Query::parse(link).0.run())
+fn run(query: &str) -> Run {
+    Run::of(Query::parse(query).0.run())
 }
 
-/// The example of a kind of fault, with each service.
+/// Returns one run per service, each with the example fault for `kind`.
 fn runs_with(kind: FaultKind) -> Vec<Run> {
-    let link = |service| {
+    let query = |service| {
         format!("service={service}&scenario=custom&work=3&faults={}", faults::example(kind))
     };
-    ServiceKind::KEYWORDS.iter().map(|service| run(&link(service))).collect()
+    ServiceKind::KEYWORDS.iter().map(|service| run(&query(service))).collect()
 }
 
 #[test]
-fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
+fn every_event_kind_in_fault_runs_is_annotated() {
     for kind in FaultKind::ALL {
         let runs = runs_with(*kind);
-        let told: Vec<_> = runs
+        let annotated: Vec<_> = runs
             .iter()
             .flat_map(|run| {
                 annotate(run).into_iter().map(|it| discriminant(&run.trace.events[it.event].kind))
             })
             .collect();
         for event in runs.iter().flat_map(|run| &run.trace.events) {
-            // The steps around these say enough.
+            // The surrounding steps already cover these events.
             let is_silent = matches!(event.kind, EventKind::Releasing | EventKind::Finished);
             assert!(
-                is_silent || told.contains(&discriminant(&event.kind)),
-                "{kind:?}: {:?} has no moment in crates/analysis/src/moment",
+                is_silent || annotated.contains(&discriminant(&event.kind)),
+                "{kind:?}: {:?} has no annotation in crates/analysis/src/annotation",
                 event.kind
             );
         }
@@ -42,8 +42,8 @@ fn each_kind_of_event_that_a_fault_brings_has_a_moment() {
 }
 
 #[test]
-fn each_kind_of_fault_shows_in_the_steps() {
-    let is_fault = |moment: AnnotatedEvent| match moment.annotation {
+fn every_fault_kind_appears_in_steps() {
+    let is_fault = |event: AnnotatedEvent| match event.annotation {
         Annotation::Fault(..) | Annotation::Server(..) => true,
         Annotation::Tenure(_, TenureAnnotation::Ended(end)) => end.reason == LockEndReason::Revoked,
         Annotation::Work(_, WorkAnnotation::WriteSent { is_slow, .. }) => is_slow,
@@ -52,7 +52,7 @@ fn each_kind_of_fault_shows_in_the_steps() {
     for &kind in FaultKind::ALL {
         assert!(
             runs_with(kind).iter().flat_map(annotate).any(is_fault),
-            "{kind:?} needs an event in crates/model/src/event.rs, and a moment in crates/analysis/src/moment/fault.rs or server.rs"
+            "{kind:?} needs an event in crates/model/src/event.rs and an annotation in crates/analysis/src/annotation/fault.rs or server.rs"
         );
     }
 }

@@ -1,5 +1,5 @@
-//! What clients may rely on, over random runs: no two have the lock at once, the service keeps its
-//! promises, and tokens rise.
+//! Lock guarantees, checked on random runs: mutual exclusion, local leases that the service honors,
+//! and increasing fencing tokens.
 
 use locksim_model::{
     AbortReason, Duration, EventKind, Extent, Fault, FaultKind, ReleaseMode, RenewMode,
@@ -15,28 +15,33 @@ fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL), custom_setups(ServiceKind::ALL)]
 }
 
-/// Whether clients change a key that may be somebody else's by now.
-fn is_careless(params: &Params) -> bool {
-    let is_careless = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
+/// Returns whether clients can modify a lock that another client holds by then.
+fn has_naive_clients(params: &Params) -> bool {
+    let is_naive = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
     params.resolve().setup().profile().is_pooled()
-        || params.service == ServiceKind::Redis && is_careless
+        || params.service == ServiceKind::Redis && is_naive
         || params.has_option(ServiceOption::Release) && params.release == ReleaseMode::Naive
 }
 
-/// Whether the service itself can give a lock away that somebody may still rely on: a clock is set,
-/// a server forgets a key, or a client deletes or renews the key of another. Where a quorum keeps
-/// the sessions and monotonic clocks measure them, only slewing can shorten a lease.
+/// Returns whether the service can grant the lock while another client's local lease is still
+/// valid, because a clock is adjusted, a server loses a key, or a client deletes or renews another
+/// client's key. If a quorum stores the sessions and times them with monotonic clocks, only slewing
+/// can shorten a lease.
 fn service_can_fail(params: &Params) -> bool {
-    let careless = is_careless(params);
+    let is_naive = has_naive_clients(params);
     let is_jump =
         |fault: &Fault| fault.kind == FaultKind::ClockJump && fault.target.server().is_some();
-    let forgets =
+    let loses_state =
         |kind| matches!(kind, FaultKind::Restart | FaultKind::SplitBrain | FaultKind::Failover);
     let slewed = params.clock == ClockAdjustment::Slew
         && params.resolve().setup().faults.iter().any(is_jump);
-    let forgetful =
-        params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind) || is_jump(fault));
-    let is_set = params
+    let has_state_loss = params
+        .resolve()
+        .setup()
+        .faults
+        .iter()
+        .any(|fault| loses_state(fault.kind) || is_jump(fault));
+    let adjusts_client_clock = params
         .resolve()
         .setup()
         .faults
@@ -46,25 +51,25 @@ fn service_can_fail(params: &Params) -> bool {
         || params.resolve().setup().profile().is_timed_by_waiters()
             && params.clock == ClockAdjustment::Slew;
     slewed
-        || careless
-        || !services_with_tokens().contains(&params.service) && forgetful
-        || trusts_clients && is_set
+        || is_naive
+        || !services_with_tokens().contains(&params.service) && has_state_loss
+        || trusts_clients && adjusts_client_clock
 }
 
-/// Whether the only clock faults are slewed, and nothing else can make the service fail.
+/// Returns whether slewed clocks are the only way for the service to fail.
 fn only_slews(params: &Params) -> bool {
-    let careless = is_careless(params);
-    let forgets = |kind: FaultKind| {
+    let is_naive = has_naive_clients(params);
+    let loses_state = |kind: FaultKind| {
         let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
         is_replaced || matches!(kind, FaultKind::Restart)
     };
     params.clock == ClockAdjustment::Slew
-        && !careless
-        && !params.resolve().setup().faults.iter().any(|fault| forgets(fault.kind))
+        && !is_naive
+        && !params.resolve().setup().faults.iter().any(|fault| loses_state(fault.kind))
 }
 
-/// The same run, but a client that would never reach the primary again does after 20 s.
-fn with_healing_cuts(params: Params) -> Params {
+/// Returns `params` with every permanent partition or split brain healing after 20 s.
+fn with_healing_partitions(params: Params) -> Params {
     let healed = |fault: Fault| match (fault.kind, fault.extent) {
         (FaultKind::Partition | FaultKind::SplitBrain, Extent::Forever) => {
             Fault { extent: Extent::For(locksim_test_support::seconds(20)), ..fault }
@@ -78,57 +83,57 @@ proptest! {
     #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
 
     #[test]
-    fn unless_the_service_can_fail_no_two_clients_may_rely_on_the_lock_at_once(
+    fn local_leases_never_overlap_unless_service_can_fail(
         params in any_setups(),
     ) {
         let trace = Trace::of(*params.resolve().setup());
-        let promises = find_overlap(&spans_of(&trace, SpanKind::LocalLease));
-        prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), promises.is_none());
+        let overlap = find_overlap(&spans_of(&trace, SpanKind::LocalLease));
+        prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), overlap.is_none());
         if !service_can_fail(&params) {
-            prop_assert_eq!(promises, None);
+            prop_assert_eq!(overlap, None);
         }
     }
 
     #[test]
-    fn a_slewed_clock_shortens_a_lease_by_no_more_than_it_gains(params in any_setups()) {
+    fn slewed_clock_shortens_lease_by_at_most_its_gain(params in any_setups()) {
         let trace = Trace::of(*params.resolve().setup());
         if only_slews(&params) {
-            // For each lease that is granted or renewed: what the clock gains meanwhile, and 1 ms
-            // for its resolution.
+            // Each grant or renewal allows for the clock's gain over one lease, plus 1 ms for the
+            // clock's resolution.
             let renewals = trace.events.iter().filter(|event| {
                 matches!(event.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
             });
-            let each = params.slew.gain(params.resolve().setup().granted_lease()) + Duration::from_millis(1);
-            let most = each * renewals.count() as u64;
-            prop_assert!(trace.outcome.lease_overlap <= most, "{}", trace.outcome.lease_overlap);
+            let per_lease = params.slew.gain(params.resolve().setup().granted_lease()) + Duration::from_millis(1);
+            let max_overlap = per_lease * renewals.count() as u64;
+            prop_assert!(trace.outcome.lease_overlap <= max_overlap, "{}", trace.outcome.lease_overlap);
         }
     }
 
     #[test]
-    fn the_service_never_gives_the_lock_to_two_clients_at_once(params in any_setups()) {
+    fn service_never_grants_lock_to_two_clients_at_same_time(params in any_setups()) {
         let trace = Trace::of(*params.resolve().setup());
         prop_assert_eq!(find_overlap(&spans_of(&trace, SpanKind::Ownership)), None);
     }
 
     #[test]
-    fn unless_the_service_can_fail_a_promise_is_kept_by_it(params in any_setups()) {
+    fn ownership_covers_local_lease_unless_service_can_fail(params in any_setups()) {
         if service_can_fail(&params) {
             return Ok(());
         }
         let trace = Trace::of(*params.resolve().setup());
-        let truths = spans_of(&trace, SpanKind::Ownership);
-        for promise in spans_of(&trace, SpanKind::LocalLease) {
-            let kept = truths.iter().any(|truth| {
-                truth.client == promise.client
-                    && truth.from <= promise.from
-                    && promise.to <= truth.to
+        let ownerships = spans_of(&trace, SpanKind::Ownership);
+        for lease in spans_of(&trace, SpanKind::LocalLease) {
+            let is_covered = ownerships.iter().any(|ownership| {
+                ownership.client == lease.client
+                    && ownership.from <= lease.from
+                    && lease.to <= ownership.to
             });
-            prop_assert!(kept, "{:?} is not within any of {:?}", promise, truths);
+            prop_assert!(is_covered, "{:?} is not within any of {:?}", lease, ownerships);
         }
     }
 
     #[test]
-    fn tokens_rise_from_grant_to_grant_unless_redis_forgets_its_counter(params in any_setups()) {
+    fn tokens_increase_with_each_grant_unless_redis_loses_counter(params in any_setups()) {
         let trace = Trace::of(*params.resolve().setup());
         let granted: Vec<Token> = trace
             .events
@@ -138,13 +143,13 @@ proptest! {
                 _ => None,
             })
             .collect();
-                let forgets = |kind| {
+        let loses_state = |kind| {
             let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
             is_replaced || matches!(kind, FaultKind::Restart)
         };
-        let forgets = params.service == ServiceKind::Redis
-            && params.faults.iter().any(|fault| forgets(fault.kind));
-        if !forgets {
+        let loses_state = params.service == ServiceKind::Redis
+            && params.faults.iter().any(|fault| loses_state(fault.kind));
+        if !loses_state {
             prop_assert!(granted.is_sorted_by(|earlier, later| earlier < later), "{:?}", granted);
         }
         if !params.resolve().setup().profile().has_tokens {
@@ -155,8 +160,8 @@ proptest! {
     }
 
     #[test]
-    fn once_cuts_are_over_every_waiter_gets_the_lock_or_hears_why_not(
-        params in custom_setups(services_with_tokens()).prop_map(with_healing_cuts),
+    fn every_waiter_acquires_or_aborts_after_partitions_heal(
+        params in custom_setups(services_with_tokens()).prop_map(with_healing_partitions),
     ) {
         let trace = Trace::of(*params.resolve().setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
@@ -164,11 +169,11 @@ proptest! {
     }
 
     #[test]
-    fn if_redis_comes_back_every_client_gets_the_key(
-        params in custom_setups(&[ServiceKind::Redis]).prop_map(with_healing_cuts),
+    fn every_client_acquires_lock_if_redis_recovers(
+        params in custom_setups(&[ServiceKind::Redis]).prop_map(with_healing_partitions),
     ) {
-        let for_ever = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
-        if !params.resolve().setup().faults.iter().any(for_ever) {
+        let is_permanent = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
+        if !params.resolve().setup().faults.iter().any(is_permanent) {
             let trace = Trace::of(*params.resolve().setup());
             prop_assert_eq!(&trace.outcome.waiting, &[]);
             prop_assert_eq!(&trace.outcome.unfinished, &[]);
@@ -176,7 +181,7 @@ proptest! {
     }
 
     #[test]
-    fn a_client_that_gave_up_waiting_had_lost_its_session(params in custom_setups(services_with_tokens())) {
+    fn waiter_reports_session_ended_only_after_losing_session(params in custom_setups(services_with_tokens())) {
         let trace = Trace::of(*params.resolve().setup());
         for (index, event) in trace.events.iter().enumerate() {
             let reason = AbortReason::SessionEnded;
@@ -188,7 +193,8 @@ proptest! {
                 EventKind::WaiterRemoved { client, .. } | EventKind::LockEnded { client, .. } => {
                     Some(client) == me
                 }
-                // Or it could not reach the service, and took the session for lost by itself.
+                // The client may also assume that its session is lost when it cannot reach the
+                // service.
                 EventKind::Partitioned { .. } | EventKind::MessageDelayed { .. } | EventKind::Paused { .. } => {
                     event.client() == me
                 }

@@ -1,11 +1,11 @@
 const $ = (id) => document.getElementById(id);
-const figure = $("steered");
+const figure = $("scripted");
 figure.addEventListener("lock-simulator:change", (event) => {
   $("result").value = event.detail.headline;
 });
 await customElements.whenDefined("lock-simulator");
 $("play").onclick = () => figure.player.play();
 $("step").onclick = () => figure.player.step();
-$("wake").onclick = () => figure.player.seek(8);
+$("seek").onclick = () => figure.player.seek(8);
 $("fence").onchange = ({ target }) =>
   figure.setAttribute("storage", target.checked ? "fencing" : "any");
