@@ -1,5 +1,5 @@
-//! The WebAssembly entry points. `assets/start.js` loads the components, shows a preview and then
-//! mounts them, while `assets/worker.js` calls `handle_message`.
+//! The WebAssembly entry points. `assets/start.js` loads the components, shows a preview while it
+//! waits, and then mounts the components. `assets/worker.js` calls `handle_message`.
 
 use lock_simulator::app;
 use wasm_bindgen::JsError;

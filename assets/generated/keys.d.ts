@@ -2,9 +2,9 @@
 
 /** The URL keys, as element attributes. */
 export interface Keys {
-  /** The exercise that the run answers, or 0 for none. Without other keys, the page opens that exercise’s starting run, or reports that the exercise does not exist. */
+  /** The exercise for which this run is the answer, or 0 for none. If the URL has no other parameters, the page opens the exercise with its initial settings, or reports that the exercise does not exist. */
   "exercise"?: string | number;
-  /** The client library to simulate. It also sets the service, the workload and the library’s defaults, all of which other keys can override. */
+  /** The client library to simulate. It also selects the service and the workload, and applies the library’s defaults. Other URL parameters can override any of these. */
   "library"?: "none" | "client-go" | "etcd" | "patroni" | "shedlock" | "redisson" | "redis-py" | "node-redlock" | "redsync" | "laravel" | "curator";
   /** The lock service. */
   "service"?: "etcd" | "zookeeper" | "redis" | "redlock" | "chubby" | "kubernetes" | "postgres" | "shedlock" | "consul";
@@ -26,7 +26,7 @@ export interface Keys {
   "outage-mode"?: "hang" | "refuse" | "forget";
   /** @deprecated Use `outage-mode`. */
   "down"?: Keys["outage-mode"];
-  /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. `work` stops renewing at the write, as `auto` does in the `delay` scenario. */
+  /** Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same. */
   "renew"?: "auto" | "on" | "off" | "work";
   /** Whether clients check their lease immediately before they write. */
   "check"?: boolean | "on" | "off";
@@ -34,21 +34,21 @@ export interface Keys {
   "abort"?: boolean | "on" | "off";
   /** @deprecated Use `abort`. */
   "obey"?: Keys["abort"];
-  /** Whether clients retry, up to twice, if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times. */
+  /** Whether clients retry (at most twice) if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times. */
   "retry-work"?: boolean | "on" | "off";
   /** @deprecated Use `retry-work`. */
   "again"?: Keys["retry-work"];
   /** How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1. */
   "work"?: string | number;
-  /** The period of a scheduled job, in seconds. */
+  /** The time between two scheduled runs of a job, in seconds. */
   "every"?: string | number;
-  /** The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease still expires earlier if it is not renewed. */
+  /** The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease can still expire before then if it is not renewed. */
   "hold"?: string | number;
-  /** The time between renewals, in seconds. `auto` is a third of the lease, half of it for Consul and ShedLock, and 2/15 of it for Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s. */
+  /** The time between renewals, in seconds. With `auto`, it is half of the lease for Consul and ShedLock, 2/15 of the lease for Kubernetes (RetryPeriod), and a third of the lease otherwise. A leader on PostgreSQL checks its lock every 5 s. */
   "interval"?: string | number;
   /** How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library. */
   "deadline"?: string | number;
-  /** Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write, as happens inside a transaction. */
+  /** Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction. */
   "unlock"?: "confirmed" | "early";
   /** Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library. */
   "shutdown"?: "auto" | "release" | "keep";
@@ -62,7 +62,7 @@ export interface Keys {
   "seed"?: string | number;
   /** The faults in the `custom` scenario. */
   "faults"?: string | number;
-  /** How client A differs in the `custom` scenario: not at all, it checks its lease before writing, it works for the duration of `pause`, or it works that long and renews its lease. */
+  /** How client A behaves in the `custom` scenario. With `same`, it behaves like the other clients. With `checks`, it checks its lease before writing. With `works`, its work takes as long as `pause`. With `renews`, it works that long and also renews its lease. */
   "client-a"?: "same" | "checks" | "works" | "renews";
   /** @deprecated Use `client-a`. */
   "job"?: Keys["client-a"];
@@ -86,25 +86,25 @@ export interface Keys {
   "pool"?: "session" | "transaction";
   /** How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes. */
   "keepalive"?: string | number;
-  /** Whether a polling waiter uses the random backoff delays that postpone its takeover the most. */
+  /** Whether a client that polls for the lock gets worst-case backoff delays instead of random delays, so that it takes over as late as possible. */
   "worst-backoff"?: boolean | "on" | "off";
   /** @deprecated Use `worst-backoff`. */
   "unlucky"?: Keys["worst-backoff"];
   /** The number of Redlock servers. */
   "nodes"?: "1" | "3" | "5" | "7";
-  /** How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Up to 25% of random jitter is added, unless the library has its own rule. */
+  /** How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule. */
   "retry"?: string | number;
   /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. A scheduled job always makes a single attempt. */
   "tries"?: string | number;
-  /** Whether a scheduled job on a single Redis server also sets a key for the current period, which it never deletes. Laravel’s `onOneServer()` keeps such a key for an hour. */
+  /** Whether a scheduled job on a single Redis server also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour. */
   "once"?: boolean | "on" | "off";
-  /** Whether a Redis server issues fencing tokens by counting its holders with `INCR`. */
+  /** Whether a Redis server issues fencing tokens from a counter that `INCR` increments for each new lock holder. */
   "token"?: "none" | "incr";
   /** How Redis, ShedLock and Kubernetes clients release the lock. With `safe`, a client releases it only if it is still the owner. */
   "release"?: "safe" | "naive";
-  /** What happens when a Redis client renews a key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner. */
+  /** What happens when a Redis client renews a lock key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner. */
   "extend"?: "safe" | "naive" | "blind";
-  /** Whether an etcd client checks that its own key still exists when it reaches the front of the queue. The client has done so since version 3.5. */
+  /** Whether an etcd client checks that its own lock key still exists when it reaches the front of the queue. etcd’s client has made this check since version 3.5. */
   "recheck"?: boolean | "on" | "off";
   /** The replication lag of Redis or of ShedLock’s database, in milliseconds. In the `failover` scenario, the replica has not yet received A’s lock. `storage=transaction` assumes no lag. */
   "lag"?: string | number;
@@ -114,11 +114,11 @@ export interface Keys {
   "slew"?: string | number;
   /** Whether storage compares a Chubby sequencer with the latest one it has seen, or asks Chubby to validate it. */
   "sequencer"?: "observed" | "checked";
-  /** Whether a server that has lost its keys rejoins immediately, or only after every lease has expired. */
+  /** Whether a server that has lost its lock keys rejoins immediately, or only after every lease has expired. */
   "restart"?: "prompt" | "delayed";
   /** The point in the run that is shown, in seconds. */
   "t"?: string | number;
-  /** A legacy key that opens `v1/`, which shows only the figure. */
+  /** A legacy parameter that opens `v1/`, which shows only the figure. */
   "embed"?: boolean | "on" | "off";
   /** The color theme. */
   "theme"?: "auto" | "light" | "dark";
@@ -144,6 +144,6 @@ export interface Keys {
   title?: string | number;
   /** The minimum height, which is also the height while the figure loads. */
   height?: string | number;
-  /** With `eager`, a run that is not prerendered loads before the reader scrolls to it, so its diagram always prints. */
+  /** With `eager`, a figure that is not prerendered loads without waiting for the reader to scroll to it, so its diagram always appears in print. */
   loading?: string | number;
 }

@@ -1,7 +1,7 @@
-//! Creates the state owners and controllers of a run, and provides each as a Leptos context.
+//! Creates the state objects and controllers for a run, and provides each as a Leptos context.
 //!
-//! The `use_*` functions must be called from a component body below [`provide`], not from an event
-//! handler or a timer, because those have no reactive owner to search.
+//! Call the `use_*` functions only from the body of a component, after [`provide`] has run. They
+//! panic in event handlers and timers, which have no reactive owner and therefore no context.
 
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
@@ -21,7 +21,7 @@ use super::state::timeline::TimelineState;
 use super::state::url::UrlState;
 
 /// Creates the state for a query string, and provides it to the current reactive owner. An inline
-/// figure calls this too, and so shadows the state of the page around it.
+/// figure also calls this function, so that its state is separate from the page's.
 pub fn provide(query_string: &str, placement: Placement) {
     let bridge = ContextBridge(StoredValue::default());
     bridge.add(bridge);
@@ -41,7 +41,8 @@ pub fn provide(query_string: &str, placement: Placement) {
     quiz.reset(url, run);
 }
 
-/// Carries the contexts into a lazily loaded view, which is mounted as a separate reactive root.
+/// A copy of all contexts, for passing them to a lazily loaded view. Such a view is mounted as a
+/// separate reactive root, so it does not inherit them.
 #[derive(Clone, Copy)]
 pub struct ContextBridge(StoredValue<Vec<Box<dyn Fn() + Send + Sync>>>);
 

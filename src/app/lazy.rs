@@ -1,5 +1,5 @@
-//! Code splitting. Chunks are fetched on first use, while the remaining core suffices for the
-//! timeline and verdict of a query.
+//! Code splitting. The main binary contains only the code for showing a run's timeline and verdict.
+//! The rest is split into chunks, which are fetched on first use.
 //!
 //! Only a build with the `split` feature separates the chunks (see `xtask/src/split.rs`).
 
@@ -14,8 +14,8 @@ type LoadError = wasm_split_helpers::SplitLoaderError;
 #[cfg(not(feature = "split"))]
 type LoadError = std::convert::Infallible;
 
-/// Defines an async function whose code is in a separate file. It fails if the file cannot be
-/// fetched, and the next call retries.
+/// Defines an async function whose code is in a separate chunk. The function fails if the chunk
+/// cannot be fetched, and tries again on the next call.
 macro_rules! split {
     ($name:ident($($argument:ident: $type:ty),*) -> $output:ty, from $file:ident: $body:expr) => {
         #[cfg(feature = "split")]
@@ -31,12 +31,12 @@ macro_rules! split {
     };
 }
 
-// Declared after the macro, which they use.
+// These modules use the macro, so they must be declared after it.
 pub mod entry;
 pub mod views;
 
-/// Replaces the content of `container` with a view, which may read the old content while it is
-/// created. A click that was waiting for the view is replayed.
+/// Replaces the content of `container` with a view. The old content is still in the DOM while
+/// `view` runs. If the user clicked a control while the view was loading, the click is replayed.
 fn replace_content<V: IntoView + 'static>(
     container: HtmlElement,
     view: impl FnOnce() -> V + 'static,

@@ -1,7 +1,8 @@
 //! The web app's Leptos components.
 //!
-//! Components render the output of `locksim-view`. They read the owners in `state` and call
-//! `controllers`, both through `context`. The same components prerender the first screen.
+//! Components render the output of `locksim-view`. They read from `state` and make changes through
+//! `controllers`, and they get both from `context`. The same components also prerender the page's
+//! initial HTML.
 
 mod browser;
 mod check;

@@ -1,4 +1,4 @@
-//! Renders the run in the URL into the static HTML while the components are still loading.
+//! Shows a preview of the run in the URL while the components are still loading.
 
 use locksim_params::{Query, ResolvedQuery};
 use locksim_view::course::LessonPosition;
@@ -9,8 +9,8 @@ use wasm_bindgen::JsCast as _;
 use crate::app::browser::canvas::paint;
 use crate::app::browser::{self, find};
 
-/// Renders the summary, diagram and verdict, and returns whether it succeeded. Long runs, quizzes,
-/// exercises, presentations and URLs with a playback position have to wait for the components.
+/// Renders the summary, diagram and verdict, and returns whether it succeeded. There is no preview
+/// for long runs, quizzes, exercises, presentations, or URLs with a playback position.
 pub fn preview() -> bool {
     let query = Query::parse(&browser::query_string()).0;
     let view = query.view;

@@ -1,5 +1,5 @@
-//! Renders the recorded results from real servers, as the conformance page and as a summary below
-//! the service table.
+//! Renders the recorded test results from real servers. They appear in full on the conformance
+//! page, and as a summary below the service table.
 
 mod clients;
 
@@ -11,7 +11,8 @@ use locksim_conformance::{CellResult, DurationResult, MatrixResults, Tally};
 use locksim_model::{OutcomeClass, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::{Keyword, Params, Query, Scenario};
 use locksim_view::text::{
-    class_name, join_with_and, policy_name, scenario_name, server_software_name, service_name,
+    join_with_and, outcome_label, scenario_name, server_software_name, service_name,
+    storage_check_name,
 };
 
 #[derive(Template)]
@@ -112,8 +113,9 @@ impl Section<'_> {
     }
 
     /// Returns the measured durations grouped by scenario and lease, with a title for each group.
-    /// The storage check does not affect the lock, so durations that are equal in the model are
-    /// merged.
+    ///
+    /// The storage check does not affect the lock, so measurements from different storage checks
+    /// are merged if the model predicts the same value for them.
     fn duration_groups(&self) -> Vec<(String, Vec<DurationResult>)> {
         let mut groups = Vec::new();
         for scenario in rows(WorkloadKind::Update) {
@@ -154,12 +156,13 @@ fn with_class_names(text: &str) -> String {
     let rename = |word: &str| {
         let (bare, end) = word.split_at(word.trim_end_matches([' ', ',', ';', '.']).len());
         let class = OutcomeClass::ALL.into_iter().find(|class| class.keyword() == bare);
-        [class.map_or(bare, |it| class_name(it)), end].concat()
+        [class.map_or(bare, |it| outcome_label(it)), end].concat()
     };
     text.split_inclusive(' ').map(rename).collect()
 }
 
-/// Formats a range of milliseconds as seconds, or as one value if both ends round to it.
+/// Formats a range of milliseconds as seconds. Returns a single number if both ends round to the
+/// same value.
 pub(super) fn format_range(min: u64, max: u64) -> String {
     match [min, max].map(format_seconds) {
         [min, max] if min == max => min,
@@ -178,7 +181,7 @@ mod tests {
     use crate::site::conformance::{format_range, format_seconds};
 
     #[test]
-    fn rounds_durations_to_hundredths_of_second() {
+    fn rounds_seconds_to_two_decimal_places() {
         assert_eq!(
             [0, 4, 5, 994, 5_495, 10_000].map(format_seconds),
             ["0.00", "0.00", "0.01", "0.99", "5.50", "10.00"]

@@ -1,6 +1,6 @@
 //! The attributes and events of an embedded figure. Host pages depend on this public API.
 
-/// A custom element attribute that is not a URL key.
+/// A custom element attribute that has no corresponding URL parameter.
 pub struct Attribute {
     /// The HTML attribute name.
     pub name: &'static str,
@@ -30,7 +30,7 @@ pub const ATTRIBUTES: [Attribute; 4] = [
     Attribute {
         name: "loading",
         values: "`lazy`, `eager`",
-        description: "With `eager`, a run that is not prerendered loads before the reader scrolls to it, so its diagram always prints.",
+        description: "With `eager`, a figure that is not prerendered loads without waiting for the reader to scroll to it, so its diagram always appears in print.",
     },
 ];
 
@@ -50,7 +50,7 @@ pub struct FigureEvent {
     pub name: &'static str,
     /// The payload, which is sent in the message itself and in the DOM event's `detail`.
     pub data: &'static str,
-    /// When the event fires.
+    /// A description of when the event fires.
     pub description: &'static str,
     /// How the event reaches the host page.
     pub delivery: EventDelivery,

@@ -11,8 +11,9 @@ use locksim_view::diagram::{Placement, Scene};
 use super::guide::example_snippet;
 use super::reference::{aliases_table, attributes_table, events_table, grouped_keys_markdown};
 
-/// Returns the path and content of each Markdown document under `root`, with the sections between
-/// its markers regenerated.
+/// Returns the path and updated content of each Markdown document that has generated sections. Such
+/// a section lies between `<!-- name -->` and `<!-- end of name -->` markers. `root` is the
+/// repository root.
 ///
 /// # Errors
 ///

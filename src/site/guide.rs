@@ -10,7 +10,8 @@ const EXAMPLE_SITE_URL: &str = "https://your.host/locks/";
 /// The query used in the examples.
 const EXAMPLE_QUERY: &str = "service=redlock&scenario=clock-jump";
 
-/// The example of a scripted figure. The guide both displays and runs this code.
+/// The markup of the guide's scripting example, whose script follows. The guide both displays and
+/// runs this code.
 const SCRIPTING_EXAMPLE_HTML: &str = include_str!("templates/scripting-example.html");
 const SCRIPTING_EXAMPLE_JS: &str = include_str!("../../assets/guide/scripting.js");
 

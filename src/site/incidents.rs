@@ -38,7 +38,8 @@ impl ReportKind {
     }
 }
 
-/// A public report with two simulated runs: one that reproduces it, and one that adds a remedy.
+/// A public incident report with two simulated runs: one that reproduces the problem, and one that
+/// applies a fix.
 pub struct Incident {
     /// A short heading.
     pub title: &'static str,
@@ -52,19 +53,19 @@ pub struct Incident {
     pub kind: ReportKind,
     /// The query of the run that reproduces the report.
     pub query: &'static str,
-    /// What would have helped, and why.
+    /// A description of the fix and why it would have helped.
     pub remedy: &'static str,
-    /// The query of the run with the remedy.
+    /// The query of the run with the fix applied.
     pub remedy_query: &'static str,
 }
 
-/// All incidents, ordered by cause: pauses, overruns, client bugs, partitions, lock service
-/// failures and an expired waiter.
+/// All incidents, ordered by cause: pauses, work that outlasts the lease, client bugs, partitions,
+/// lock service failures, and a lease that expires while its client is waiting.
 pub static INCIDENTS: &[Incident] = &[
     Incident {
         title: "A 50 s garbage collection pause",
         description: "An HBase region server paused for almost 50 s in garbage collection, lost its \
-                ZooKeeper session and correctly shut down. However, a write can slip out first. In \
+                ZooKeeper session and correctly shut down. However, it could have written first. In \
                 the run, A checks its session (we assume 40 s), pauses for 49.7 s and writes as \
                 soon as it resumes.",
         reference: Reference {
@@ -127,8 +128,8 @@ pub static INCIDENTS: &[Incident] = &[
         title: "A five-minute job",
         description: "A scheduled job ran for 5 minutes or more, but its lock expired within a minute, \
                 so all three instances ran it concurrently. In the run, A works for 5 minutes \
-                under a 60 s lock, and B and C for 2 minutes, for brevity. Redis stands in for \
-                the unnamed store.",
+                under a 60 s lock. For brevity, B and C work for 2 minutes. The report does not \
+                name its store, so we use Redis.",
         reference: Reference {
             label: "ShedLock#1502",
             url: "https://github.com/lukas-krecan/ShedLock/issues/1502",
@@ -173,8 +174,8 @@ pub static INCIDENTS: &[Incident] = &[
     Incident {
         title: "Extending a lost lock",
         description: "A script deletes one client’s key and lets another acquire the lock, yet the \
-                first can still extend it. In the run (one Redis server, our durations), a \
-                failover loses the key. Client A pauses for 3 s, extends the lost lock and writes.",
+                first can still extend it. The run uses one Redis server, and its durations are estimates. A \
+                failover loses the key, and A pauses for 3 s, extends the lost lock and writes.",
         reference: Reference {
             label: "redlock-rb#36",
             url: "https://github.com/leandromoreira/redlock-rb/issues/36",
@@ -183,7 +184,7 @@ pub static INCIDENTS: &[Incident] = &[
         kind: ReportKind::Test,
         query: "service=redis&scenario=custom&renew=on&abort=on&faults=failover:service:acquired,pause:A:work~0.25:3&extend=naive",
         remedy: "Check the owner before extending. Client A detects the loss and aborts. The \
-                 failover still causes an initial overlap.",
+                 failover still makes the clients overlap at first.",
         remedy_query: "service=redis&scenario=custom&renew=on&abort=on&faults=failover:service:acquired,pause:A:work~0.25:3",
     },
     Incident {
@@ -222,7 +223,7 @@ pub static INCIDENTS: &[Incident] = &[
         title: "Stopped ninety seconds too late",
         description: "In a “consul lock” test with a 15 s TTL and a 15 s lock-delay, the second node \
                 acquires the lock after 30 s, but the first node’s child process is not signaled \
-                until 90 s later. The run uses Chubby, whose lock-delay inspired Consul’s.",
+                for another 90 s. The run uses Chubby, whose lock-delay inspired Consul’s.",
         reference: Reference {
             label: "consul#9788",
             url: "https://github.com/hashicorp/consul/issues/9788",
@@ -263,7 +264,7 @@ pub static INCIDENTS: &[Incident] = &[
         year: 2012,
         kind: ReportKind::Warning,
         query: "service=redis&scenario=custom&faults=jump:redis1:acquired:48h",
-        remedy: "Slew the clock, so it barely shifts while A holds the lock. (Slewing two days would take eleven years.)",
+        remedy: "Slew the clock, so that it barely shifts while A holds the lock. (A two-day correction would take eleven years.)",
         remedy_query: "service=redis&scenario=custom&faults=jump:redis1:acquired:48h&clock=slew",
     },
     Incident {

@@ -1,4 +1,4 @@
-//! The shared page header and footer, and the pages that have little other static content.
+//! The shared page header and footer, and the pages whose templates need no data.
 
 use askama::Template;
 

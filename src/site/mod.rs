@@ -69,6 +69,7 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(figures.into_files())
         .chain([("keys.d.ts".into(), reference::TypeDeclarations.to_string())])
+        .chain([("aliases.json".into(), reference::key_aliases_json())])
         .chain([("switches.json".into(), reference::boolean_keys_json())])
         .chain([("colors.css".into(), locksim_view::diagram::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
@@ -77,8 +78,9 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .collect())
 }
 
-/// Returns the step logs of a few heavily randomized runs as JSON. A browser test compares them
-/// with the page to verify that a query produces the same run natively and in WebAssembly.
+/// Returns the step logs of a few runs with high random jitter, as JSON. A browser test compares
+/// them with the logs on the page, to verify that native and WebAssembly builds produce the same
+/// runs.
 fn seeded_runs_json() -> String {
     let queries = [
         "service=redlock&lease=2&work=1&clients=5&jitter=30&seed=7",

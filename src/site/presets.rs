@@ -1,4 +1,5 @@
-//! Preset runs, whose figures are prerendered as static HTML until the user interacts with them.
+//! Preset runs for embedded figures. Each preset is prerendered as static HTML, which is shown
+//! until the user interacts with the figure.
 
 use std::collections::BTreeMap;
 
@@ -27,10 +28,15 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
             run.resolve().into(),
         )
     };
-    cells().flat_map(with_each).filter(|run| run.supports_policy(run.storage)).map(named).collect()
+    cells()
+        .flat_map(with_each)
+        .filter(|run| run.supports_storage_check(run.storage))
+        .map(named)
+        .collect()
 }
 
-/// Returns the file name and HTML of each preset's figure, without a quiz and with each quiz.
+/// Returns the name and content of every prerendered file. Each preset has a figure and a slide,
+/// with one version for each quiz question and one without a quiz.
 pub fn preset_files() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, preset)| {
         let prepared = PrecomputedFollowUp::compute(&preset);
@@ -67,13 +73,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn presets_are_valid_quick_and_uniquely_named() {
+    fn presets_are_valid_uniquely_named_and_fast_to_compute() {
         let presets = presets();
         for preset in presets.values() {
             let (parsed, notices) = Query::parse(&preset.print());
             assert!(notices.is_empty(), "{}", preset.print());
             assert_eq!(parsed, *preset);
-            // A prerendered figure needs its scene synchronously.
+            // A prerendered figure cannot wait for a background computation, so its scene must be
+            // available immediately.
             assert!(
                 Scene::try_quick(SceneSpec::of(preset), Placement::Embedded).is_some(),
                 "{}",

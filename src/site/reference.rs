@@ -1,5 +1,7 @@
 //! The reference tables, in Markdown for `docs` and in HTML for the guide.
 
+use std::collections::BTreeMap;
+
 use askama::Template;
 use locksim_params::alias::{ALIASES, Scope};
 use locksim_params::{KEYS, ValueKind, schema};
@@ -12,16 +14,22 @@ use super::contract::{ATTRIBUTES, EVENTS, EventDelivery};
 #[template(path = "keys.d.ts", escape = "none")]
 pub struct TypeDeclarations;
 
-/// Returns the keys that accept `on` as a JSON array. The custom element treats these as boolean
-/// attributes.
+/// Returns a JSON array of the URL parameters that accept the value `on`. The custom element treats
+/// them as boolean attributes.
 pub fn boolean_keys_json() -> String {
     let keys = KEYS.iter().filter(|key| key.kind.parse("on").is_some());
-    let names = keys.flat_map(|key| [key.name].into_iter().chain(Scope::Key.aliases_of(key.name)));
-    let names: Vec<&str> = names.chain([schema::FENCING_ALIAS]).collect();
+    let names: Vec<&str> = keys.map(|key| key.name).chain([schema::FENCING_ALIAS]).collect();
     format!("{}\n", json!(names))
 }
 
-/// A table of text cells, in which backticks mark code.
+/// Returns a JSON object that maps the old name of each renamed URL parameter to its current name.
+pub fn key_aliases_json() -> String {
+    let keys = ALIASES.iter().filter(|alias| alias.scope == Scope::Key);
+    let aliases: BTreeMap<_, _> = keys.map(|alias| (alias.old, alias.current)).collect();
+    format!("{}\n", json!(aliases))
+}
+
+/// A reference table. In the text of its cells, backticks mark code.
 #[derive(Template)]
 #[template(path = "reference.html")]
 pub struct Table {
@@ -40,14 +48,14 @@ impl Table {
     }
 }
 
-/// A section of the URL key reference.
+/// A group of related URL parameters, which forms one section of the reference.
 struct KeyGroup {
     title: &'static str,
-    /// The key names, separated by spaces.
+    /// The names of the URL parameters, separated by spaces.
     keys: &'static str,
 }
 
-/// All keys, the most common first.
+/// All URL parameters, grouped by topic. The most commonly used group comes first.
 const KEY_GROUPS: [KeyGroup; 6] = [
     KeyGroup {
         title: "Common keys",
@@ -76,12 +84,12 @@ fn table_of_keys(groups: &[KeyGroup]) -> Table {
     Table { head: &["key", "values", "default", "meaning"], rows: rows.map(Vec::from).collect() }
 }
 
-/// Returns one table of all URL keys.
+/// Returns a single table of all URL parameters.
 pub fn keys_table() -> Table {
     table_of_keys(&KEY_GROUPS)
 }
 
-/// Returns the URL key reference as Markdown, with a section for each group.
+/// Returns the URL parameter reference as Markdown, with a section for each group.
 pub fn grouped_keys_markdown() -> String {
     let sections = KEY_GROUPS.each_ref().map(|group| {
         format!("## {}\n\n{}", group.title, table_of_keys(std::slice::from_ref(group)).markdown())
@@ -89,7 +97,7 @@ pub fn grouped_keys_markdown() -> String {
     sections.join("\n")
 }
 
-/// Returns the table of the old spellings that are still accepted.
+/// Returns the table of old parameter names and values that URLs may still use.
 pub fn aliases_table() -> Table {
     let rows = ALIASES.iter().map(|alias| {
         let scope = match alias.scope {
@@ -103,7 +111,7 @@ pub fn aliases_table() -> Table {
     Table { head: &["old", "current", "kind"], rows: rows.collect() }
 }
 
-/// Returns the table of custom element attributes that are not URL keys.
+/// Returns the table of custom element attributes that are not URL parameters.
 pub fn attributes_table() -> Table {
     let rows = ATTRIBUTES.iter().map(|attribute| {
         vec![format!("`{}`", attribute.name), attribute.values.into(), attribute.description.into()]
@@ -133,7 +141,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_key_is_in_exactly_one_group() {
+    fn every_url_parameter_is_in_exactly_one_group() {
         let mut grouped: Vec<&str> = KEY_GROUPS.iter().flat_map(|it| it.keys.split(' ')).collect();
         let mut all: Vec<&str> = KEYS.iter().map(|key| key.name).chain([schema::COMPARE]).collect();
         grouped.sort_unstable();

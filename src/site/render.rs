@@ -1,4 +1,4 @@
-//! Renders the templates in `templates`.
+//! Renders the Askama templates in the `templates` directory.
 
 use locksim_view::text::nowrap_units;
 

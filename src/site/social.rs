@@ -1,4 +1,4 @@
-//! Bitmaps for link previews, which do not support SVG.
+//! Generates the PNG image for link previews on social media, where SVG is not supported.
 
 use locksim_params::Resolved;
 use locksim_view::diagram::export::rasterize;

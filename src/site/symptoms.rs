@@ -17,13 +17,14 @@ use super::incidents::{INCIDENTS, Incident};
 
 /// A symptom of a lock failure.
 pub struct Symptom {
-    /// The symptom's ID, which is also its anchor on the page.
+    /// The symptom's ID, which is also the HTML `id` of its entry on the page.
     pub id: SymptomId,
     /// The most common cause.
     pub cause: &'static str,
     /// The query of a run that reproduces the symptom.
     pub run_query: &'static str,
-    /// The checker query whose recommendations are shown as the fix.
+    /// The example settings to run the checker on, as a query string. The checker's recommendations
+    /// are shown as the fix.
     pub check_query: &'static str,
     /// The risk that the checker must warn about, if no setting can prevent the symptom.
     pub risk: Option<Risk>,
@@ -39,7 +40,8 @@ pub struct Fix {
     pub answer: Report,
     /// The warning about the symptom's risk, if it has one.
     pub warning: Option<String>,
-    /// The query of the symptom's run with the proposed settings, if the checker proposes a change.
+    /// The query of a run that repeats the symptom's example with the proposed settings. `None` if
+    /// the checker proposes no change.
     pub run_query: Option<String>,
     /// The query that opens this example in the checker.
     pub check_query: String,
@@ -102,8 +104,8 @@ pub struct SymptomsPage<'a> {
 }
 
 impl SymptomsPage<'_> {
-    /// Returns each kind of fault that made `library` log `message`, as a description and the query
-    /// of the first matching case.
+    /// Returns the causes that made `library` log `message` in the recorded runs. Each item is a
+    /// description of the fault and the query of the first run that shows it.
     fn causes(&self, library: &LibrarySpec, message: &LogMessage) -> Vec<(&'static str, String)> {
         let mut causes = Vec::new();
         for case in self.recorded_cases.iter().filter(|it| it.find_log_line(message).is_some()) {

@@ -16,8 +16,8 @@ fn walk(path: &Path) -> Vec<PathBuf> {
     kept.flat_map(|child| walk(&child)).chain([path.into()]).collect()
 }
 
-/// Asserts that no line of Rust below `path` violates a rule, ignoring comments and unit tests.
-/// `violates` receives the file and the line.
+/// Asserts that no line of Rust code under `path` violates `rule`, ignoring comments and unit
+/// tests. `violates` is called with the file's path and the code on each line.
 fn assert_no_line(path: &str, rule: &str, violates: impl Fn(&Path, &str) -> bool) {
     let mut files = walk(&root().join(path));
     files.retain(|file| file.extension().is_some_and(|extension| extension == "rs"));
@@ -44,7 +44,7 @@ fn uses(code: &str, name: &str) -> bool {
     })
 }
 
-fn assert_unused(path: &str, names: &[&str]) {
+fn assert_does_not_use(path: &str, names: &[&str]) {
     let rule = format!("{path} must not use any of {names:?}");
     assert_no_line(path, &rule, |_, code| names.iter().any(|name| uses(code, name)));
 }
@@ -52,9 +52,9 @@ fn assert_unused(path: &str, names: &[&str]) {
 #[test]
 fn model_avoids_real_time_nondeterminism_and_floating_point() {
     let model = "crates/model/src";
-    assert_unused(model, &["std::time", "SystemTime", "Instant::now", "HashMap", "HashSet"]);
-    assert_unused(model, &["thread_rng", "rand::rng", "rand::random", "f32"]);
-    // The search reports its progress as a fraction, which never affects a result.
+    assert_does_not_use(model, &["std::time", "SystemTime", "Instant::now", "HashMap", "HashSet"]);
+    assert_does_not_use(model, &["thread_rng", "rand::rng", "rand::random", "f32"]);
+    // The search may use `f64` to report its progress, which never affects a result.
     assert_no_line(model, "only the search may use f64", |file, code| {
         uses(code, "f64") && !file.starts_with("crates/model/src/search")
     });
@@ -62,30 +62,30 @@ fn model_avoids_real_time_nondeterminism_and_floating_point() {
 
 #[test]
 fn model_components_are_independent_of_scenarios_and_each_other() {
-    assert_unused("crates/model/src", &["Scenario"]);
+    assert_does_not_use("crates/model/src", &["Scenario"]);
     let workload = &["Workload", "WorkloadKind", "TaskState"][..];
     let protocol = &["Protocol", "Service", "ServiceKind", "ServiceProfile"][..];
     let storage = &["StorageCheck", "StorageCheckKind"][..];
-    assert_unused("crates/model/src/protocol", &[workload, storage].concat());
-    assert_unused("crates/model/src/service", &[workload, storage].concat());
-    assert_unused("crates/model/src/workload", &[protocol, storage].concat());
-    assert_unused("crates/model/src/storage.rs", &[protocol, workload].concat());
+    assert_does_not_use("crates/model/src/protocol", &[workload, storage].concat());
+    assert_does_not_use("crates/model/src/service", &[workload, storage].concat());
+    assert_does_not_use("crates/model/src/workload", &[protocol, storage].concat());
+    assert_does_not_use("crates/model/src/storage.rs", &[protocol, workload].concat());
 }
 
 #[test]
-fn text_neither_runs_model_nor_reads_events() {
+fn text_modules_do_not_run_model_or_read_events() {
     let runs = ["World", "Trace::of", "Outcome::of", "Run::of", "Limits::of", "Search::new"];
     let analyses = ["advise", "diagnose", "explain", "next_step"];
     let events = ["EventKind", "trace.events", "OutcomeTracker"];
     for path in
         ["crates/view/src/text", "crates/check/src/text", "crates/check/src/next_step/button.rs"]
     {
-        assert_unused(path, &[&runs[..], &analyses, &events].concat());
+        assert_does_not_use(path, &[&runs[..], &analyses, &events].concat());
     }
 }
 
 /// Asserts that no string literal below `path` contains a space, except those in `allowed`.
-fn assert_no_english(path: &str, allowed: &[&str]) {
+fn assert_no_prose_literals(path: &str, allowed: &[&str]) {
     assert_no_line(path, "user-facing text belongs in locksim-view", |_, code| {
         let mut literals = code.split('"').skip(1).step_by(2);
         literals.any(|literal| literal.contains(' ') && !allowed.contains(&literal))
@@ -94,13 +94,13 @@ fn assert_no_english(path: &str, allowed: &[&str]) {
 
 #[test]
 fn analysis_has_no_user_facing_text() {
-    assert_no_english("crates/analysis/src", &[]);
+    assert_no_prose_literals("crates/analysis/src", &[]);
 }
 
 #[test]
 fn model_has_no_user_facing_text() {
     // The exception is the value of `stored` in the JSON export.
-    assert_no_english("crates/model/src", &["from {client}"]);
+    assert_no_prose_literals("crates/model/src", &["from {client}"]);
 }
 
 #[test]
@@ -125,7 +125,7 @@ fn paths_mentioned_in_docs_exist() {
 }
 
 #[test]
-fn uses_matches_whole_identifiers_only() {
+fn identifier_search_ignores_partial_matches() {
     assert!(uses("let now = Instant::now();", "Instant"));
     assert!(uses("use std::time::Duration;", "std::time"));
     assert!(!uses("let instants = Instants;", "Instant"));

@@ -9,10 +9,12 @@ use std::path::Path;
 
 use syn::{Item, UseTree};
 
-/// A path from the crate root, such as `["limits", "margin"]`.
+/// A module path relative to the crate root, such as `["limits", "margin"]` for
+/// `crate::limits::margin`.
 type ModulePath = Vec<String>;
 
-/// The `use` items of each file of a crate: the name that each one binds, and the path as written.
+/// The imports of each file in a crate. Each import is a pair of the imported name and the path as
+/// written in the `use` item.
 type Imports = BTreeMap<ModulePath, Vec<(String, ModulePath)>>;
 
 fn read_imports(path: &Path, module: ModulePath, imports: &mut Imports) {
@@ -55,8 +57,8 @@ fn flatten(tree: &UseTree, mut path: ModulePath, into: &mut Vec<(String, ModuleP
     into.push((name, path));
 }
 
-/// Returns the file that defines the item that `path` refers to in the file `from`. Returns `from`
-/// itself for an item from another crate.
+/// Resolves `path` as it is written in the file `from`, and returns the file that defines the item.
+/// Returns `from` if the item belongs to another crate.
 fn defining_file(imports: &Imports, from: &[String], path: &[String]) -> ModulePath {
     let mut module = from.to_vec();
     for (index, segment) in path.iter().enumerate() {
@@ -82,7 +84,8 @@ fn files_in_cycles(imports: &Imports) -> BTreeSet<String> {
     let mut edges = BTreeSet::new();
     for (from, file_imports) in imports {
         let targets = file_imports.iter().map(|(_, path)| defining_file(imports, from, path));
-        // Imports of a descendant count, so that a cycle cannot hide in a submodule.
+        // Ignore imports from ancestors, but keep imports from descendants, so that a cycle that
+        // passes through a submodule is still detected.
         let others = targets.filter(|to| !from.starts_with(to));
         edges.extend(others.map(|to| (from.join("::"), to.join("::"))));
     }

@@ -41,8 +41,8 @@ pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
     })
 }
 
-/// Builds a site with each generator for which *Share* offers a snippet, and tests the embedded
-/// figures.
+/// Tests the embed snippets that the *Share* panel offers. Builds a site with each supported
+/// static site generator and checks the figures embedded in it.
 pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     packages::require(sh, &[("hugo", "hugo"), ("jekyll", "jekyll"), ("python3-pip", "pip3")])?;
     tools::require_npm_packages(sh, "tests/hosts")?;

@@ -84,7 +84,7 @@ mod tests {
     }
 
     #[test]
-    fn project_variable_takes_precedence() {
+    fn lock_simulator_cache_overrides_other_variables() {
         let variables = [
             ("HOME", "/home/ann"),
             ("XDG_CACHE_HOME", "/var/ann"),

@@ -44,7 +44,8 @@ const CLIENT_PACKAGES: &[Package] = &[
     ("maven", "mvn"),
 ];
 
-/// Clients that cover every language except Go and need nothing from conda-forge.
+/// The clients that the quick conformance test runs. They cover every language except Go and need
+/// nothing from conda-forge.
 const QUICK_CLIENTS: [&str; 5] = ["postgres", "redis-py", "node-redlock", "shedlock", "curator"];
 
 fn require_harness(sh: &Shell) -> Result<()> {
@@ -57,8 +58,8 @@ fn require_harness(sh: &Shell) -> Result<()> {
     packages::require(sh, &[&LOCK_SERVICES[..], &PROTOC_PACKAGES].concat())
 }
 
-/// Runs the harness in `crates/harness`. Without arguments, the harness runs a sample of the
-/// matrix.
+/// Runs the harness in `crates/harness`. Without arguments, the harness tests a sample of the
+/// conformance matrix.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     require_harness(sh)?;
     let mut harness =
@@ -77,7 +78,8 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     step("Real lock services", || Ok(harness.run()?))
 }
 
-/// Returns whether `clients` may need Kubernetes or Consul when run with these arguments.
+/// Returns whether the harness’s `clients` command may need Kubernetes or Consul, which are
+/// installed from conda-forge, when it is run with these arguments.
 fn needs_conda(arguments: &[String]) -> bool {
     let mut names = arguments
         .iter()
@@ -108,7 +110,8 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     })
 }
 
-/// Lints and tests the harness, then runs a sample of the matrix and of the client cases.
+/// Lints and tests the harness, then runs a sample of the conformance tests against real servers
+/// and clients.
 pub fn test(sh: &Shell) -> Result<()> {
     require_harness(sh)?;
     tools::require_linters(sh)?;

@@ -38,7 +38,8 @@ pub fn optimize(sh: &Shell, modules: &[PathBuf], cache: &Path) -> Result<()> {
     let cores = thread::available_parallelism().map_or(1, usize::from);
     let start = |batch: Vec<&Job>| {
         let files = batch.iter().flat_map(|job| [job.module, &job.cache_path]);
-        // Capture stderr because Binaryen warns about each module’s names, which it strips anyway.
+        // Capture stderr to hide Binaryen’s warnings about the name section, which it strips
+        // anyway.
         Command::from(cmd!(sh, "node {SCRIPT} {files...}"))
             .stderr(Stdio::piped())
             .spawn()

@@ -48,7 +48,7 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
         let pages = sh.read_dir("dist")?.into_iter().filter(is_page);
         for page in pages {
             let html = sh.read_file(&page)?;
-            // A packed page already inlines its files and has its own policy.
+            // Skip single-file pages, which inline their assets and already have their own policy.
             if !html.contains("Content-Security-Policy") {
                 sh.write_file(page, with_csp(&prefix_file_names(&html, &folder))?)?;
             }
@@ -58,8 +58,8 @@ pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
     })
 }
 
-/// Allows the figure’s script and worker in a page’s policy, which the iframe of a
-/// `<lock-simulator>` element inherits.
+/// Extends a page’s content security policy to allow the script and worker of an embedded figure.
+/// This is needed because the iframe of a `<lock-simulator>` element inherits the page’s policy.
 fn allow_figures(sh: &Shell, page: &str) -> Result<()> {
     let figure = sh.read_file("dist/v1/index.html")?;
     let hash = figure

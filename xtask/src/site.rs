@@ -34,7 +34,8 @@ const PRERENDERED_DIR: &str = "target/prerendered";
 
 /// Builds the site into `dist/`. The result can be served from any base path.
 pub fn build(sh: &Shell) -> Result<()> {
-    // Check these first, so that they fail before the long build.
+    // Check the site URL and the npm packages first, so that an error appears before the long
+    // build.
     let url = site_url::from_env()?;
     tools::require_npm_packages(sh, "xtask")?;
     let affects_build = |name: &OsString| {
@@ -61,7 +62,7 @@ pub fn build(sh: &Shell) -> Result<()> {
     Ok(())
 }
 
-/// Creates the stamp for a build step that writes to `folder`.
+/// Creates the [`Stamp`] that detects whether the build step that writes to `folder` is up to date.
 fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<Stamp> {
     let root = sh.current_dir();
     Ok(Stamp {

@@ -1,4 +1,4 @@
-//! Writes the metadata that other sites read, such as link previews, which requires absolute URLs.
+//! Writes the site’s absolute URL into the metadata that other sites read, such as link previews.
 
 use std::env;
 

@@ -17,8 +17,8 @@ use crate::tools::{self, WASM_TARGET};
 /// Compiler flags that keep the linker’s relocations, which the splitter needs.
 pub const RUSTFLAGS: &str = "-Clink-args=--emit-relocs";
 
-/// Bundles that most users download anyway, each with its chunks. A module goes into the first
-/// bundle whose chunks all need it.
+/// The bundles that most users download anyway, as (bundle name, chunk names). A module goes into
+/// the first bundle for which every listed chunk needs that module.
 const COMMON_BUNDLES: [(&str, &[&str]); 3] =
     [("common", &["page", "check"]), ("page", &["page"]), ("advice", &["advice"])];
 
@@ -78,8 +78,8 @@ fn group_modules(
     files
 }
 
-/// Concatenates the modules of each file into `dist/`, and patches the splitter’s loader with each
-/// module’s byte range.
+/// Concatenates each group of modules into one file in `dist/`. Then patches the generated loader
+/// to read each module from its byte range in that file.
 fn join_modules(sh: &Shell, folder: &Path, files: &BTreeMap<String, Vec<String>>) -> Result<()> {
     let mut loader = sh.read_file(folder.join("chunks.js"))?;
     for (file, modules) in files {
@@ -105,7 +105,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn modules_are_grouped_into_common_per_chunk_or_shared_files() {
+    fn groups_modules_by_which_chunks_need_them() {
         let dependencies = [
             ("page", "ui all"),
             ("advice", "all sums"),

@@ -9,7 +9,7 @@ use sha2::{Digest as _, Sha256};
 /// Directories that contain only build output or downloads.
 const IGNORED_DIRS: [&str; 2] = ["node_modules", "target"];
 
-/// The inputs and output of a build step.
+/// A record of a build step’s inputs and output, used to skip the step if nothing has changed.
 pub struct Stamp {
     /// The file that stores the hashes from the previous run.
     pub file: PathBuf,
@@ -75,7 +75,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reruns_after_failure_or_change_to_input_settings_or_output() -> Result<()> {
+    fn reruns_only_if_previous_run_failed_or_something_changed() -> Result<()> {
         let sh = xshell::Shell::new()?;
         let scratch = sh.create_temp_dir()?;
         let at = |name| scratch.path().join(name);

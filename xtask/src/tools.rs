@@ -44,8 +44,8 @@ pub fn wasm_bindgen(lock: &str) -> Result<Tool<'_>> {
 }
 
 impl Tool<'_> {
-    /// Returns the tool’s path. Uses the `PATH` if it has the pinned version, and otherwise
-    /// installs the tool into the cache.
+    /// Returns the path of the tool. Uses the executable on the `PATH` if it is the pinned version,
+    /// and otherwise installs the tool into the cache.
     pub fn find_or_install(&self, sh: &Shell) -> Result<PathBuf> {
         let Self { program, package, version } = *self;
         if let Some(found) = which(program).ok().filter(|found| self.has_pinned_version(sh, found))
@@ -200,7 +200,7 @@ mod tests {
     }
 
     #[test]
-    fn binaryen_has_checksum_and_supports_compiler_output() {
+    fn binaryen_is_pinned_by_checksum_and_recent_enough() {
         let lock: Value = serde_json::from_str(include_str!("../package-lock.json")).expect("JSON");
         let binaryen = &lock["packages"]["node_modules/binaryen"];
         assert!(binaryen["version"].as_str().and_then(version::major) >= Some(123));

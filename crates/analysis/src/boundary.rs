@@ -1,14 +1,14 @@
-//! Finds the values of a duration parameter at which the outcome class of a run changes.
+//! Finds the values at which a run's outcome class changes as one duration parameter increases.
 
 use locksim_model::{Duration, OutcomeClass};
 
-/// The resolution of the bisection.
+/// The precision with which the binary search locates a boundary.
 const PRECISION: Duration = Duration::from_millis(1);
 
-/// The start of a range of values that share an outcome class.
+/// A parameter value at which the outcome class changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Boundary {
-    /// The first value of the range, in whole milliseconds.
+    /// The smallest value that has the new outcome class, in whole milliseconds.
     pub from: Duration,
     /// The outcome class from this value up to the next boundary.
     pub class: OutcomeClass,
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn last_boundary_before_sample_matches_sampled_class() {
+    fn sampled_value_keeps_its_class_when_boundaries_are_missed() {
         let (found, _) = find(4, |value| match value {
             100..200 | 240..260 => OutcomeClass::Corrupted,
             _ => OutcomeClass::Safe,
@@ -112,12 +112,12 @@ mod tests {
     }
 
     #[test]
-    fn constant_class_needs_no_bisection() {
+    fn skips_bisection_if_class_never_changes() {
         assert_eq!(find(10, |_| OutcomeClass::Safe), (vec![(0, OutcomeClass::Safe)], 11));
     }
 
     #[test]
-    fn finds_recurring_class() {
+    fn finds_both_boundaries_when_class_changes_back() {
         let (found, _) = find(20, |value| match value {
             300..700 => OutcomeClass::Corrupted,
             _ => OutcomeClass::Safe,

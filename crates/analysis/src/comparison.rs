@@ -41,25 +41,28 @@ struct ComparedStep {
     kind: EventKind,
 }
 
-/// Returns the numbered steps of a run. Unless `per_server` is set, all servers count as one and
-/// per-server key events are omitted, which makes a multi-server run comparable to a single-server
-/// run.
+/// Returns the numbered steps of a run in a form that can be compared.
+///
+/// If `per_server` is false, all servers are treated as one, and steps that set or remove a lock
+/// key are omitted. This allows comparing a multi-server run with a single-server run.
 fn comparable_steps(run: &Run, per_server: bool) -> Vec<(u32, ComparedStep)> {
     let steps = (1..).zip(annotate(run).into_iter().filter(|annotated| annotated.is_step));
     let steps = steps.filter_map(|(number, annotated)| {
         let event = run.trace.events.get(annotated.event)?;
-        let is_key = matches!(event.kind, EventKind::KeySet { .. } | EventKind::KeyRemoved { .. });
+        let is_key_change =
+            matches!(event.kind, EventKind::KeySet { .. } | EventKind::KeyRemoved { .. });
         let actor = match event.actor {
             Node::Server(_) if !per_server => Node::Server(ServerId::FIRST),
             actor => actor,
         };
         let step = ComparedStep { at: event.at, actor, kind: normalize_event(event.kind) };
-        (per_server || !is_key).then_some((number, step))
+        (per_server || !is_key_change).then_some((number, step))
     });
     steps.collect()
 }
 
-/// Strips the event details that depend only on the settings or that later steps reveal anyway.
+/// Clears the details of an event that should not count as a difference, such as tokens and
+/// durations. They either follow from the settings or show up in later steps anyway.
 fn normalize_event(kind: EventKind) -> EventKind {
     let (until, version) = (Time::ZERO, Version::default());
     match kind {

@@ -1,8 +1,8 @@
 //! Determines which violations occurred in a run, whom they affected, and why. All text about the
 //! outcome of a run is derived from this diagnosis.
 //!
-//! Causes are not inferred from the events. They are found by rerunning the simulation without
-//! them.
+//! Causes are not inferred from the events. Instead, the simulation is rerun without a fault or
+//! setting to see whether the violation disappears.
 
 use std::cell::RefCell;
 
@@ -15,7 +15,8 @@ use locksim_params::{Key, Resolved, ranges, schema};
 
 use super::run::work_overlaps;
 
-/// The approximate number of events that one search for a smallest cause set may simulate.
+/// The approximate limit on how many events are simulated while searching for the smallest set of
+/// causes of one violation.
 const MAX_SEARCH_EVENTS: usize = 300_000;
 
 /// The diagnosis of a run.
@@ -31,18 +32,22 @@ pub struct Diagnosis {
 #[derive(Clone, PartialEq, Debug)]
 pub struct Finding {
     /// The violated property. A late write is reported only if there was no lost update, duplicate
-    /// or overlap, and a missed job only if the job eventually runs again.
+    /// or overlap. A missed job is reported only if the job eventually runs again.
     pub property: Property,
     /// The clients that lost data, wrote late or twice, or never acquired the lock, in alphabetical
     /// order.
     pub affected_clients: Vec<ClientId>,
-    /// A smallest set of causes whose removal eliminates the violation. If either of two faults is
-    /// sufficient, the set contains both. For a very long run with many candidates, the set is only
-    /// minimal: no element can be dropped, but a smaller set may exist.
+    /// The smallest set of faults and settings that must be removed to prevent the violation. For
+    /// example, if two faults would each cause it alone, the set contains both.
+    ///
+    /// For a very long run with many candidates, the search stops early. Every cause in the set is
+    /// then still needed, but a different, smaller set may exist.
     pub causes: Vec<Cause>,
-    /// Other necessary conditions: removing any one of them also eliminates the violation. If the
-    /// violation needs any one of several faults and no fault is listed otherwise, all of those
-    /// faults are included.
+    /// Other faults and settings that the violation depends on. Removing any one of them also
+    /// prevents it.
+    ///
+    /// There is one exception. If the violation needs a fault but any of several would do, and no
+    /// fault is listed otherwise, this list contains all of those faults.
     pub conditions: Vec<Cause>,
 }
 
@@ -84,8 +89,8 @@ impl Cause {
         matches!(self, Cause::Fault(_))
     }
 
-    /// Formats the cause in query syntax, as an entry of `faults` or as `key=value`. A setting that
-    /// is implied by the scenario is formatted as that scenario.
+    /// Formats the cause as it appears in a URL: as an entry of `faults`, or as `key=value`. If the
+    /// scenario implies the setting, the result names the scenario instead.
     pub fn to_query_text(&self, run: &Resolved) -> String {
         let key = match self {
             Cause::Fault(fault) => return print_fault(fault),
@@ -131,8 +136,8 @@ pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &StepBudget
     Diagnosis { class, findings }
 }
 
-/// Reruns a simulation without selected causes. Single-cause reruns are cached because every
-/// violation tests each candidate on its own.
+/// A helper that reruns a simulation with selected causes removed. It caches the reruns that remove
+/// a single cause, because they are needed again for every violation.
 struct Reruns<'a> {
     run: &'a Resolved,
     budget: &'a StepBudget,
@@ -188,8 +193,10 @@ pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
     })
 }
 
-/// Returns a no-op fault that starts when `fault` ends. A recurring workload runs until its last
-/// fault, and a fault must not be blamed merely because removing it shortens the run.
+/// Returns a fault that has no effect and starts when `fault` ends.
+///
+/// A recurring workload runs until its last fault, so removing that fault would shorten the run and
+/// could hide an unrelated violation. This placeholder keeps the run just as long.
 fn noop_fault(fault: Fault) -> Fault {
     let start = match fault.start {
         Start::At(at) => Start::At((at + fault.duration()).min(ranges::MAX_FAULT_START)),
@@ -202,12 +209,15 @@ fn noop_fault(fault: Fault) -> Fault {
     Fault::outage(Duration::ZERO).with_start(start)
 }
 
-/// Returns every candidate cause in order of preference, which breaks ties between equally small
-/// cause sets: client bugs, then faults, then other settings. Faults are ordered longest first, and
-/// faults of equal duration in reverse list order.
+/// Returns every fault and setting that could be a cause: first client bugs, then faults, then
+/// other settings. If two sets of causes are equally small, the diagnosis prefers the set that
+/// comes first in this order.
+///
+/// Longer faults come first. Faults of equal duration are in the reverse order of the fault list.
 pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     use schema::*;
-    // These keys identify the run. Changing one produces a different run rather than a fixed one.
+    // These parameters define what is being simulated. Changing one would not fix the run but
+    // replace it with a different run.
     let fixed = [
         &LIBRARY,
         &SERVICE,
@@ -222,8 +232,8 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     ];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
     let likely = [&CLIENT_A, &WORK, &RENEW, &LATENCY];
-    // Every lock has some lease, and the default is no more correct than the user's, so blame it
-    // last.
+    // Blame the lease last, because every lock needs one and the default lease is no more correct
+    // than the user's.
     let last = [&LEASE];
     let custom = *run.to_custom().params();
     let others = KEYS
@@ -248,8 +258,8 @@ fn find_causes(
 ) -> Vec<Cause> {
     let known = all_causes(more_severe);
     let rerun = |causes: &[Cause]| reruns.outcome_without(causes);
-    // One fault can mask another, so the causes must also work in combination with the known
-    // causes.
+    // One fault can mask another. Check that the violations also disappear when these causes are
+    // removed together with the causes found earlier.
     let fixes = |causes: &[Cause]| {
         !is_violated(property, &rerun(causes))
             && (known.is_empty() || {
@@ -265,8 +275,9 @@ fn find_causes(
     smallest.unwrap_or_else(|| minimize_causes(candidates, fixes))
 }
 
-/// Returns the faults that must all be removed to eliminate a violation because each is sufficient.
-/// Returns an empty list if there are fewer than two faults or the violation needs none.
+/// Returns the faults that must all be removed to prevent a violation, because each would cause it
+/// alone. Returns an empty list if the run has fewer than two faults, or if the violation also
+/// occurs without faults.
 fn redundant_faults(property: Property, reruns: &Reruns) -> Vec<Cause> {
     let faults: Vec<Cause> =
         candidate_causes(reruns.run).into_iter().filter(Cause::is_fault).collect();
@@ -286,8 +297,8 @@ fn minimize_causes(mut causes: Vec<Cause>, fixes: impl Fn(&[Cause]) -> bool) -> 
     causes
 }
 
-/// Returns the first set that satisfies `fixes` and consists of `chosen` plus `size` more
-/// candidates.
+/// Tries each way of adding `size` candidates to `chosen`, and returns the first set that satisfies
+/// `fixes`. Gives up when `runs_left` reaches zero.
 fn find_subset(
     candidates: &[Cause],
     size: usize,
@@ -313,7 +324,7 @@ fn find_subset(
     })
 }
 
-/// Returns the clients whose write was accepted between another write's read and its arrival.
+/// Returns the clients whose write was overwritten by a client that had not read it.
 fn overwritten_clients(trace: &Trace) -> Vec<ClientId> {
     let (mut accepted, mut overwritten) = (Vec::new(), Vec::new());
     for event in &trace.events {

@@ -1,10 +1,10 @@
-//! Analysis of simulated runs. All results are typed; this crate produces no user-facing text.
+//! Analysis of simulated runs. This crate returns structured data and produces no user-facing text.
 //!
 //! | Single run | Result |
 //! | --- | --- |
 //! | [`Run`] | events grouped by client, tenure and write |
 //! | [`annotate`] | an annotation for each relevant event |
-//! | [`diagnose`] | violations and their causes, found by counterfactual reruns |
+//! | [`diagnose`] | violations and their causes, found by rerunning without each cause |
 //! | [`explain`] | the diagnosis with its supporting evidence |
 //!
 //! | Multiple runs | Result |

@@ -9,11 +9,12 @@ use super::run::{Interval, NEVER};
 /// The number of evenly spaced durations that are sampled before bisecting.
 const SAMPLE_COUNT: u64 = 64;
 
-/// Returns the durations of client A's fault that cause a lost update, as intervals measured from
-/// the start of the fault. The last interval is unbounded if the longest duration tested still
-/// loses data.
+/// Returns the ranges of durations for which client A's fault causes a lost update. Each range is
+/// an interval measured from the start of the fault. The last range has no upper bound if the
+/// longest duration tested still loses data.
 pub fn data_loss_ranges(run: &Resolved) -> Vec<Interval> {
-    // The outcome stops changing once the fault exceeds both three leases and the failover time.
+    // The outcome stops changing once the fault lasts longer than both three times the lease and
+    // the failover time.
     let (setup, lease) = (run.setup(), run.setup().profile().finite_lease());
     let max = (lease * 3).max(lease + setup.handover_delay())
         + setup.clients[ClientId::B].work

@@ -29,11 +29,11 @@ pub struct QuizQuestion {
 /// The kind of question.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Prompt {
-    /// Whose lines does storage contain when the run ends?
+    /// Whose data does storage contain when the run ends?
     StoredData,
     /// Whose write is the last that storage accepts?
     LastWriter,
-    /// How many times is this period's email delivered?
+    /// How many times is the email for the given job period delivered?
     EmailCount(Period),
     /// Who holds the lock at the time of the question?
     Holder,
@@ -61,24 +61,26 @@ pub enum Answer {
 pub enum Solution {
     /// Storage accepted no write.
     NothingWritten,
-    /// The last writer overwrote these clients' data without having read it.
+    /// The last writer (first field) overwrote the data of other clients (second field) without
+    /// having read it.
     Overwrote(ClientId, Vec<ClientId>),
-    /// Storage rejected this client's write.
+    /// Storage rejected the given client's write.
     Rejected(ClientId),
-    /// The last writer had read the other lines and appended its own.
+    /// The given client wrote last, and appended its data to what the other clients had written.
     Appended(ClientId),
-    /// Only this client wrote.
+    /// Only the given client wrote.
     OnlyWriter(ClientId),
-    /// This leader wrote last, at this time.
+    /// The given leader wrote last, at the given time.
     WroteLast(ClientId, Time),
-    /// This period's email was delivered this many times.
+    /// The email for the given job period was delivered the given number of times.
     EmailCount(Period, usize),
     /// The most recent tenure at the time of the question, if any.
     LastTenure(Option<Tenure>),
 }
 
 impl Answer {
-    /// Returns the keyword for this answer in messages to the page that embeds the figure.
+    /// Returns the keyword that identifies this answer when an embedded figure reports it to the
+    /// host page.
     pub fn keyword(self, subject: QuizSubject) -> String {
         match (self, subject) {
             (Answer::Client(client), _) => client.to_string(),
@@ -106,7 +108,7 @@ impl QuizQuestion {
         }
     }
 
-    /// Creates a question about storage whose choices are each client and `Nobody`.
+    /// Creates a question about storage, with one choice for each client and one for `Nobody`.
     fn about_storage(
         run: &Run,
         prompt: Prompt,
@@ -130,7 +132,7 @@ impl QuizQuestion {
 }
 
 /// Asks what storage contains when the run ends. By default, the question is asked while the last
-/// decisive write is in flight.
+/// write that affects the outcome is in flight.
 fn stored_data_question(run: &Run, at: Option<Time>) -> QuizQuestion {
     let arrivals = run.arrivals();
     let last = arrivals.iter().rfind(|write| write.is_decisive).or(arrivals.last());
@@ -210,7 +212,8 @@ fn last_writer_question(run: &Run, at: Option<Time>) -> QuizQuestion {
     QuizQuestion::about_storage(run, Prompt::LastWriter, now, answer, solution)
 }
 
-/// Asks who holds the lock, by default while a client still believes in a lock that it has lost.
+/// Asks who holds the lock. By default, the question is asked while a client that has lost the lock
+/// still believes that it is the holder.
 fn holder_question(run: &Run, at: Option<Time>) -> QuizQuestion {
     let now = at.unwrap_or_else(|| {
         let stale_since = run.attempts().find_map(|client| {

@@ -1,24 +1,26 @@
-//! Detects repeated events so that the step log and the story describe them only once.
+//! Detects repeated events so that the step log and the animation describe them only once.
 
 use std::collections::BTreeMap;
 use std::mem::discriminant;
 
 use locksim_model::{ClientId, Event, EventKind, Observer as _, OutcomeTracker, Trace};
 
-/// The number of recent distinct periods that a new period is compared with. One is not enough
-/// because long jobs make the periods alternate.
+/// The number of earlier, distinct job periods that each job period is compared with. Comparing
+/// with only the previous period is not enough, because long jobs produce alternating patterns.
 const COMPARED_PERIODS: usize = 3;
 
 /// A sequence of events that repeats earlier events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Repetition {
-    /// Consecutive periods of a scheduled job, numbered from 1.
+    /// Consecutive job periods that repeat the events of earlier periods. Periods are numbered from
+    /// 1.
     Jobs {
         /// The first repeated period.
         first: usize,
         /// The last repeated period, which may equal `first`.
         last: usize,
-        /// The earlier period that they repeat, if they all repeat the same one.
+        /// The earlier job period that all of these periods repeat, or `None` if they repeat
+        /// different periods.
         same_as: Option<usize>,
     },
     /// Consecutive updates by a leader, each with the same result as the previous update.
@@ -37,7 +39,7 @@ pub struct RepetitionIndex {
 }
 
 impl RepetitionIndex {
-    /// Finds the repeated periods of a scheduled job or the repeated updates of a leader.
+    /// Finds the job periods, or the updates by a leader, that repeat earlier events in `trace`.
     pub fn of(trace: &Trace) -> RepetitionIndex {
         let mut index = RepetitionIndex {
             is_repeat: vec![false; trace.events.len()],
@@ -66,8 +68,8 @@ impl RepetitionIndex {
         let starts_period = |event: &Event| matches!(event.kind, EventKind::PeriodBegan { .. });
         let mut start = events.iter().position(starts_period).unwrap_or_default();
         let mut distinct: Vec<(usize, Vec<_>)> = Vec::new();
-        // The current repetition: its first event, its first period, and the period that it
-        // repeats.
+        // The repetition in progress, as (index of its first event, its first job period, the
+        // earlier job period that it repeats).
         let mut current: Option<(usize, usize, Option<usize>)> = None;
         for (number, period) in (1..).zip(events[start..].chunk_by(|_, next| !starts_period(next)))
         {

@@ -7,7 +7,8 @@ use locksim_model::{
 use locksim_params::presets::with_service_defaults;
 use locksim_params::{Params, Resolved, Scenario};
 
-/// Returns the service and scenario of each cell for the single-update workload, row by row.
+/// Returns the service and scenario of each table cell, row by row, for the workload in which each
+/// client makes one update.
 pub fn cells() -> impl Iterator<Item = (ServiceKind, Scenario)> {
     rows(WorkloadKind::Update)
         .flat_map(|scenario| ServiceKind::ALL.iter().map(move |&service| (service, scenario)))
@@ -21,19 +22,19 @@ pub fn rows(workload: WorkloadKind) -> impl Iterator<Item = Scenario> {
 /// Returns the best supported storage check. In order of preference: an idempotency key (for
 /// scheduled jobs), a transaction, a fencing token, or a conditional write.
 pub fn best_storage_check(params: &Params) -> StorageCheckKind {
-    if params.supports_policy(StorageCheckKind::IdempotencyKey) {
+    if params.supports_storage_check(StorageCheckKind::IdempotencyKey) {
         StorageCheckKind::IdempotencyKey
-    } else if params.supports_policy(StorageCheckKind::Transaction) {
+    } else if params.supports_storage_check(StorageCheckKind::Transaction) {
         StorageCheckKind::Transaction
-    } else if params.supports_policy(StorageCheckKind::Fencing) {
+    } else if params.supports_storage_check(StorageCheckKind::Fencing) {
         StorageCheckKind::Fencing
     } else {
         StorageCheckKind::Conditional
     }
 }
 
-/// Returns the run for one cell: `params` with the given service, scenario and, if the service
-/// supports it, storage check.
+/// Returns the run for one cell of the comparison table. It uses `params` with the given service
+/// and scenario, and with the given storage check if the service supports it.
 pub fn cell_run(
     params: &Params,
     service: ServiceKind,
@@ -43,9 +44,11 @@ pub fn cell_run(
     Params { service, scenario, storage, ..*params }.resolve()
 }
 
-/// Returns whether the lease and pause are at their defaults, in which case each column uses its
-/// service's own values. The global defaults would show no failure for a service with a 45 s
-/// failover time. Durations set by the user apply to all services.
+/// Returns whether the lease and the pause both have their default durations.
+///
+/// If so, each column of the table uses its own service's defaults, because the global default
+/// pause is too short to break a service with a 45 s failover time. Durations that the user has set
+/// apply to all services.
 pub fn has_default_durations(params: &Params) -> bool {
     let defaults = Params::default();
     (params.lease, params.pause) == (defaults.lease, defaults.pause)
@@ -60,7 +63,8 @@ pub fn column_params(params: &Params, service: ServiceKind) -> Params {
     Params { service, lease, pause, ..*params }
 }
 
-/// Classifies a batch of runs incrementally, because a table of long runs takes many seconds.
+/// A classifier that computes the outcome classes of many runs a few steps at a time, because a
+/// table of long runs takes many seconds to simulate.
 pub struct BatchClassifier {
     /// The runs that have not started, in reverse order.
     pending: Vec<Setup>,

@@ -1,4 +1,5 @@
-//! The report's diagrams: timelines with a shared axis, and lease trade-off plots.
+//! Draws the report's diagrams: the timelines of its example runs, and plots that show the effect
+//! of the lease duration.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration};
@@ -18,7 +19,7 @@ pub fn draw_timelines(runs: &[Run], resource: Resource, width: f64) -> Vec<Diagr
     let layout = Layout::for_embed(width);
     let axis = axis(&runs.iter().collect::<Vec<&Run>>(), width, layout);
     let draw_run = |run: &Run| {
-        // The simulator's default file already represents data, but a job has no file.
+        // By default, the diagram shows the data as a file. Scheduled jobs do not write a file.
         let is_file = resource == Resource::Data && !run.workload().is_scheduled();
         draw(
             run,
@@ -110,8 +111,8 @@ pub fn draw_plot(
         });
         let label =
             format!("{} {}", labels.requirement, format_approx(Duration::from_millis(required)));
-        // The curve rises, so the label fits at the right end of a low line or the left end of a
-        // high one.
+        // Keep the label clear of the rising curve. Put it on the right if the dashed line is low,
+        // and on the left if the line is high.
         shapes.push(match required * 2 < highest {
             true => right_aligned(&label, to.1 - 9.0, ColorRole::Foreground),
             false => text(&label, (left + 6.0, from.1 + 10.0), false, ColorRole::Foreground),

@@ -3,10 +3,10 @@
 //! | module | content |
 //! | --- | --- |
 //! | [`query`] | the input: lock settings and requirements, as URL parameters |
-//! | [`adviser`] | the findings and the proposal, all derived from model runs |
+//! | [`adviser`] | checks the settings and proposes new values by running the model |
 //! | [`text`] | the English text of the form and the report |
 //! | [`diagram`] | the report's timelines and trade-off plots |
-//! | [`next_step`] | the suggestion that the simulator shows below a run, based on the adviser |
+//! | [`next_step`] | the button below a simulated run that suggests what to try next |
 
 pub mod adviser;
 pub mod diagram;

@@ -45,15 +45,15 @@ fn fail(message: &str) -> ExitCode {
     ExitCode::FAILURE
 }
 
-/// The results of the submissions graded so far.
+/// The results of the submissions that have been graded so far.
 #[derive(Default)]
 struct Gradebook {
     /// Each student’s name and solved exercises, in file order.
     students: Vec<(String, BTreeSet<u8>)>,
     /// One line for each rejected submission, with the reason.
     rejections: Vec<String>,
-    /// Grades by query string. Students often submit identical URLs, and grading some of them
-    /// requires a long search.
+    /// A cache of grades, indexed by query string. Students often submit identical URLs, and
+    /// grading a URL can require a long search.
     grade_cache: BTreeMap<String, Grade>,
 }
 
@@ -109,7 +109,7 @@ impl Gradebook {
     }
 }
 
-/// Formats numbers with consecutive ones collapsed into ranges, such as "1-3,7".
+/// Formats a set of numbers, collapsing consecutive numbers into ranges such as "1-3,7".
 fn format_ranges(numbers: &BTreeSet<u8>) -> String {
     let numbers: Vec<u8> = numbers.iter().copied().collect();
     let range = |run: &[u8]| match run {

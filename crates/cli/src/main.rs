@@ -110,7 +110,7 @@ enum Command {
 
 #[derive(Args)]
 struct Settings {
-    /// Settings as `key=value` pairs, or a simulator URL. Omitted keys use their defaults.
+    /// Settings as `key=value` pairs, or a simulator URL. Omitted settings use their defaults.
     #[arg(value_name = "KEY=VALUE|URL")]
     arguments: Vec<String>,
 }
@@ -147,7 +147,7 @@ enum Format {
     Json,
 }
 
-/// Builds the help text for `--kinds` from the fault table.
+/// Builds the help text for `--kinds`, which lists every kind of fault.
 fn kinds_help() -> String {
     let keywords = |tier| {
         let kinds = FaultKind::ALL.iter().filter(|kind| kind.rules().search_tier == tier);
@@ -347,7 +347,7 @@ fn search(query: &ResolvedQuery, bounds: Bounds, budget: u64, format: Format) ->
     }
 }
 
-/// Runs `search` to completion. Shows a spinner on stderr if that is a terminal.
+/// Runs `search` to completion. Shows a progress spinner if stderr is a terminal.
 fn finish_with_progress(mut search: Search) -> SearchResult {
     let spinner = ProgressBar::new_spinner();
     while search.advance(100_000) {

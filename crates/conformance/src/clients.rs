@@ -1,7 +1,7 @@
 //! The recorded runs of real clients (`clients.json`) and their comparison with the model.
 //!
-//! The clients are observed as black boxes. The record stores observations rather than verdicts, so
-//! every change to the model is checked against all recorded runs again.
+//! The clients are observed as black boxes. The file stores what they did rather than whether they
+//! passed, so every change to the model is checked against all recorded runs again.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -14,14 +14,15 @@ use locksim_params::library::LogMessage;
 use locksim_params::{Query, Resolved};
 use serde::{Deserialize, Serialize};
 
-/// The number of model seeds that a real run is compared with if the setup involves randomness.
+/// The number of random seeds with which the model is simulated for comparison with a real run, if
+/// the setup involves randomness.
 pub const SEED_COUNT: u32 = 200;
 
 /// The number of real runs required for each case.
 pub const RUNS_PER_CASE: usize = 3;
 
-/// Returns how far a real time may fall outside the model’s range. The tolerance was fixed before
-/// the first run.
+/// Returns how far a measured time may fall outside the range that the model predicts. The
+/// tolerance was chosen before any real run was made.
 pub fn tolerance(workload: WorkloadKind) -> Duration {
     // Leaders get more slack because they write only twice per second and their renewals drift.
     Duration::from_millis(if workload.is_leader() { 1_000 } else { 500 })
@@ -41,8 +42,8 @@ pub struct Case {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "usage")]
     pub variant_name: Option<String>,
-    /// The renewal phase that triggers the fault in a real run. If `None`, the fault starts at the
-    /// time given in the query.
+    /// The phase of the holder’s first renewal at which the harness injects the fault. If `None`,
+    /// the fault starts at the time given in the query.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "moment")]
     pub renewal_phase: Option<RenewalPhase>,
@@ -66,8 +67,8 @@ impl Case {
         *Query::parse(&self.query).0.run()
     }
 
-    /// Returns whether at least [`RUNS_PER_CASE`] runs completed with the client sources that have
-    /// this hash.
+    /// Returns whether the case has at least [`RUNS_PER_CASE`] completed runs whose client source
+    /// code has the given hash.
     pub fn has_enough_runs(&self, hash: &str) -> bool {
         let is_current =
             |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
@@ -87,7 +88,7 @@ impl Case {
     }
 }
 
-/// Serializes the record as JSON, with one line per case and one per run.
+/// Serializes the recorded cases as JSON, with one line per case and one per run.
 ///
 /// # Errors
 ///
@@ -159,8 +160,8 @@ pub struct Measurement {
     /// have no hash.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hash: Option<String>,
-    /// The client log lines that match a message in the library spec, each trimmed to start at that
-    /// message.
+    /// The lines of the client’s log that contain a message listed in the library spec. Any text
+    /// before the message is removed.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub messages: Vec<String>,
     /// The longest stall of the test machine during the run, in milliseconds.
@@ -182,7 +183,8 @@ pub enum ClientAction {
     LeadsAgain,
     /// The client’s write is accepted.
     Writes,
-    /// The client’s write is accepted even though another client has since acquired the lock.
+    /// The client’s write is accepted even though another client has acquired the lock in the
+    /// meantime.
     WritesLate,
     /// The client’s write fails.
     #[serde(rename = "is-refused")]
@@ -210,20 +212,25 @@ impl fmt::Display for ClientAction {
     }
 }
 
-/// A client’s letter and an action of that client.
+/// An action by a specific client, such as `('B', ClientAction::Acquires)`. Real runs are compared
+/// with the model by when these actions occur.
 pub type Milestone = (char, ClientAction);
 
-/// The number of a leader’s writes that can race with a failover and land on either side of it.
+/// The number of late writes by a leader that are ignored. Writes this close to a failover can
+/// arrive either before or after it by chance.
 const MAX_RACING_WRITES: u32 = 3;
 
-/// The time of each client’s first occurrence of each action, in milliseconds, before its second
-/// tenure. Late writes record the last occurrence instead, and a skipped job records the time at
-/// which it was due.
+/// The time at which each client first performs each action, in milliseconds.
+///
+/// A client’s actions are ignored once it has acquired the lock a second time. For late writes, the
+/// timeline stores the last write rather than the first. For a skipped job, it stores when the job
+/// was due.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Timeline(BTreeMap<char, BTreeMap<ClientAction, u64>>);
 
 impl Timeline {
-    /// Summarizes a chronological log, which may come from a real run or from the model.
+    /// Builds a timeline from a chronological log of client actions. The log may come from a real
+    /// run or from the model.
     pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
         let (mut timeline, mut holder, is_leader) =
             (Timeline::default(), None, workload.is_leader());
@@ -255,8 +262,8 @@ impl Timeline {
         timeline
     }
 
-    /// Builds the timeline of a model run whose start is delayed by `shift`, which changes its
-    /// phase relative to the service’s ticks.
+    /// Builds the timeline of a model run that starts `shift` later than usual. The delay changes
+    /// how the run lines up with the service’s periodic tasks.
     fn from_model(setup: Setup, shift: Duration, seconds: u64) -> Timeline {
         let shift_fault = |_, fault: Fault| match fault.start {
             Start::At(at) => Some(fault.with_start(Start::At(at + shift))),
@@ -310,17 +317,18 @@ impl Timeline {
             && b_acquired.is_none_or(|b_acquired| a_wrote.is_some_and(|it| it <= b_acquired))
     }
 
-    /// Returns the time of the last milestone, in milliseconds.
+    /// Returns the time of the last client action, in milliseconds.
     pub fn end_time(&self) -> Option<u64> {
         self.0.values().flat_map(BTreeMap::values).copied().max()
     }
 
-    /// Returns the time of a milestone in milliseconds, if it occurred.
+    /// Returns when the given client performed the given action, in milliseconds, or `None` if it
+    /// never did.
     pub fn time_of(&self, (client, action): Milestone) -> Option<u64> {
         self.0.get(&client)?.get(&action).copied()
     }
 
-    /// Iterates over all milestones that occurred.
+    /// Iterates over the client actions in this timeline.
     pub fn milestones(&self) -> impl Iterator<Item = Milestone> {
         self.0.iter().flat_map(|(&client, times)| times.keys().map(move |&it| (client, it)))
     }
@@ -340,8 +348,8 @@ impl Prediction {
         Prediction::sample(setup, seconds, SEED_COUNT)
     }
 
-    /// Simulates `setup` with start times spread over the server’s tick period, because the phase
-    /// of a real server is unknown. Half of the runs use the library’s best-case timing.
+    /// Simulates `setup` several times with different start times, because it is unknown when a
+    /// real server runs its periodic tasks. Half of the runs use the library’s best-case timing.
     pub(super) fn sample(setup: &Setup, seconds: u64, seeds: u32) -> Prediction {
         const PHASES: u32 = 8;
         let cycle = setup.profile().scan_period;
@@ -363,7 +371,7 @@ impl Prediction {
         }
     }
 
-    /// Returns every milestone that occurs in a model run or in one of the `real` timelines.
+    /// Returns every client action that occurs in a model run or in one of the `real` timelines.
     pub fn milestones<'a>(
         &'a self,
         real: impl IntoIterator<Item = &'a Timeline>,
@@ -371,9 +379,9 @@ impl Prediction {
         self.timelines.iter().chain(real).flat_map(Timeline::milestones).collect()
     }
 
-    /// Describes when a milestone occurs in the model. `range` formats the earliest and latest
+    /// Describes when a client action occurs in the model. `range` formats the earliest and latest
     /// times.
-    pub fn describe_times(
+    pub fn format_predicted_times(
         &self,
         milestone: Milestone,
         range: impl Fn(u64, u64) -> String,
@@ -386,8 +394,8 @@ impl Prediction {
         }
     }
 
-    /// Returns one line for each milestone of the real run or the model, with both times in
-    /// milliseconds.
+    /// Returns one line of text for each client action, giving its time in the real run and in the
+    /// model, in milliseconds.
     pub fn comparison_lines(&self, run: &Measurement) -> Vec<String> {
         let real = match &run.timeline {
             Ok(real) => real,
@@ -395,14 +403,16 @@ impl Prediction {
         };
         let line = |milestone @ (client, action)| {
             let real = real.time_of(milestone).map_or("no".into(), |it| it.to_string());
-            let model = self.describe_times(milestone, |min, max| format!("{min} to {max}"));
+            let model =
+                self.format_predicted_times(milestone, |min, max| format!("{min} to {max}"));
             format!("{client} {action}: real {real}, model {model}")
         };
         self.milestones([real]).into_iter().map(line).collect()
     }
 
-    /// Returns whether some model runs have the same milestones as `run`, and every real time is
-    /// within the tolerance of those runs’ range.
+    /// Returns whether a real run agrees with the model. At least one model run must contain the
+    /// same client actions. Each measured time must also fall within the range of times in those
+    /// model runs, give or take the tolerance.
     pub fn agrees_with(&self, run: &Measurement) -> bool {
         let Ok(real) = &run.timeline else { return false };
         let matching: Vec<_> =

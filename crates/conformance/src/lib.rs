@@ -12,33 +12,34 @@ use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::{Keyword, Scenario};
 use serde::{Deserialize, Serialize};
 
-/// The results of running the conformance matrix.
+/// The results of the conformance matrix, which tests each combination of service, scenario and
+/// storage check against real servers.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct MatrixResults {
-    /// The date of the latest attempt, such as 2026-11-30.
+    /// The date on which the matrix was last run, such as 2026-11-30.
     pub date: String,
     /// Why some runs differed from the model. Written by hand after investigating them.
     pub explanation: String,
-    /// All earlier attempts, oldest first.
+    /// Summaries of the earlier runs of the whole matrix, oldest first.
     #[serde(rename = "earlier")]
     pub earlier_attempts: Vec<MatrixAttempt>,
-    /// The version of each service, keyed by the service’s URL keyword.
+    /// The version of each service, indexed by the service’s name in URLs.
     pub versions: BTreeMap<String, String>,
-    /// The result of each matrix cell.
+    /// The results for each combination of service, scenario and storage check.
     pub cells: Vec<CellResult>,
     /// The results of testing individual claims about the services.
     #[serde(rename = "points")]
     pub claims: Vec<ClaimResult>,
 }
 
-/// The results of all runs of one matrix cell.
+/// The results of all runs of one combination of service, scenario and storage check.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct CellResult {
-    /// The URL keyword of the service.
+    /// The service, as it is written in a URL.
     pub service: String,
-    /// The URL keyword of the scenario.
+    /// The scenario, as it is written in a URL.
     pub scenario: String,
-    /// The URL keyword of the storage check.
+    /// The storage check, as it is written in a URL.
     pub storage: String,
     /// The requested lease duration, in seconds.
     pub lease: String,
@@ -48,7 +49,7 @@ pub struct CellResult {
     pub query: String,
     /// The stored value that the model predicts.
     pub stored: String,
-    /// The headline that the model predicts.
+    /// The overall outcome that the model predicts, such as `safe` or `corrupted`.
     pub headline: String,
     /// All runs, in order of completion.
     pub runs: Vec<RunResult>,
@@ -58,7 +59,8 @@ pub struct CellResult {
 }
 
 impl CellResult {
-    /// Returns the cell’s service, scenario and storage check, or `None` if a keyword is unknown.
+    /// Returns the service, scenario and storage check that were tested, or `None` if one of their
+    /// names is unknown.
     pub fn coordinates(&self) -> Option<(ServiceKind, Scenario, StorageCheckKind)> {
         Some((
             ServiceKind::from_keyword(&self.service)?,
@@ -68,7 +70,8 @@ impl CellResult {
     }
 }
 
-/// One duration, measured across all runs of a cell. All values are in milliseconds.
+/// A comparison of one predicted duration with its measurements in repeated real runs. All values
+/// are in milliseconds.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct DurationResult {
     /// What was measured, such as “A holds the lock”.
@@ -105,7 +108,7 @@ pub struct Difference {
 /// The result of testing one claim about a service.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct ClaimResult {
-    /// The URL keyword of the service.
+    /// The service, as it is written in a URL.
     pub service: String,
     /// The model’s claim, as a sentence.
     pub claim: String,
@@ -126,8 +129,8 @@ impl fmt::Display for Difference {
 /// The differences between one real run and the model.
 #[derive(Clone, Default, PartialEq, Debug, Serialize, Deserialize)]
 pub struct RunResult {
-    /// The number of times that the run was retried because the machine stalled, regardless of its
-    /// result.
+    /// The number of times that the run was repeated because the test machine stalled. A stalled
+    /// run is repeated whether or not it agreed with the model.
     pub stalls: u32,
     /// Differences in the events or their order.
     pub outcome: Vec<Difference>,
@@ -156,7 +159,7 @@ pub struct Tally {
 }
 
 impl Tally {
-    /// Tallies the runs of `cells`.
+    /// Counts the runs in `cells`, and how many of them agree with the model.
     pub fn of<'a>(cells: impl IntoIterator<Item = &'a CellResult>) -> Tally {
         cells.into_iter().flat_map(|cell| &cell.runs).fold(Tally::default(), |sum, run| Tally {
             runs: sum.runs + 1,
@@ -166,7 +169,7 @@ impl Tally {
     }
 }
 
-/// The summary that is kept for one attempt at the whole matrix.
+/// A summary of one run of the whole conformance matrix.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct MatrixAttempt {
     /// The date of the attempt.
@@ -182,7 +185,7 @@ pub struct MatrixAttempt {
 }
 
 impl MatrixResults {
-    /// Summarizes the latest attempt.
+    /// Summarizes the most recent run of the whole matrix.
     pub fn latest_attempt(&self) -> MatrixAttempt {
         let runs = self.cells.iter().flat_map(|cell| {
             cell.runs
@@ -200,7 +203,7 @@ impl MatrixResults {
         }
     }
 
-    /// Returns all attempts in chronological order, including the latest.
+    /// Returns a summary of every run of the whole matrix, oldest first, including the most recent.
     pub fn attempts(&self) -> Vec<MatrixAttempt> {
         self.earlier_attempts.iter().cloned().chain([self.latest_attempt()]).collect()
     }

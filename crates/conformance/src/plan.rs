@@ -13,7 +13,8 @@ use super::clients::{Case, Prediction, RenewalPhase, Timeline};
 
 const A: ClientId = ClientId::A;
 
-/// The settings shared by all variant cases. Client B’s timer fires between client A’s.
+/// The settings for testing every variant of an example client. The start times are staggered so
+/// that the two clients’ timers never fire together.
 const COMMON_QUERY: &str = "latency=5&scenario=custom&starts=0,0.7";
 const PERIOD: Duration = Duration::from_secs(3);
 const SHORT_WORK: Duration = Duration::from_millis(1_400);
@@ -25,7 +26,7 @@ const UNLIMITED_SECONDS: u64 = u64::MAX / 1_000;
 /// not require new real runs.
 const DURATION_STEP: Duration = Duration::from_millis(100);
 
-/// Returns all cases for `library`, without any recorded runs.
+/// Returns the test cases for `library`. The cases do not contain any recorded runs yet.
 pub fn cases(library: &LibrarySpec) -> Vec<Case> {
     let Some(client) = library.example_client() else { return Vec::new() };
     let variants = client.variants.iter().flat_map(|variant| variant_cases(library, variant));
@@ -44,7 +45,8 @@ fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
     let mut cases = vec![case("No faults", short)];
     cases.extend((!is_leader).then(|| case("Work outlasts the lease", long)));
 
-    // A fault is worst during a renewal. Without renewals, any time during the work is equivalent.
+    // A fault does the most damage during a renewal. If the client does not renew, it does not
+    // matter when during the work the fault starts.
     let renews = idle.setup().has_renewals();
     let holder = if renews { long } else { short };
     let limits = Limits::of(holder.setup());
@@ -88,8 +90,9 @@ fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
     cases
 }
 
-/// Returns the renewal phase in which a pause is worst. This is just before the renewal, unless the
-/// renewal starts a deadline that expires sooner.
+/// Returns the renewal phase in which a pause is most likely to cost the holder its lock. This is
+/// usually just before the renewal is sent. It is just after if sending the renewal starts a
+/// timeout that expires before the lease.
 fn worst_renewal_phase(holder: &Setup, limit: Limit) -> RenewalPhase {
     let pause = Fault::pause(A, limit.duration.unwrap_or_default() + DURATION_STEP);
     let run =
@@ -144,8 +147,8 @@ fn remedy_cases(library: &LibrarySpec, remedy: &Remedy) -> [Case; 2] {
     })
 }
 
-/// Returns two cases for the problem that the library’s first remedy fixes: one with the original
-/// settings, and one with the settings that the check proposes.
+/// Returns two cases that test the advice for the first known problem in the library’s spec. One
+/// case uses the original settings, and the other uses the settings that `locksim check` proposes.
 pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
     let problem = library.id.params_with(library.remedies.first()?.problem_query).resolve();
     let cases = [
@@ -153,7 +156,8 @@ pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
         ("With the recommended code", with_proposed_settings(&problem)?),
     ];
     Some(cases.map(|(title, run)| {
-        // A different latency keeps these cases distinct from those of the remedy.
+        // Use a different latency so that these cases are not identical to those from
+        // `remedy_cases`.
         Case::from_snippet(
             "Recommendation from Check my lock",
             title,
@@ -163,15 +167,16 @@ pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
 }
 
 impl Case {
-    /// Creates a case that runs the code that the page shows for these settings.
+    /// Creates a case that runs the code snippet shown on the page for these settings.
     fn from_snippet(group: &str, title: &str, run: Resolved) -> Case {
-        // The page shows no code for a lock that never expires, but the same variant can run one.
+        // The page shows no code for a lock that never expires, so look up the variant with a
+        // finite lease. That variant also works without expiry.
         let printable = Params { lease: run.setup().profile().finite_lease(), ..*run.params() };
         Case::new(group, title, printable.snippet().map_or("", |it| it.variant.name), run)
     }
 
-    /// Creates a case that is observed until the model’s last milestone, and until any lock
-    /// affected by a fault would have expired.
+    /// Creates a case and chooses how long to observe it: until the last client action in the
+    /// model, and until any lock affected by a fault would have expired.
     fn new(group: &str, title: &str, variant_name: &str, run: Resolved) -> Case {
         let lease = run.setup().profile().finite_lease().min(Duration::from_secs(30));
         let faults = run.setup().faults;

@@ -18,8 +18,9 @@ pub struct ClientSources {
 }
 
 impl ClientSources {
-    /// Collects the library’s example client, rendered with the run’s values, and the harness
-    /// adapter for its language. A run without a library uses our own script for the service.
+    /// Collects the source files for a run: the library’s example client with the run’s settings
+    /// filled in, and the harness adapter for its language. A run without a library uses our own
+    /// script for the service.
     ///
     /// # Errors
     ///

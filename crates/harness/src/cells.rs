@@ -1,4 +1,5 @@
-//! The conformance matrix: every combination of service, scenario, storage policy and time scale.
+//! Defines the conformance matrix. It has one test configuration, called a cell, for every
+//! combination of service, scenario, storage check and time scale.
 
 use locksim_analysis::table;
 use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
@@ -6,17 +7,17 @@ use locksim_params::{Params, Resolved, Scenario, ServiceOption};
 
 use crate::protocol::ClientKind;
 
-/// The network latency of all runs. With the simulator's default of 20 ms, a reply would
-/// occasionally miss Redlock's 50 ms timeout on a busy machine. No cell's outcome depends on the
-/// latency.
+/// The network latency used in all runs. With the simulator's default of 20 ms, a reply would
+/// occasionally miss Redlock's 50 ms timeout on a busy machine. The lower latency does not change
+/// any outcome.
 const LATENCY: Duration = Duration::from_millis(5);
 
-/// The time scale of a run: the durations of the lease and the fault.
+/// The time scale of a run, which sets how long the lease and the fault last.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scale {
     /// The simulator's defaults: a 5 s lease and an 8 s fault.
     Default,
-    /// The shortest lease that etcd allows: a 2 s lease, a 4 s fault and 0.5 s ticks.
+    /// A 2 s lease (the shortest that etcd allows), a 4 s fault and a 0.5 s ZooKeeper tick.
     Short,
 }
 
@@ -36,7 +37,8 @@ impl Scale {
     }
 }
 
-/// A cell of the matrix: one service, scenario, storage policy and time scale.
+/// A cell of the conformance matrix: a test configuration made up of a service, a scenario, a
+/// storage check and a time scale.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Cell {
     /// The lock service.
@@ -45,12 +47,12 @@ pub struct Cell {
     pub scenario: Scenario,
     /// The check that storage applies to writes.
     pub storage: StorageCheckKind,
-    /// The durations of the lease and the fault.
+    /// The time scale, which sets how long the lease and the fault last.
     pub scale: Scale,
 }
 
 impl Cell {
-    /// Returns the resolved parameters for this cell.
+    /// Returns the simulator parameters for this test configuration.
     pub fn resolve(self) -> Resolved {
         let Cell { service, scenario, storage, scale } = self;
         let params = Params { service, scenario, storage, latency: LATENCY, ..Params::default() };
@@ -63,14 +65,14 @@ pub fn services() -> impl Iterator<Item = ServiceKind> {
     ServiceKind::ALL.iter().copied().filter(|&service| ClientKind::of(service).is_some())
 }
 
-/// Returns all cells of the matrix.
+/// Returns every test configuration in the conformance matrix.
 pub fn all() -> Vec<Cell> {
     let mut cells = Vec::new();
     for scale in Scale::ALL {
         for service in services() {
             for &storage in StorageCheckKind::ALL {
                 let params = Params { service, ..Params::default() };
-                if params.supports_policy(storage) {
+                if params.supports_storage_check(storage) {
                     cells.extend(table::rows(WorkloadKind::Update).map(|scenario| Cell {
                         service,
                         scenario,
@@ -84,12 +86,12 @@ pub fn all() -> Vec<Cell> {
     cells
 }
 
-/// Returns one cell per service and scenario, with short leases and with fencing where the service
-/// supports it.
+/// Returns a subset of the matrix with one test configuration per service and scenario. Each uses a
+/// short lease, and fencing tokens if the service supports them.
 pub fn sample() -> Vec<Cell> {
     let sample_policy = |service| {
         let params = Params { service, ..Params::default() };
-        if params.supports_policy(StorageCheckKind::Fencing) {
+        if params.supports_storage_check(StorageCheckKind::Fencing) {
             StorageCheckKind::Fencing
         } else {
             StorageCheckKind::Unchecked
@@ -114,7 +116,7 @@ mod tests {
     }
 
     #[test]
-    fn cell_outcomes_match_outcomes_with_default_timing() {
+    fn lower_latency_and_shorter_leases_do_not_change_outcomes() {
         for cell in all() {
             let Cell { service, scenario, storage, .. } = cell;
             let default = Params { service, scenario, storage, ..Params::default() };

@@ -1,5 +1,5 @@
-//! Claims that the model makes about specific behaviors of the services, each verified by running
-//! queries on real servers.
+//! Checks specific claims about how the lock services behave. The model relies on these claims, and
+//! each one is verified on real servers.
 
 mod progress;
 
@@ -18,14 +18,14 @@ use crate::run::{self, ObservedRun, ServersHandle};
 use crate::sandbox::Sandbox;
 use crate::servers::{ServerSpec, Servers};
 
-/// The delay between the starts of consecutive runs of a claim.
+/// The delay between starting one run of a claim and starting the next.
 const START_STAGGER: Duration = Duration::from_millis(370);
 
 /// A claim about a service, and the runs that verify it.
 struct Claim {
     service: ServiceKind,
     statement: &'static str,
-    /// The queries to run. Each run must also match the model.
+    /// The simulator query strings to run on real servers. Each run must also match the model.
     queries: &'static [&'static str],
     /// Returns whether the claim applies to the given version of the service.
     applies_to: fn(&str) -> bool,
@@ -51,7 +51,8 @@ impl ClaimRun {
         acquired.map(|event| seconds(event.at))
     }
 
-    /// Returns the start and end, in seconds, of the client's first hold according to the service.
+    /// Returns the times, in seconds, at which the service first granted the lock to the client and
+    /// at which the client stopped holding it.
     fn hold_interval(&self, client: ClientId) -> Option<(f64, f64)> {
         let spans = self.trace().spans();
         let span =
@@ -59,8 +60,8 @@ impl ClaimRun {
         span.map(|span| (seconds(span.from), seconds(span.to)))
     }
 
-    /// Returns the time, in seconds, from A's last local lease deadline until the service expired
-    /// its lock.
+    /// Returns how many seconds after client A's last local lease deadline the service expired A's
+    /// lock.
     fn expiry_delay(&self) -> Option<f64> {
         let until = self.trace().events.iter().rev().find_map(|event| match event.kind {
             EventKind::Acquired { until, .. } | EventKind::Renewed { until }
@@ -78,7 +79,7 @@ fn seconds(at: Time) -> f64 {
     at.as_micros() as f64 / 1e6
 }
 
-/// Formats the range of some durations, given in seconds, for use in a sentence.
+/// Formats the shortest and longest of `durations` (in seconds), as in “1.20 to 1.45 s”.
 fn format_range(durations: &[f64]) -> String {
     if durations.is_empty() {
         return "never".into();
@@ -97,8 +98,8 @@ fn check_granted_leases(runs: &[ClaimRun], expected_millis: &[u64]) -> (String, 
     (format!("Granted: {}.", list.join(", ")), expected.eq(granted.iter().copied()))
 }
 
-/// Describes when B acquired the lock in each run, and checks that its local lease overlapped with
-/// A's in exactly the `expected` runs.
+/// Describes when client B acquired the lock in each run. Also checks that A and B had valid local
+/// leases at the same time in exactly those runs for which `expected` is true.
 fn check_lease_overlap(runs: &[ClaimRun], expected: &[bool]) -> (String, bool) {
     let overlaps = |run: &ClaimRun| !run.trace().outcome.lease_overlap.is_zero();
     let times = runs.iter().map(|run| match run.acquired_at(ClientId::B) {
@@ -120,7 +121,7 @@ const CLAIMS: &[Claim] = &[
             "scenario=normal&lease=1&work=0.1&latency=5",
             "scenario=normal&lease=2.4&work=0.1&latency=5",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_granted_leases(runs, &[2_000, 3_000]),
     },
     Claim {
@@ -128,7 +129,7 @@ const CLAIMS: &[Claim] = &[
         statement: "A lease expires at the first scan after its TTL has elapsed, which can be up \
                     to half a second later.",
         queries: &["scenario=crash&lease=2&work=0.6&latency=5"; 6],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let delays: Vec<f64> = runs.iter().filter_map(ClaimRun::expiry_delay).collect();
             let confirmed =
@@ -145,14 +146,14 @@ const CLAIMS: &[Claim] = &[
                     clients join the queue, so they are consecutive even though the lock is \
                     released in between.",
         queries: &["scenario=normal&clients=5&work=1.5&lease=20&latency=5"],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: check_consecutive_tokens,
     },
     Claim {
         service: ServiceKind::Etcd,
         statement: "A new leader resets every lease to its full TTL plus one election timeout.",
         queries: &["scenario=custom&lease=3&latency=5&faults=crash:A:work~0.25,failover:service:2"],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let expiries: Vec<f64> =
                 runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
@@ -207,22 +208,22 @@ const CLAIMS: &[Claim] = &[
             "service=zookeeper&scenario=normal&lease=0.5&tick=0.5&work=0.1&latency=5",
             "service=zookeeper&scenario=normal&lease=100&tick=0.5&work=0.1&latency=5",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_granted_leases(runs, &[4_000, 40_000, 1_000, 10_000]),
     },
     Claim {
         service: ServiceKind::ZooKeeper,
         statement: "Sessions expire on tick boundaries. With 0.5 s ticks, timeouts of 1.2 and \
                     1.4 s expire at 1.5 s, and timeouts of 1.6 and 1.8 s expire at 2 s.",
-        // If the work blocks the library from receiving anything for 2/5 of the session timeout, it
-        // reconnects, which takes time. The work is short to avoid that.
+        // Keep the work short. It blocks the client library, which reconnects if it receives
+        // nothing for 2/5 of the session timeout, and reconnecting would skew the timing.
         queries: &[
             "service=zookeeper&scenario=crash&lease=1.2&work=0.2&tick=0.5&latency=5",
             "service=zookeeper&scenario=crash&lease=1.4&work=0.2&tick=0.5&latency=5",
             "service=zookeeper&scenario=crash&lease=1.6&work=0.2&tick=0.5&latency=5",
             "service=zookeeper&scenario=crash&lease=1.8&work=0.2&tick=0.5&latency=5",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let ends: Vec<f64> =
                 runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
@@ -239,7 +240,7 @@ const CLAIMS: &[Claim] = &[
                     join the queue, so they are consecutive even though the lock is released in \
                     between.",
         queries: &["service=zookeeper&scenario=normal&clients=5&work=1.5&lease=20&latency=5"],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: check_consecutive_tokens,
     },
     Claim {
@@ -247,7 +248,7 @@ const CLAIMS: &[Claim] = &[
         statement: "A new leader resets every session to its full timeout.",
         queries: &["service=zookeeper&scenario=custom&lease=3&tick=0.5&latency=5\
                     &faults=crash:A:work~0.25,failover:service:2"],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let expiries: Vec<f64> =
                 runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();
@@ -266,11 +267,11 @@ const CLAIMS: &[Claim] = &[
         queries: &[
             "service=zookeeper&scenario=custom&work=4&latency=5&faults=failover:service:work~1",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let suspended_at = |run: &ClaimRun| {
-                let of_a = |event: &&Event| event.client() == Some(ClientId::A);
-                let mut events = run.trace().events.iter().filter(of_a);
+                let is_from_a = |event: &&Event| event.client() == Some(ClientId::A);
+                let mut events = run.trace().events.iter().filter(is_from_a);
                 events
                     .find(|event| event.kind == EventKind::SessionSuspended)
                     .map(|event| seconds(event.at))
@@ -287,14 +288,15 @@ const CLAIMS: &[Claim] = &[
         statement: "A release that checks the lock’s value leaves another client’s lock intact, \
                     while a release that just deletes the key lets a third client acquire the \
                     lock.",
-        // Pause C at first, because otherwise B and C would race for second place.
+        // Pause client C at the start, because otherwise B and C would race to acquire the lock
+        // after A.
         queries: &[
             "service=redis&scenario=custom&work=2&clients=3&latency=5\
              &faults=pause:A:work~0.25:4,pause:C:0:5.5",
             "service=redis&scenario=custom&work=2&clients=3&release=naive&latency=5\
              &faults=pause:A:work~0.25:4,pause:C:0:5.5",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let acquired_at: Vec<f64> =
                 runs.iter().filter_map(|run| run.acquired_at(third_client())).collect();
@@ -320,7 +322,7 @@ const CLAIMS: &[Claim] = &[
         statement: "A promoted replica that has not received the key grants the lock a second \
                     time.",
         queries: &["service=redis&scenario=failover&work=1&latency=5"; 3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_lease_overlap(runs, &[true; 3]),
     },
     Claim {
@@ -333,14 +335,14 @@ const CLAIMS: &[Claim] = &[
              &faults=failover:service:work~2.5",
             "service=redis&scenario=custom&work=2&latency=5&lag=500&faults=failover:service:work~0.1",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_lease_overlap(runs, &[false, false, true]),
     },
     Claim {
         service: ServiceKind::Redis,
         statement: "A key expires as soon as its TTL has elapsed, and no earlier.",
         queries: &["service=redis&scenario=crash&lease=1&latency=5"; 3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| {
             let delays: Vec<f64> = runs.iter().filter_map(ClaimRun::expiry_delay).collect();
             let confirmed =
@@ -357,7 +359,7 @@ const CLAIMS: &[Claim] = &[
                     them breaks it.",
         queries: &["service=redlock&scenario=custom&work=2&latency=5\
                     &faults=partition:A-redis4:0,partition:A-redis5:0,jump:redis3:acquired:6"],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_lease_overlap(runs, &[true]),
     },
     Claim {
@@ -370,7 +372,7 @@ const CLAIMS: &[Claim] = &[
             "service=redlock&scenario=custom&work=2&latency=5\
              &faults=partition:A-redis5:0,jump:redis3:acquired:6,jump:redis4:acquired:6",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_lease_overlap(runs, &[false, true]),
     },
     Claim {
@@ -383,7 +385,7 @@ const CLAIMS: &[Claim] = &[
             "service=redlock&scenario=custom&work=2&latency=5\
              &faults=jump:redis3:acquired:6,jump:redis4:acquired:6,jump:redis5:acquired:6",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_lease_overlap(runs, &[false, true]),
     },
     Claim {
@@ -394,12 +396,12 @@ const CLAIMS: &[Claim] = &[
             "service=redlock&scenario=failover&work=2&latency=5",
             "service=redlock&scenario=failover&work=2&restart=delayed&latency=5",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_lease_overlap(runs, &[true, false]),
     },
 ];
 
-fn any_release(_: &str) -> bool {
+fn any_version(_: &str) -> bool {
     true
 }
 
@@ -432,8 +434,8 @@ fn check_consecutive_tokens(runs: &[ClaimRun]) -> (String, bool) {
     )
 }
 
-/// Verifies the claims whose statement contains `text`, one claim at a time. The runs of each claim
-/// are concurrent.
+/// Verifies the claims whose statement contains `text`, one claim at a time. The runs that belong
+/// to one claim execute concurrently.
 ///
 /// # Errors
 ///
@@ -480,8 +482,9 @@ pub async fn verify_all(
     Ok(results)
 }
 
-/// Runs a query, and returns the run with its mismatches against the model. Starts are staggered by
-/// `index`, so that identical queries find their servers in different states.
+/// Runs a query on real servers, and returns the run and the ways in which it differs from the
+/// model. The start is delayed in proportion to `index`, so that repeated runs of one query do not
+/// all have the same timing.
 async fn run_query(sandbox: &Sandbox, query: &str, index: u32) -> Result<(ClaimRun, Vec<String>)> {
     sleep(START_STAGGER * index).await;
     let resolved = parse_query(query)?;
@@ -499,7 +502,7 @@ async fn run_query(sandbox: &Sandbox, query: &str, index: u32) -> Result<(ClaimR
 ///
 /// # Errors
 ///
-/// Fails if parsing produces any notices, such as for an unknown key or an invalid value.
+/// Fails if the parser reports a problem, such as an unknown URL parameter or an invalid value.
 pub fn parse_query(query: &str) -> Result<Resolved> {
     let (query, notices) = Query::parse(query);
     let notices: Vec<String> = notices.iter().map(ToString::to_string).collect();

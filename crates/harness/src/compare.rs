@@ -42,7 +42,7 @@ impl Comparison {
     }
 }
 
-/// Compares a real run with the model's.
+/// Compares a real run with the trace that the model predicts.
 pub fn compare(model: &Trace, observed: &ObservedRun) -> Comparison {
     let real = &observed.trace;
     let mut differences = Vec::new();
@@ -119,7 +119,8 @@ fn format_list(items: Vec<String>) -> String {
     if items.is_empty() { "none".into() } else { items.join(", ") }
 }
 
-/// Describes how each hold ended, in order. A deleted key is indistinguishable from an expired one.
+/// Describes how each holder released or lost the lock, in order. The harness cannot tell a deleted
+/// lock key from an expired key, so both are reported as a lost lock.
 fn describe_lock_endings(trace: &Trace) -> String {
     let ended = trace.events.iter().filter_map(|event| match event.kind {
         EventKind::LockEnded { client, reason } => Some((client, reason)),
@@ -171,8 +172,9 @@ fn describe_faults(trace: &Trace) -> String {
     format_list(faults)
 }
 
-/// Returns the clients that acquired the lock with a token and also held it according to the
-/// service. An etcd waiter whose key is gone can acquire the lock with neither.
+/// Returns the clients that received a fencing token and that the service also considered holders.
+/// This excludes an etcd waiter whose key has expired: it can believe that it acquired the lock,
+/// but it has no token and is not a holder.
 fn holders_with_token(trace: &Trace) -> Vec<ClientId> {
     let holders = holders(trace);
     let acquired = trace.events.iter().filter_map(|event| match event.kind {

@@ -1,4 +1,4 @@
-//! Compares the durations of a real run with the model's, within tolerances.
+//! Checks that each wait, hold and write took about as long in a real run as in the model.
 
 use std::time::Duration;
 
@@ -9,9 +9,9 @@ use locksim_model::{
 
 use crate::time::to_std;
 
-/// The tolerance that applies to every duration. It covers other load on the machine, the up to
-/// four round trips that a real client needs where the model has one, and the probes' 10 ms poll
-/// interval.
+/// The minimum tolerance for every duration. It allows for other load on the machine and for the
+/// probes' 10 ms poll interval. Also, a real client can need up to four round trips where the model
+/// needs one.
 const BASE_TOLERANCE: Duration = Duration::from_millis(250);
 
 /// A duration that should be about the same in the model and in the real run.
@@ -58,7 +58,8 @@ enum IntervalKind {
     Writing,
 }
 
-/// Pairs up the durations of each wait, hold and write in the two traces.
+/// Matches each wait, hold and write in the model's trace with its counterpart in the observed
+/// trace, and returns their durations.
 pub fn compare_durations(model: &Trace, observed: &Trace) -> Vec<DurationComparison> {
     let (expected, actual) = (intervals(model), intervals(observed));
     let duration_of = |interval: &Interval| to_std(interval.to.since(interval.from));
@@ -135,8 +136,8 @@ fn tolerance(model: &Trace, interval: &Interval) -> (Duration, Duration) {
         return (BASE_TOLERANCE, BASE_TOLERANCE);
     }
     let expiry_slack = match model.setup.profile().protocol {
-        // The phase of the service's expiry scan is unknown. Where sessions expire in buckets, the
-        // run starts on a bucket boundary, but a request may narrowly miss the next boundary.
+        // The harness does not know when the service will next scan for expired leases. If sessions
+        // expire in buckets, a slightly late request can move the expiration to the next bucket.
         Protocol::Sessions(rules) if ends_by_lease_expiry(model, interval) => {
             to_std(rules.expiry_scan_interval.max(rules.expiry_bucket))
         }
@@ -162,8 +163,8 @@ fn tolerance(model: &Trace, interval: &Interval) -> (Duration, Duration) {
     )
 }
 
-/// Returns whether a lease expiry ends the interval: the client's own lease for a hold, or another
-/// client's for a wait.
+/// Returns whether the interval ends because a lease expires. For a hold, that is the client's own
+/// lease. For a wait, it is another client's lease.
 fn ends_by_lease_expiry(model: &Trace, interval: &Interval) -> bool {
     let ends = model.events.iter().filter_map(|event| match event.kind {
         EventKind::LockEnded { client, reason }
@@ -187,9 +188,10 @@ fn was_denied(model: &Trace, interval: &Interval) -> bool {
         })
 }
 
-/// Returns how much sooner and later than the model's 1 s a real election may finish. ZooKeeper's
-/// election is often faster. etcd starts one after 1 to 2 s without a message from the leader, and
-/// a client whose request was lost retries half a second later.
+/// Returns how much sooner and how much later a real leader election may finish than in the model,
+/// where it takes 1 s. ZooKeeper is often faster. etcd is slower: it starts an election only after
+/// 1 to 2 s without a message from the leader, and a client whose request was lost retries half a
+/// second later.
 fn election_tolerance(model: &Trace, interval: &Interval) -> (Duration, Duration) {
     let lost = model.events.iter().find(|event| event.kind == EventKind::LeaderLost);
     let fails_over = |fault: &locksim_model::Fault| fault.kind == FaultKind::Failover;
@@ -236,21 +238,21 @@ mod tests {
     }
 
     #[test]
-    fn scan_tolerance_applies_only_to_intervals_ended_by_expiry() {
+    fn tolerance_is_wider_when_lease_expiry_ends_interval() {
         let tolerances = tolerances("");
-        let of = |label: &str| {
+        let tolerance_of = |label: &str| {
             let found = tolerances.iter().find(|(name, ..)| name == label);
             found.map(|&(_, below, above)| (below, above))
         };
-        assert_eq!(of("A waits for the lock"), Some((250, 250)));
-        assert_eq!(of("A holds the lock"), Some((750, 750)));
-        assert_eq!(of("B waits for the lock"), Some((750, 750)));
-        assert_eq!(of("B holds the lock"), Some((250, 250)));
-        assert_eq!(of("A is writing"), Some((250, 250)));
+        assert_eq!(tolerance_of("A waits for the lock"), Some((250, 250)));
+        assert_eq!(tolerance_of("A holds the lock"), Some((750, 750)));
+        assert_eq!(tolerance_of("B waits for the lock"), Some((750, 750)));
+        assert_eq!(tolerance_of("B holds the lock"), Some((250, 250)));
+        assert_eq!(tolerance_of("A is writing"), Some((250, 250)));
     }
 
     #[test]
-    fn retry_tolerance_applies_only_to_denied_clients() {
+    fn tolerance_is_wider_when_client_has_to_retry() {
         let tolerances = tolerances("service=redis");
         let waits: Vec<u128> =
             tolerances.iter().filter(|(name, ..)| name.contains("waits")).map(|it| it.2).collect();

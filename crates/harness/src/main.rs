@@ -74,7 +74,7 @@ enum Command {
     Client { number: String, config: String },
 }
 
-/// The number of times `all` runs each cell.
+/// The number of times that the `all` subcommand runs each test configuration.
 const RUNS_PER_CELL: u32 = 3;
 
 fn main() -> ExitCode {
@@ -106,8 +106,8 @@ async fn run_sample() -> Result<()> {
     ensure_agreement(&results)
 }
 
-/// Runs every cell and saves the results. Earlier attempts stay on record, so rerunning cannot hide
-/// a mismatch.
+/// Runs the whole conformance matrix and saves the results. The results of earlier attempts are
+/// kept, so running it again cannot hide a mismatch.
 async fn run_full_matrix() -> Result<()> {
     let earlier_attempts = load_results()?.attempts();
     let results =
@@ -117,7 +117,7 @@ async fn run_full_matrix() -> Result<()> {
 }
 
 /// Verifies the claims that contain `text` and saves the results. Earlier results for the same
-/// claims stay on record.
+/// claims are kept.
 async fn run_claims(text: &str) -> Result<()> {
     let mut results = load_results()?;
     let verified = claims::verify_all(&Sandbox::new()?, &results.versions, text).await?;
@@ -150,7 +150,8 @@ fn load_results() -> Result<MatrixResults> {
     serde_json::from_str(&results).context("failed to parse results.json")
 }
 
-/// Runs the cells and all claims on real servers, and compares the results with the model.
+/// Runs the given test configurations and all claims on real servers, and compares the results with
+/// the model.
 async fn compare_all(cells: &[cells::Cell], repeat: u32) -> Result<MatrixResults> {
     let sandbox = Sandbox::new()?;
     let mut versions = BTreeMap::new();

@@ -1,4 +1,5 @@
-//! Runs the cells of the conformance matrix concurrently.
+//! Runs the conformance matrix on real servers. Each cell of the matrix is one test configuration,
+//! and several cells run at the same time.
 
 use std::collections::VecDeque;
 use std::rc::Rc;
@@ -16,10 +17,11 @@ use crate::run::{self, ServersHandle};
 use crate::sandbox::Sandbox;
 use crate::servers::{ServerSpec, Servers};
 
-/// The concurrency limit. Runs spend most of their time waiting.
+/// The maximum number of runs in progress at the same time. Runs spend most of their time waiting.
 const MAX_CONCURRENT_RUNS: usize = 6;
 
-/// Runs each cell `repeat` times, and prints the result of each run as it finishes.
+/// Runs each test configuration in `cells` `repeat` times, and prints the result of each run as it
+/// finishes.
 pub async fn run_all(sandbox: &Sandbox, cells: &[Resolved], repeat: u32) -> Vec<CellResult> {
     let mut results: Vec<CellResult> = cells.iter().map(|cell| empty_result(*cell)).collect();
     let mut waiting: VecDeque<(usize, u32)> =
@@ -59,7 +61,8 @@ pub async fn run_all(sandbox: &Sandbox, cells: &[Resolved], repeat: u32) -> Vec<
     }
 }
 
-/// Runs a cell once. Shared servers are started by the first run that needs them.
+/// Runs one test configuration once, and compares the result with the model. If the servers are
+/// shared, the first run that needs them starts them.
 async fn run_cell(
     sandbox: &Sandbox,
     cell: Resolved,
@@ -79,7 +82,8 @@ async fn run_cell(
     Ok(compare(&crate::prediction::predicted_trace(cell.setup()), &observed))
 }
 
-/// Returns a cell's result with the model's prediction and no runs yet.
+/// Returns the initial result for a test configuration, which contains the model's prediction but
+/// no runs.
 fn empty_result(run: Resolved) -> CellResult {
     let model = Trace::of(*run.setup()).outcome;
     CellResult {
@@ -109,7 +113,7 @@ fn failed_result(error: &anyhow::Error) -> RunResult {
     }
 }
 
-/// Merges the measured durations of a run into its cell's result.
+/// Adds the durations measured in one run to `result`, widening its minimum and maximum values.
 fn add_durations(result: &mut CellResult, comparison: Comparison) {
     for duration in comparison.durations {
         let (Some(model), Some(real)) = (duration.model, duration.real) else {

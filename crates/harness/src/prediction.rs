@@ -2,8 +2,8 @@
 
 use locksim_model::{EventKind, Outcome, Period, RunEnd, Setup, Trace};
 
-/// Returns the model's trace. For a scheduled job, the trace is truncated to the first period,
-/// which is all that a real run covers.
+/// Returns the trace that the model predicts for `setup`. A real run executes a scheduled job only
+/// once, so the trace is truncated where the second job period begins.
 pub fn predicted_trace(setup: &Setup) -> Trace {
     let mut trace = Trace::of(*setup);
     let second_period = EventKind::PeriodBegan { period: Period::FIRST.next() };

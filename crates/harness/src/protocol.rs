@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::time::Timestamp;
 
-/// A client's configuration, passed to its process on the command line.
+/// A client's configuration, which the harness passes to the client process on the command line.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct ClientConfig {
     /// The client implementation to use.
@@ -19,8 +19,7 @@ pub struct ClientConfig {
     pub storage: SocketAddr,
     /// The name of the lock.
     pub lock: String,
-    /// The random value that identifies the client as the holder, for services that use lock
-    /// values.
+    /// The lock value: a random string that identifies the client as the lock holder.
     pub value: String,
     /// The requested lease duration.
     pub lease: Duration,
@@ -42,18 +41,18 @@ pub struct ClientConfig {
     pub drift_allowance: Duration,
     /// The minimum delay before retrying a denied lock request.
     pub retry_delay: Duration,
-    /// Whether the client deletes the lock's key without checking who owns it.
+    /// Whether the client releases the lock by deleting the Redis key without checking who owns it.
     pub naive_release: bool,
 }
 
 /// The built-in client implementations.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum ClientKind {
-    /// A lease and etcd's lock API.
+    /// An etcd client that uses a lease and the lock API.
     Etcd,
-    /// A session and the ZooKeeper lock recipe.
+    /// A ZooKeeper client that uses the standard lock recipe.
     ZooKeeper,
-    /// A key on one Redis server, or on a majority of several.
+    /// A Redis client that sets a key on one server or, for Redlock, on a majority of the servers.
     Redis,
 }
 
@@ -82,8 +81,8 @@ pub struct ClientEvent {
     pub kind: ClientEventKind,
 }
 
-/// The events that a client can report. At a [sync point](Self::is_sync_point), the client waits
-/// for the harness's go-ahead before it continues.
+/// The kinds of event that a client can report. After some of them, called [sync
+/// points](Self::is_sync_point), the client waits until the harness tells it to continue.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub enum ClientEventKind {
     /// The client is connected and ready to request the lock.
@@ -101,7 +100,7 @@ pub enum ClientEventKind {
     },
     /// The client acquired the lock.
     Acquired {
-        /// The lease and the token that come with the lock.
+        /// The lease duration and fencing token that the service granted.
         grant: Grant,
         /// The local lease deadline.
         until: Timestamp,
@@ -160,18 +159,18 @@ pub enum ClientAbortReason {
     SessionExpired,
 }
 
-/// The lease and the token with which a client holds a lock.
+/// The lease duration and fencing token that a client receives when it acquires the lock.
 #[derive(Clone, Copy, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Grant {
-    /// The granted lease duration, which may differ from the requested one.
+    /// The granted lease duration, which may differ from the requested duration.
     pub lease: Duration,
     /// The fencing token, if the service has one.
     pub token: Option<u64>,
 }
 
 impl ClientEventKind {
-    /// Returns whether the client waits for the harness's go-ahead after this event. Faults can be
-    /// injected at these points.
+    /// Returns whether the client stops after this event until the harness tells it to continue.
+    /// This lets the harness inject a fault at an exact point in the client's job.
     pub fn is_sync_point(&self) -> bool {
         match self {
             ClientEventKind::Ready

@@ -1,8 +1,8 @@
 //! A TCP proxy between a client and a server, which injects latency and network faults.
 //!
-//! The proxy forwards data in both directions after the run's latency. During a partition, nothing
-//! gets through. As with TCP on a real network that drops packets, data sent during the partition
-//! is delivered after it heals, unless the sender has closed the connection by then.
+//! The proxy delays data in both directions by the configured latency. During a partition, nothing
+//! gets through. Data sent during the partition is delivered after it heals, as TCP retransmission
+//! would deliver it, unless the sender has closed the connection by then.
 
 use std::net::SocketAddr;
 use std::sync::atomic::AtomicBool;
@@ -39,9 +39,10 @@ struct ProxyState {
     generation: watch::Sender<u64>,
     /// Whether the listener is closed, so that connections are refused.
     refusing: watch::Sender<bool>,
-    /// Whether requests are dropped. A connection that loses one request drops all later ones too.
+    /// Whether requests are silently dropped. Once a connection has lost a request, it loses all
+    /// later requests too.
     blackholing: AtomicBool,
-    /// Notified for each chunk from the client, before the chunk is forwarded.
+    /// A notification that fires when data arrives from the client, before the data is forwarded.
     requests: Notify,
 }
 
@@ -98,14 +99,14 @@ impl Proxy {
         }
     }
 
-    /// Starts or stops dropping requests. Affected connections never recover, but new connections
-    /// work once blackholing stops.
+    /// Starts or stops silently dropping requests. A connection that has lost a request never
+    /// recovers, but new connections work once this is turned off.
     pub fn set_blackholing(&self, blackholing: bool) {
         self.state.blackholing.store(blackholing, Relaxed);
     }
 
-    /// Waits until the client sends data. A fault injected within the latency still affects that
-    /// data.
+    /// Waits until the client sends data. The proxy holds the data for the configured latency, so a
+    /// fault that is injected right away still affects it.
     pub async fn next_request(&self) {
         self.state.requests.notified().await;
     }
@@ -306,7 +307,7 @@ mod tests {
     }
 
     #[tokio::test]
-    async fn refusing_drops_connections_and_blocks_new_ones_until_disabled() {
+    async fn refusing_proxy_closes_open_connections_and_refuses_new_connections() {
         let (proxy, mut stream) = echo().await;
         round_trip(&mut stream).await;
         proxy.set_refusing(true);

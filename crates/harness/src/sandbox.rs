@@ -1,5 +1,5 @@
-//! The private resources of one harness invocation: a loopback address, a temporary directory and a
-//! cleanup process.
+//! Isolates each invocation of the harness by giving it its own loopback address, temporary
+//! directory and cleanup process.
 //!
 //! The cleanup process, called the janitor, waits for the harness to exit and then kills everything
 //! that the harness started. Cleanup therefore works the same way after success, failure, Ctrl-C
@@ -35,7 +35,7 @@ pub struct Sandbox {
     folder: PathBuf,
     /// The counter for allocating ports and directory names, shared with child sandboxes.
     counter: Arc<AtomicU32>,
-    /// Held by the run that is starting its servers.
+    /// A mutex that a run holds while it starts its servers.
     startup_lock: Mutex<()>,
     janitor: Option<(Child, ChildStdin)>,
 }
@@ -99,8 +99,8 @@ impl Sandbox {
         self.ip
     }
 
-    /// Waits until this run may start its servers. Startups are serialized, because concurrent ones
-    /// would disturb the timing of the runs in progress.
+    /// Waits until no other run is starting servers, and returns a guard to hold during startup.
+    /// Starting servers for several runs at once would disturb the timing of the runs in progress.
     pub async fn lock_startup(&self) -> MutexGuard<'_, ()> {
         self.startup_lock.lock().await
     }
@@ -125,8 +125,8 @@ impl Sandbox {
         Ok(folder)
     }
 
-    /// Returns a command whose process does not outlive the sandbox. The janitor finds the process
-    /// by its working directory.
+    /// Returns a command whose process is killed when the sandbox is cleaned up. The janitor
+    /// recognizes the process by its working directory.
     pub fn command(&self, program: impl AsRef<OsStr>) -> tokio::process::Command {
         let mut command = tokio::process::Command::new(program);
         command.current_dir(&self.folder).kill_on_drop(true);
@@ -165,8 +165,8 @@ impl Drop for Sandbox {
     }
 }
 
-/// Returns the root for temporary files: TMPDIR if set, otherwise tmpfs if available. etcd syncs
-/// every write to disk, which occasionally takes a second on a busy disk.
+/// Returns the directory for temporary files: TMPDIR if it is set, otherwise tmpfs if available.
+/// tmpfs is preferred because etcd syncs every write, which can take a second on a busy disk.
 fn temp_root() -> PathBuf {
     let memory = Path::new("/dev/shm");
     if std::env::var_os("TMPDIR").is_none() && memory.is_dir() {
@@ -196,7 +196,8 @@ pub fn run_janitor(folder: &Path) -> Result<()> {
 }
 
 fn kill_and_remove(folder: &Path) -> Result<()> {
-    // A process may be in the middle of forking, so require two consecutive empty scans.
+    // A scan can miss a process that is being forked, so stop only after two scans in a row find
+    // nothing.
     let mut empty_scans = 0;
     while empty_scans < 2 {
         let remaining = processes_in(folder);

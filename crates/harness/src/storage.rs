@@ -1,5 +1,5 @@
-//! The storage server that clients write to. It holds one versioned value and checks writes against
-//! a policy.
+//! The storage server that clients write to. It holds one versioned value, and accepts or rejects
+//! each write according to the configured check.
 //!
 //! It shares no code with the model's storage, so a bug in either one shows up as a mismatch.
 
@@ -18,9 +18,11 @@ use crate::time::Timestamp;
 /// A request to the storage server.
 #[derive(Debug, Serialize, Deserialize)]
 pub enum Request {
-    /// Reads the current version, and registers the reader's token and lock value.
+    /// Returns the current version. Storage also remembers the client's fencing token and lock
+    /// value, and checks later writes against them.
     Read {
-        /// The client's fencing token, which storage counts as seen from then on.
+        /// The client's fencing token. If it is present, the fencing check rejects later writes
+        /// that have a lower token.
         token: Option<u64>,
         /// The random value that identifies the client as the lock holder.
         value: String,
@@ -29,7 +31,7 @@ pub enum Request {
     Write(WriteRequest),
 }
 
-/// A write, with the data that the storage policies check.
+/// A request to write, including the fields that storage needs to accept or reject it.
 #[derive(Clone, Debug, Serialize, Deserialize)]
 pub struct WriteRequest {
     /// The client's index (0 for A).
@@ -69,11 +71,11 @@ pub struct ReceivedWrite {
 /// The reason why storage rejected a write.
 #[derive(Clone, PartialEq, Debug)]
 pub enum StorageRejection {
-    /// Storage has already seen this higher token.
+    /// The write's fencing token is too old. The field is the highest token that storage has seen.
     StaleToken(u64),
-    /// The stored version, given here, is not the one that the client read.
+    /// The value has changed since the client read it. The field is the current version.
     VersionConflict(u64),
-    /// Another client's lock value was registered more recently.
+    /// Another client has since read the value and registered its own lock value.
     LockValueMismatch,
 }
 

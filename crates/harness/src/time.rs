@@ -37,8 +37,8 @@ impl Timestamp {
         Timestamp(self.0.next_multiple_of(step.as_micros().max(1) as u64))
     }
 
-    /// Converts to the model time of a run that began at `start`. Timestamps before `start` map to
-    /// zero.
+    /// Converts this timestamp to a model time, measured from the `start` of the run. Timestamps
+    /// before `start` become zero.
     pub fn to_run_time(self, start: Timestamp) -> locksim_model::Time {
         locksim_model::Time::from_micros(self.0.saturating_sub(start.0))
     }

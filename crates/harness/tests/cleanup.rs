@@ -1,5 +1,5 @@
-//! Tests that the harness leaves no processes or files behind however it exits, and that concurrent
-//! instances do not interfere with each other.
+//! Tests that the harness leaves no processes or files behind, no matter how it exits, and that
+//! concurrent instances do not interfere with each other.
 
 #![allow(
     clippy::disallowed_methods,
@@ -16,8 +16,8 @@ use std::time::{Duration, Instant};
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
 
-/// Returns a command that runs the harness with `dir` as its temporary directory, which contains
-/// the working directory of every process that it starts.
+/// Returns a command that runs the harness with `dir` as its temporary directory. Every process
+/// that the harness starts has its working directory under `dir`.
 ///
 /// A shell makes background jobs ignore SIGINT, and their children inherit that. Resetting the
 /// signal makes the harness respond to Ctrl-C as it does when started interactively.
@@ -37,7 +37,7 @@ fn count_processes(dir: &Path) -> usize {
     dirs.filter(|folder| folder.starts_with(&dir)).count()
 }
 
-/// Finds the janitor process responsible for `dir`.
+/// Finds the harness's cleanup process (the janitor) for `dir`.
 fn janitor(dir: &Path) -> Option<Pid> {
     let dir = dir.canonicalize().expect("directory should exist");
     let processes = fs::read_dir("/proc").expect("/proc should be readable").flatten();

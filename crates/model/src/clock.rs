@@ -1,4 +1,5 @@
-//! Server and client clocks, which faults can step or slew.
+//! Server and client clocks. A fault can step a clock (make it jump) or slew it (make it run fast
+//! or slow for a while).
 
 use serde::Serialize;
 
@@ -6,8 +7,8 @@ use super::fault::ClockDirection;
 use super::time::{Duration, Time};
 
 const MILLION: u64 = 1_000_000;
-/// The reading of a client's clock at the start of a run. It exceeds the sum of all possible
-/// rollbacks, so readings never underflow.
+/// The initial reading of a client's clock. It is large enough that setting the clock back never
+/// underflows.
 const EPOCH: Duration = Duration::from_secs(365 * 86_400);
 
 /// A clock's drift rate, in parts per million.
@@ -25,17 +26,17 @@ impl Ppm {
         self.0
     }
 
-    /// Returns how much a clock that drifts at this rate gains over `elapsed`.
+    /// Returns how far a clock with this drift rate gets ahead during `elapsed`.
     pub fn gain(self, elapsed: Duration) -> Duration {
         elapsed * u64::from(self.0) / MILLION
     }
 
-    /// Returns how long a clock that drifts at this rate takes to gain `gain`.
+    /// Returns how long a clock with this drift rate takes to get ahead by `gain`.
     fn time_to_gain(self, gain: Duration) -> Duration {
         gain * MILLION / u64::from(self.0)
     }
 
-    /// Returns the true time in which a clock that drifts at this rate advances by at least
+    /// Returns how much true time must pass for a clock with this drift rate to advance by at least
     /// `amount`.
     fn time_to_advance(self, amount: Duration) -> Duration {
         let rate = MILLION + u64::from(self.0);
@@ -93,8 +94,8 @@ impl Clock {
         self.offset += by;
     }
 
-    /// Makes the clock run fast from `now` until it has gained `by`, plus the remainder of any
-    /// earlier slew.
+    /// Makes the clock run fast from `now` until it has gained `by`. If an earlier slew is still in
+    /// progress, its remainder is added to `by`.
     pub fn slew(&mut self, now: Time, by: Duration, rate: Ppm) {
         let gained = self.gained(now);
         let remaining = self.slew.map_or(Duration::ZERO, |slew| slew.gain.saturating_sub(gained));
@@ -110,9 +111,10 @@ impl Clock {
 /// The clock that a client uses to time its lease. It can be adjusted in both directions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct ClientClock {
-    /// The forward adjustments, tracked as a clock that only gains time.
+    /// A clock that accumulates the forward adjustments.
     ahead: Clock,
-    /// The backward adjustments, also tracked as a clock that only gains time.
+    /// A clock that accumulates the backward adjustments. What it gains is subtracted from the
+    /// reading.
     behind: Clock,
 }
 
@@ -121,13 +123,13 @@ pub struct ClientClock {
 pub struct LeaseDeadline {
     /// The true time of the deadline if the clock is not adjusted.
     at: Time,
-    /// The clock's total adjustments at the time the deadline was set.
+    /// The total forward and backward adjustments that had been applied when the deadline was set.
     ahead: Duration,
     behind: Duration,
 }
 
 impl ClientClock {
-    /// Adjusts the clock: slews it if `rate` is given, and steps it otherwise.
+    /// Adjusts the clock: gradually at `rate` if a rate is given, and in a single jump otherwise.
     pub fn adjust(
         &mut self,
         now: Time,

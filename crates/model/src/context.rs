@@ -13,7 +13,8 @@ use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
 
-/// The minimum time that a run is allowed to continue after its last fault and its last work.
+/// The minimum time that a run may continue after its last fault and its last work, so that clients
+/// can recover.
 pub const MIN_RECOVERY_WINDOW: Duration = Duration::from_secs(600);
 
 /// The time that a client takes to detect a broken connection to storage.
@@ -26,7 +27,7 @@ pub struct FaultSchedule {
     scheduled: Vec<bool>,
     /// The latest time at which the run can end.
     pub horizon: Time,
-    /// The maximum time that the run continues after its last fault and its last work.
+    /// How long the run may continue after its last fault and its last work.
     recovery_window: Duration,
     /// The last time at which a fault began, took effect or ended.
     pub last_activity: Option<Time>,
@@ -55,7 +56,7 @@ impl FaultSchedule {
         }
     }
 
-    /// Extends the horizon to at least one recovery window after `at`.
+    /// Moves the run's time limit, if necessary, to one recovery window after `at`.
     pub fn extend_horizon(&mut self, at: Time) {
         self.horizon = self.horizon.max(at + self.recovery_window);
     }
@@ -90,7 +91,8 @@ impl FaultSchedule {
     }
 }
 
-/// The state of the world apart from the actors themselves.
+/// The environment that clients, servers and storage share: the time, the network and the event
+/// queue.
 pub struct Context<'a> {
     /// The true time.
     pub now: Time,
@@ -161,7 +163,8 @@ impl Context<'_> {
         else {
             return Some(Duration::ZERO);
         };
-        // The search can still reschedule a delayed write, so its activity is recorded on arrival.
+        // The search may still change when a delayed write arrives, so that fault's activity is
+        // recorded only on arrival.
         let activity_delay = delay.filter(|_| route != Route::ToStorage).unwrap_or_default();
         self.faults.record_activity(self.now + activity_delay);
         if !is_reported {
@@ -182,13 +185,15 @@ impl Context<'_> {
         self.event_queue.schedule(at, ScheduledEvent::ClientTimer(client, timer));
     }
 
-    /// Schedules `server` to check at `at` whether the lease or key of `client` has expired.
+    /// Schedules a check on `server`, at time `at`, of whether the lease or lock key of `client`
+    /// has expired.
     pub fn schedule_lease_check(&mut self, server: ServerId, client: ClientId, at: Time) {
         self.event_queue.schedule(at.max(self.now), ScheduledEvent::LeaseCheck(server, client));
     }
 
-    /// Schedules the faults that are tied to the `reached` anchor of client `id`.
-    pub fn reach_anchor(&mut self, id: ClientId, reached: Anchor) {
+    /// Schedules the faults that are triggered when client `id` reaches the point `reached` in its
+    /// job.
+    pub fn trigger_faults_at(&mut self, id: ClientId, reached: Anchor) {
         let now = self.now;
         self.faults.schedule(self.event_queue, |start| match start {
             Start::After { client, anchor, offset } if client == id && anchor == reached => {

@@ -17,8 +17,8 @@ pub struct Event {
     pub at: Time,
     /// The node that acted or was affected.
     pub actor: Node,
-    /// The attempt of the acting client, or of the client whose write arrived. `None` for lock
-    /// server events.
+    /// The attempt number of the client that acted or, for a storage event, of the client that sent
+    /// the write. `None` for lock server events.
     pub attempt: Option<Attempt>,
     /// The kind of event, with its details.
     pub kind: EventKind,
@@ -49,13 +49,14 @@ pub enum EventKind {
         /// The delay before the next attempt.
         retry_in: Duration,
     },
-    /// A client learns that it holds the lock. Its belief and its local lease both begin.
+    /// A client learns that it has acquired the lock. From now on it believes that it holds the
+    /// lock, and its local lease begins.
     Acquired {
         /// The fencing token issued with the lock.
         token: Option<Token>,
         /// The random value that identifies the client as the holder.
         value: Option<LockValue>,
-        /// The local lease deadline, until which the client may rely on the lock by its own clock.
+        /// The local lease deadline: the client may rely on the lock until this time.
         until: Time,
     },
     /// A client learns that its lease was renewed, which extends its local lease.
@@ -67,7 +68,8 @@ pub enum EventKind {
     LocalLeaseExpired,
     /// A client's library detects that the lock is lost.
     LossDetected {
-        /// Whether the application handles the notification. Its belief ends only if it does.
+        /// Whether the application handles the notification. If not, it still believes that it
+        /// holds the lock.
         handled: bool,
         /// Whether the library inferred the loss from a timeout instead of being told by the
         /// service.
@@ -94,7 +96,8 @@ pub enum EventKind {
     Resumed,
     /// A client crashes.
     Crashed,
-    /// A client checks its lease against its own clock. A failed check ends its belief.
+    /// A client checks its lease against its own clock. If the check fails, the client no longer
+    /// believes that it holds the lock.
     LeaseChecked {
         /// Whether the local lease is still valid.
         valid: bool,
@@ -116,7 +119,7 @@ pub enum EventKind {
         /// The cause of the abort.
         reason: AbortReason,
     },
-    /// A client releases the lock, which ends its belief and its local lease.
+    /// A client releases the lock and stops relying on it. Its local lease ends.
     Releasing,
     /// A client has cleaned up after a failed attempt and will retry shortly.
     Retrying,
@@ -125,26 +128,27 @@ pub enum EventKind {
         /// The time at which polling is simulated again.
         until: Time,
     },
-    /// A period of the scheduled job begins, and one email is expected in it. The actor is storage.
+    /// A new job period begins, in which the scheduled job should send exactly one email. The actor
+    /// is storage.
     PeriodBegan {
-        /// The period that begins.
+        /// The job period that begins.
         period: Period,
     },
     /// A client's job timer fires, and a new attempt begins.
     JobDue {
-        /// The period that the job belongs to.
+        /// The job period that the timer belongs to.
         period: Period,
     },
-    /// A client skips the job for a period.
+    /// A client skips one run of the scheduled job.
     JobSkipped {
-        /// The period that the job belongs to.
+        /// The job period of the skipped run.
         period: Period,
         /// The reason for skipping the job.
         reason: SkipReason,
     },
-    /// A client has finished its work and defers the release until its minimum hold elapses.
+    /// A client has finished its work, but keeps the lock until its minimum hold time has elapsed.
     ReleaseDeferred {
-        /// The end of the minimum hold.
+        /// The time at which the minimum hold ends.
         until: Time,
     },
     /// A client's work hangs while its library keeps running.
@@ -188,7 +192,7 @@ pub enum EventKind {
     LockEnded {
         /// The previous holder.
         client: ClientId,
-        /// The reason that its tenure ended.
+        /// The reason that the client no longer holds the lock.
         reason: LockEndReason,
     },
     /// The service starts a lock-delay: it grants the lock to no one because the last holder
@@ -209,7 +213,7 @@ pub enum EventKind {
         /// The client that sent the release.
         client: ClientId,
     },
-    /// The service handles an unlock, but a pooled connection still holds the lock.
+    /// The service handles an unlock request, but the lock stays held by a pooled connection.
     UnlockIneffective {
         /// The client that sent the unlock.
         client: ClientId,
@@ -217,24 +221,24 @@ pub enum EventKind {
         /// reentrantly.
         wrong_connection: bool,
     },
-    /// A server lets one client renew another's key, which the renewing client mistakes for its
-    /// own.
+    /// A client renews another client's lock key because it mistakes the key for its own. The actor
+    /// is a server.
     RenewedByOther {
-        /// The owner of the key.
+        /// The client that owns the lock key.
         client: ClientId,
-        /// The client that renewed the key.
+        /// The client that renewed the lock key.
         by: ClientId,
     },
-    /// One of several servers stores a client's value under the lock key.
+    /// One server of a multi-server lock (Redlock) sets the lock key to a client's value.
     KeySet {
-        /// The owner of the key.
+        /// The client that owns the lock key.
         client: ClientId,
         /// The stored lock value.
         value: LockValue,
     },
-    /// One of several servers removes the lock key.
+    /// One server of a multi-server lock (Redlock) removes the lock key.
     KeyRemoved {
-        /// The previous owner of the key.
+        /// The client that owned the lock key.
         client: ClientId,
         /// The reason for the removal.
         reason: LockEndReason,
@@ -271,7 +275,8 @@ pub enum EventKind {
         /// The replication lag. More recent changes are lost.
         lag: Duration,
     },
-    /// The service splits: the old primary stays up, and one client remains connected to it.
+    /// A split brain begins in the service: the old primary stays up after a failover, and one
+    /// client remains connected to it.
     SplitBrainBegan {
         /// The client that remains connected to the old primary.
         client: ClientId,
@@ -308,8 +313,8 @@ pub enum EventKind {
         /// The server that is reachable again, or `None` for all servers.
         server: Option<ServerId>,
     },
-    /// A message to or from a client is delayed or dropped. A delayed write is not reported here,
-    /// because its delay is evident when it arrives.
+    /// A message to or from a client is delayed or dropped. A delayed write does not produce this
+    /// event, because the write carries its send time.
     MessageDelayed {
         /// The route of the message.
         route: Route,
@@ -359,7 +364,8 @@ impl EventKind {
         )
     }
 
-    /// Returns the client that remains connected to the old primary, if a split brain begins.
+    /// Returns the client that remains connected to the old primary if this event starts a split
+    /// brain, and `None` otherwise.
     pub fn client_on_old_primary(&self) -> Option<ClientId> {
         match self {
             EventKind::SplitBrainBegan { client, .. } => Some(*client),
@@ -367,7 +373,7 @@ impl EventKind {
         }
     }
 
-    /// Returns whether the acting client's local lease ends, including by a crash.
+    /// Returns whether this event ends the acting client's local lease. A crash ends it too.
     pub(crate) fn ends_local_lease(&self) -> bool {
         matches!(
             self,

@@ -7,8 +7,8 @@ use super::message::Envelope;
 use super::node::{ClientId, Node, Period, ServerId};
 use super::time::Time;
 
-/// The queue length above which stale lease timers are removed. A long lease with frequent renewals
-/// leaves many of them behind.
+/// The queue length above which obsolete lease timers are removed. Each renewal leaves one behind,
+/// so they pile up if the lease is long and renewed often.
 const COMPACTION_THRESHOLD: usize = 256;
 
 /// A pending simulation event.
@@ -16,23 +16,23 @@ const COMPACTION_THRESHOLD: usize = 256;
 pub enum ScheduledEvent {
     /// The fault at this index in the setup's list begins.
     FaultBegins(usize),
-    /// A fault of this kind ends on a target.
+    /// The fault with this kind and target ends.
     FaultEnds(FaultKind, Target),
     /// A message arrives.
     MessageArrives(Envelope),
-    /// A server checks whether a client's lease or key has expired.
+    /// A server checks whether a client's lease or lock key has expired.
     LeaseCheck(ServerId, ClientId),
     /// The service checks whether its lock-delay has elapsed.
     LockDelayCheck,
-    /// A period of the scheduled job begins, unless the run is already complete.
+    /// A new job period begins, unless the simulation is already complete.
     PeriodBegins(Period),
     /// A client timer fires.
     ClientTimer(ClientId, Timer),
 }
 
 impl ScheduledEvent {
-    /// Returns whether this is a lease expiry timer. Among equal timers, only the newest has an
-    /// effect.
+    /// Returns whether this is a lease expiry timer. If the same timer is set several times, only
+    /// the newest has an effect.
     fn is_lease_timer(&self) -> bool {
         matches!(
             self,
@@ -48,7 +48,8 @@ impl ScheduledEvent {
         )
     }
 
-    /// Returns the sort key within one microsecond: faults first, then nodes in [`Node`] order.
+    /// Returns the rank that orders simultaneous events: faults come first, then events in the
+    /// [`Node`] order of the node that handles them.
     fn rank(&self) -> u64 {
         let node = match *self {
             ScheduledEvent::FaultBegins(_) | ScheduledEvent::FaultEnds(..) => return 0,
@@ -83,7 +84,7 @@ pub enum Timer {
     AdjustedLeaseExpiry,
     /// Send the next renewal, or retry an unanswered one.
     Renew,
-    /// Stop waiting for replies to the round of requests that was sent at this time.
+    /// Stop waiting for replies to the requests that were sent at this time.
     RequestTimeout(Time),
     /// Reconnect to the service.
     Reconnect,
@@ -93,9 +94,9 @@ pub enum Timer {
     SessionTimeout,
     /// Check whether the renewal deadline has passed.
     RenewDeadline,
-    /// Run the scheduled job for this period.
+    /// Start the scheduled job for this job period.
     JobDue(Period),
-    /// Release the lock now that the minimum hold has elapsed.
+    /// Release the lock now that the minimum hold time has elapsed.
     MinHoldElapsed,
     /// Retry an unanswered release.
     RetryRelease,
@@ -106,12 +107,14 @@ pub enum Timer {
 #[derive(Clone, PartialEq, Eq, Debug)]
 struct Entry {
     at: Time,
-    /// The tie-breaker among simultaneous events: by handling node, then by creation order.
+    /// The tie-breaker for simultaneous events. It combines the event's rank with its sequence
+    /// number.
     order: u64,
     event: ScheduledEvent,
 }
 
-/// The pending events, ordered by time, then by handling node, then by creation order.
+/// A queue of pending events, ordered by time. Simultaneous events are ordered by the node that
+/// handles them, and then by when they were scheduled.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventQueue {
     /// The entries in reverse order, so that the next event is popped from the end.
@@ -171,8 +174,9 @@ impl EventQueue {
         self.entries.iter().rfind(|entry| predicate(&entry.event)).map(|entry| entry.at)
     }
 
-    /// Moves the first event at `from` that matches `predicate` to `to`. The event keeps its
-    /// tie-breaker, so it is ordered as if it had originally been scheduled at `to`.
+    /// Finds the first event at time `from` that matches `predicate`, and moves it to time `to`.
+    /// The event keeps its tie-breaker, so it is ordered as if it had originally been scheduled at
+    /// `to`.
     pub fn reschedule(
         &mut self,
         from: Time,
@@ -205,7 +209,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn orders_simultaneous_events_by_fault_server_client_then_age() {
+    fn simultaneous_events_pop_faults_first_then_servers_then_clients() {
         let at = Time::from_micros(5);
         let timer = |client, timer| ScheduledEvent::ClientTimer(client, timer);
         let server = ScheduledEvent::LeaseCheck(ServerId::FIRST, ClientId::A);

@@ -1,5 +1,5 @@
-//! Faults, as plain data. Every fault has a kind, a target, a start and an extent, and
-//! [`FaultKind::rules`] defines the valid combinations.
+//! Faults, as plain data. Every fault has a kind, a target, a start and an extent (its duration or
+//! magnitude). [`FaultKind::rules`] defines the valid combinations.
 
 pub(super) mod table;
 
@@ -42,7 +42,7 @@ pub enum Target {
 }
 
 impl Target {
-    /// Returns the targeted client, or the client end of the targeted connection or message.
+    /// Returns the client that is targeted, either directly or through its connection or message.
     pub fn client(self) -> Option<ClientId> {
         match self {
             Target::Client(id) | Target::Connection(id, _) | Target::Message(id, _) => Some(id),
@@ -65,7 +65,8 @@ impl Target {
         self.client().map_or(Node::Server(self.server().unwrap_or(ServerId::FIRST)), Node::Client)
     }
 
-    /// Returns the sending client if the target is a write.
+    /// Returns the client that sends the write if the target is a write to storage, and `None`
+    /// otherwise.
     pub fn writer(self) -> Option<ClientId> {
         if let Target::Message(client, Route::ToStorage) = self { Some(client) } else { None }
     }
@@ -90,7 +91,7 @@ impl Extent {
         if let Extent::For(duration) = self { Some(duration) } else { None }
     }
 
-    /// Returns the duration or the clock adjustment, if the extent has either.
+    /// Returns the fault's duration or the size of its clock adjustment, if it has either.
     pub fn amount(self) -> Option<Duration> {
         match self {
             Extent::For(amount) | Extent::By(amount) => Some(amount),
@@ -98,7 +99,8 @@ impl Extent {
         }
     }
 
-    /// Returns the extent with its amount replaced. An extent without an amount is unchanged.
+    /// Returns a copy with the duration or clock adjustment set to `amount`. `Instant` and
+    /// `Forever` are returned unchanged.
     #[must_use]
     pub fn with_amount(self, amount: Duration) -> Extent {
         match self {
@@ -108,7 +110,7 @@ impl Extent {
         }
     }
 
-    /// Returns whether both extents are the same variant, ignoring their amounts.
+    /// Returns whether `self` and `other` are the same variant, ignoring their values.
     pub fn is_same_variant(self, other: Extent) -> bool {
         self.with_amount(Duration::ZERO) == other.with_amount(Duration::ZERO)
     }
@@ -141,7 +143,8 @@ impl Fault {
         Fault { start, ..self }
     }
 
-    /// Returns the fault with the amount of its extent replaced; see [`Extent::with_amount`].
+    /// Returns the fault with its duration or clock adjustment set to `amount`; see
+    /// [`Extent::with_amount`].
     #[must_use]
     pub fn with_amount(self, amount: Duration) -> Fault {
         Fault { extent: self.extent.with_amount(amount), ..self }
@@ -168,8 +171,8 @@ pub enum ClockDirection {
     Backward,
 }
 
-/// The route of a message between a client and either a lock server or storage. A service route
-/// without a server matches the next message to or from each server.
+/// The route of a message between a client and either a lock server or storage. If a route to or
+/// from the service names no server, it applies to every server.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Route {
@@ -193,19 +196,19 @@ impl Route {
     }
 }
 
-/// The start of a fault.
+/// The time at which a fault starts.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Start {
     /// An absolute time.
     At(Time),
-    /// An offset from the first time that a client reaches an anchor. This lets a scenario work
-    /// with any lease and work duration.
+    /// A time relative to a point in a client's job, such as 1 s after it first acquires the lock.
+    /// This lets a scenario work with any lease and work duration.
     After {
         /// The client that triggers the fault.
         client: ClientId,
         /// The point in the client's job.
         anchor: Anchor,
-        /// The delay after the anchor is reached.
+        /// The delay between the client reaching that point and the start of the fault.
         offset: Duration,
     },
 }
@@ -225,7 +228,8 @@ enumerable! {
 }
 
 impl Start {
-    /// Returns a start at the time when `client` first reaches `anchor`.
+    /// Returns a start that triggers the fault when `client` first reaches the point `anchor` in
+    /// its job.
     pub const fn at_anchor(client: ClientId, anchor: Anchor) -> Start {
         Start::After { client, anchor, offset: Duration::ZERO }
     }
@@ -254,8 +258,8 @@ impl FaultList {
         Some(self)
     }
 
-    /// Returns the list with each fault replaced or removed by `change`, which also receives the
-    /// index.
+    /// Returns a new list with `change` applied to each index and fault. A fault is dropped if
+    /// `change` returns `None`.
     #[must_use]
     pub fn filter_map(&self, change: impl Fn(usize, Fault) -> Option<Fault>) -> FaultList {
         let mut changed = FaultList::default();

@@ -1,15 +1,15 @@
-//! Tracks liveness: the longest downtime, and the periods whose job has completed.
+//! Tracks liveness: the longest downtime, and the job periods in which the job has completed.
 
 use super::event::{Event, EventKind};
 use super::node::Period;
 use super::time::{Duration, Time};
 
-/// A set of periods.
+/// A set of job periods.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct PeriodSet(Vec<Period>);
 
 impl PeriodSet {
-    /// Adds a period. Returns false if it was already present.
+    /// Adds a job period. Returns false if it was already present.
     pub fn insert(&mut self, period: Period) -> bool {
         let index = self.0.binary_search(&period).err();
         index.map(|index| self.0.insert(index, period)).is_some()
@@ -20,7 +20,7 @@ impl PeriodSet {
         self.0.binary_search(&period).is_ok()
     }
 
-    /// Returns the number of periods before `end` that are not in the set.
+    /// Returns the number of job periods before `end` that are not in the set.
     pub fn count_missing_before(&self, end: Option<Period>) -> u32 {
         end.map_or(0, |end| end.number() - 1 - self.0.partition_point(|it| *it < end) as u32)
     }
@@ -29,7 +29,7 @@ impl PeriodSet {
 /// Tracks which clients want to work and which are working. The `u8` fields are client bitmasks.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct LivenessTracker {
-    /// The periods whose email has been accepted.
+    /// The job periods for which storage has accepted an email.
     pub completed_periods: PeriodSet,
     period: Option<Period>,
     alive: u8,

@@ -32,9 +32,10 @@ pub enum Message {
         /// The send time of the request.
         request_sent_at: Time,
     },
-    /// A notification to a waiter that its predecessor in the queue is gone.
+    /// A notification to a waiter that the client ahead of it has left the wait queue.
     PredecessorGone,
-    /// A lock server that has lost its leader closes a client's connection.
+    /// A notification that a lock server has closed the client's connection because the service
+    /// lost its leader.
     ConnectionClosed,
     /// A client's request for the stored value.
     Read {
@@ -42,12 +43,12 @@ pub enum Message {
         token: Option<Token>,
         /// The client's lock value, if storage should record it.
         value: Option<LockValue>,
-        /// The client's attempt, which the reply echoes.
+        /// The client's attempt number, which the reply echoes.
         attempt: Attempt,
     },
     /// The reply to a read.
     ReadReply {
-        /// The attempt that sent the read.
+        /// The attempt number from the read request.
         attempt: Attempt,
         /// The client that wrote the stored value, or `None` if storage is empty.
         value: Option<ClientId>,
@@ -99,14 +100,14 @@ impl Message {
 pub enum Request {
     /// Acquires the lock or joins the wait queue. Only Redis uses the value.
     Acquire(LockValue),
-    /// Checks whether the client holds the lock now that its predecessor is gone. Carries the token
-    /// that the client received when it joined the queue.
+    /// Checks whether the client holds the lock now that the client ahead of it has left the wait
+    /// queue. Carries the token that the client received when it joined the queue.
     Confirm(Option<Token>),
-    /// Renews the session or key.
+    /// Renews the session or lock key.
     Renew(LockValue),
     /// Releases the lock and leaves the wait queue.
     Release(LockValue),
-    /// Acquires the key, unless it was already granted for this period or a later one.
+    /// Acquires the lock key, unless it was already granted for this job period or a later one.
     Claim(LockValue, Period),
     /// Reads the lock record.
     Get,
@@ -130,14 +131,14 @@ pub enum Reply {
     Granted(Option<Token>),
     /// The client has joined the wait queue, possibly with a token.
     Queued(Option<Token>),
-    /// Another client holds the key, and there is no wait queue.
+    /// Another client holds the lock, and there is no wait queue.
     Denied,
-    /// The session or key was renewed.
+    /// The session or lock key was renewed.
     Renewed {
         /// Whether the client holds the lock, which it may not know yet.
         is_holder: bool,
     },
-    /// The session or key no longer exists.
+    /// The session or lock key no longer exists.
     Lost,
     /// The client no longer holds the lock.
     Released,
@@ -152,7 +153,8 @@ pub enum Reply {
         /// The version of the record.
         version: Version,
     },
-    /// The compare-and-swap succeeded: the record names the client and has the next version.
+    /// The compare-and-swap succeeded: the client is now the holder in the record, and the version
+    /// was incremented.
     Swapped {
         /// A token that increases whenever the holder changes.
         token: Token,

@@ -7,7 +7,7 @@ use super::outcome_tracker::OutcomeTracker;
 use super::property::Property;
 use super::setup::Setup;
 
-/// The verdict on a run so far.
+/// Whether the monitored violation has occurred in a run so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum MonitorStatus {
     /// The violation has occurred.
@@ -28,7 +28,8 @@ pub struct PropertyMonitor {
     client_count: u32,
     /// Whether a client can still write after it has written once or finished.
     can_write_later: bool,
-    /// Whether the run skipped steps, at which no fault could begin or end.
+    /// Whether the simulation skipped any polling steps. A search cannot start or end a fault at a
+    /// skipped step.
     pub has_skipped_steps: bool,
     /// Clients that have acquired the lock.
     acquired: ClientSet,
@@ -63,7 +64,7 @@ impl PropertyMonitor {
         }
     }
 
-    /// Returns the verdict so far.
+    /// Returns whether the violation has occurred, can no longer occur, or is still possible.
     pub fn status(&self) -> MonitorStatus {
         if !self.is_possible {
             return MonitorStatus::Satisfied;
@@ -107,9 +108,11 @@ impl PropertyMonitor {
         }
     }
 
-    /// Returns whether at most one client is unfinished, and that client is the latest holder or
-    /// will be if it acquires the lock. By then, the service has processed every request from the
-    /// other clients, so it will not grant them the lock again.
+    /// Returns whether no client can still overwrite a later holder's value.
+    ///
+    /// This is the case if at most one client is unfinished and no later holder has written. The
+    /// service has processed every request from the finished clients, so it will not grant them the
+    /// lock again.
     fn only_latest_holder_remains(&self) -> bool {
         let mut remaining = ClientId::first(self.client_count as usize)
             .filter(|client| !self.finished.contains(*client));
@@ -117,7 +120,7 @@ impl PropertyMonitor {
             && remaining.next().is_none()
     }
 
-    /// Returns the verdict on a run that ended with `end`. A truncated run without a violation
+    /// Returns the status of a run that ended with `end`. A truncated run without a violation
     /// remains undecided.
     pub fn final_status(&self, end: RunEnd) -> MonitorStatus {
         let outcome = self.tracker.clone().finish(end);

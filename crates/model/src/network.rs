@@ -58,7 +58,7 @@ impl Network {
             }
             Route::ToService(None) | Route::FromService(None) => (1 << servers) - 1,
         };
-        // A delayed write needs no event, because its delay is evident when it arrives.
+        // A delayed write needs no event, because the write carries its send time.
         let is_reported = delay.is_some_and(|by| by.is_zero() || route == Route::ToStorage);
         self.message_faults.push(MessageFault {
             client,
@@ -74,7 +74,8 @@ impl Network {
         !self.message_faults.is_empty()
     }
 
-    /// Consumes the faults that match an outgoing message and merges them by adding their delays.
+    /// Consumes the faults that match an outgoing message, and returns them as a single fault whose
+    /// delay is the sum of theirs.
     pub fn take_fault(&mut self, envelope: &Envelope) -> Option<MessageFault> {
         if self.is_dropped_by_partition(envelope) {
             return None;
@@ -148,8 +149,8 @@ impl Network {
         }
         self.in_flight += 1;
         let arrival = now + self.latency + random.duration_up_to(self.jitter) + delay;
-        // A delayed write blocks nothing, because a client sends no more to storage until the
-        // reply.
+        // A delayed write cannot hold up other messages, because the client sends nothing else to
+        // storage until it receives the reply.
         let is_delayed_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
         let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last_arrivals.is_empty();
         if is_delayed_write || is_in_order {
@@ -190,12 +191,14 @@ pub struct MessageFault {
     pub delay: Option<Duration>,
     /// Whether the fault has already been reported to the observer, or needs no report.
     pub is_reported: bool,
-    /// A bitmask of the lock servers whose message is still outstanding. Storage routes use bit 0.
+    /// A bitmask of the lock servers for which the fault has not matched a message yet. Storage
+    /// routes use bit 0.
     remaining_targets: u8,
 }
 
 impl MessageFault {
-    /// Returns the target bit of a message on this fault's route, or 0 for any other message.
+    /// Returns the bit in `remaining_targets` that corresponds to this message, or 0 if the message
+    /// is not on this fault's route.
     fn target_bit(&self, envelope: &Envelope) -> u8 {
         let (start, end) = match self.route {
             Route::ToStorage | Route::ToService(_) => (envelope.from, envelope.to),

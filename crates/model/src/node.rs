@@ -10,7 +10,8 @@ use serde::{Serialize, Serializer};
 pub struct ClientId(u8);
 
 impl ClientId {
-    /// The client that requests the lock first, and the target of every preset's fault.
+    /// The client that requests the lock first. The fault in every preset scenario targets this
+    /// client.
     pub const A: ClientId = ClientId(0);
     /// The client that requests the lock second.
     pub const B: ClientId = ClientId(1);
@@ -175,9 +176,9 @@ impl fmt::Display for Version {
 pub struct LockValue(u16);
 
 impl LockValue {
-    /// Creates a value from random `bits`. The low three bits are replaced with the client's index
-    /// to rule out collisions. Real values are long enough not to need this, but too long to
-    /// display.
+    /// Creates a value from random `bits`. The low three bits are replaced with the client's index,
+    /// so two clients never have the same value. Real implementations avoid collisions with much
+    /// longer values, which would not fit in the diagram.
     pub fn new(bits: u16, client: ClientId) -> LockValue {
         LockValue(bits & !7 | u16::from(client.0))
     }
@@ -208,21 +209,21 @@ impl Attempt {
     }
 }
 
-/// The number of a scheduled job's period, starting at 1. It is also the idempotency key of that
-/// period's email.
+/// The number of a job period, starting at 1. A scheduled job should run once in each period. The
+/// number also serves as the idempotency key of the email that the job sends.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Serialize)]
 pub struct Period(NonZeroU16);
 
 impl Period {
-    /// The first period of a run.
+    /// The first job period.
     pub const FIRST: Period = Period(NonZeroU16::MIN);
 
-    /// Returns the next period.
+    /// Returns the next job period.
     pub fn next(self) -> Period {
         Period(self.0.saturating_add(1))
     }
 
-    /// Returns the one-based period number.
+    /// Returns the number of the job period, starting at 1.
     pub fn number(self) -> u32 {
         self.0.get().into()
     }

@@ -28,15 +28,17 @@ pub struct Outcome {
     pub lost_updates: u32,
     /// The number of rejected writes that were not late.
     pub conflicts: u32,
-    /// The number of duplicate emails that were accepted, not counting the first of each period.
+    /// The number of duplicate emails that were accepted. The first email in each job period is not
+    /// a duplicate.
     pub duplicates: u32,
     /// The number of duplicate emails that the receiver dropped.
     pub deduplicated: u32,
-    /// The number of writes rejected for a stale token. These are not always late, because
-    /// client-go can reacquire a lost lock without notifying the application.
+    /// The number of writes that were rejected because of a stale fencing token. Such a write is
+    /// not always late, because client-go can reacquire a lost lock without notifying the
+    /// application.
     #[serde(skip)]
     pub fenced: u32,
-    /// The number of periods in which no client completed the job.
+    /// The number of job periods in which no client completed the job.
     pub missed: u32,
     /// The number of times that a leader stepped down while it still held the lock.
     pub stepdowns: u32,
@@ -55,10 +57,11 @@ pub struct Outcome {
     /// The total time during which two or more live clients had a valid local lease.
     #[serde(rename = "double_us")]
     pub lease_overlap: Duration,
-    /// The total time during which a dead client held the lock.
+    /// The total time during which the lock was held by a client that had crashed or shut down.
     #[serde(rename = "dead_us")]
     pub held_by_dead: Duration,
-    /// The time from first request to acquisition, for each client that acquired the lock.
+    /// For each client that acquired the lock, the time from its first request until it acquired
+    /// the lock.
     #[serde(rename = "waits_us")]
     pub waits: Vec<(ClientId, Duration)>,
     /// The clients that wait for the lock forever.
@@ -76,8 +79,8 @@ pub struct Outcome {
 /// The conditions under which the storage check rules out lost updates or duplicate jobs.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub enum StorageGuarantee {
-    /// No guarantee. For example, fencing only writes admits a late write until the next holder has
-    /// written.
+    /// No guarantee. For example, if only writes carry a fencing token, storage accepts a late
+    /// write until the next holder has written.
     #[default]
     None,
     /// Guaranteed as long as the service never issues the same token to two clients.
@@ -120,7 +123,7 @@ pub struct RunEnd {
     pub ending: RunEndReason,
     /// Whether the workload [repeats](super::WorkloadKind::repeats).
     pub repeats: bool,
-    /// The first period of a scheduled job whose result is still undecided.
+    /// The first job period in which the job may still complete.
     pub first_undecided_period: Option<Period>,
     /// The clients that wait for the lock forever.
     pub waiting: Vec<ClientId>,
@@ -139,7 +142,7 @@ pub enum RunEndReason {
     Complete,
     /// Work remains, but no pending event can unblock it.
     Deadlock,
-    /// The run reached its step or time limit, so the rest is unknown.
+    /// The run reached its step or time limit before it finished.
     #[serde(rename = "cut-short")]
     Truncated,
 }

@@ -15,10 +15,10 @@ struct ClientState {
     has_local_lease: bool,
     holds: bool,
     dead: bool,
-    /// The period of the client's latest job.
+    /// The job period of the client's latest scheduled run.
     period: Option<Period>,
-    /// The number of the client's latest tenure among all grants, starting at 1. Zero if it has
-    /// none.
+    /// The sequence number of the client's latest grant of the lock. Grants to all clients are
+    /// numbered from 1, and zero means that the client has never held the lock.
     tenure: u32,
 }
 
@@ -43,14 +43,15 @@ pub struct OutcomeTracker {
     tenure_count: u32,
     liveness: LivenessTracker,
     is_token_reused: bool,
-    /// Whether jobs from two periods overlapped, which a per-period key cannot prevent.
+    /// Whether jobs from two different job periods ran at the same time. An idempotency key cannot
+    /// prevent that, because each period has its own.
     has_cross_period_overlap: bool,
     version: Version,
-    /// The tenure number of the client that wrote the stored value.
+    /// The `tenure` number of the client that wrote the stored value, as of that write.
     stored_tenure: u32,
     /// The wait time of each client that acquired the lock, in acquisition order.
     waits: [Option<(ClientId, Duration)>; ClientId::MAX],
-    /// The remaining results so far.
+    /// The outcome so far, except for the fields that `finish` fills in.
     outcome: Outcome,
 }
 
@@ -102,7 +103,7 @@ impl OutcomeTracker {
         ClientId::first(ClientId::MAX).filter(move |id| working & 1 << id.index() != 0)
     }
 
-    /// Returns whether the email for `period` has been accepted.
+    /// Returns whether storage has accepted an email for the job period `period`.
     pub fn is_period_done(&self, period: Period) -> bool {
         self.liveness.completed_periods.contains(period)
     }
@@ -144,8 +145,8 @@ impl OutcomeTracker {
         self.clients[client.index()].has_local_lease
     }
 
-    /// Returns whether a later holder than `client` wrote the stored value. Always false if
-    /// `client` never held the lock.
+    /// Returns whether the stored value was written by a client that held the lock after `client`
+    /// did. Always false if `client` never held the lock.
     pub(crate) fn is_superseded(&self, client: ClientId) -> bool {
         let tenure = self.clients[client.index()].tenure;
         tenure > 0 && self.stored_tenure > tenure

@@ -18,14 +18,14 @@ enumerable! {
         LostUpdate,
         /// A late write overwrote a later holder's value.
         Overwritten,
-        /// More than one email was accepted for the same period.
+        /// Storage accepted more than one email for the same job period.
         Duplicate,
         /// Two jobs or two leaders worked at the same time. A paused or hung client does not count
         /// as working.
         WorkOverlap,
         /// Work remains that no client will ever do.
         Stuck,
-        /// No client completed the job for a period.
+        /// No client completed the scheduled job in some job period.
         MissedJob,
         /// A leader stepped down while it still held the lock.
         Stepdown,
@@ -35,7 +35,7 @@ enumerable! {
         LateWrite,
         /// Two clients believed at the same time that they held the lock.
         BeliefOverlap,
-        /// A dead client held the lock.
+        /// The lock was held by a client that had crashed or shut down.
         HeldByDead,
         /// Storage rejected a late write.
         LateRejection,
@@ -46,7 +46,7 @@ enumerable! {
     }
 }
 
-/// The extent to which a [`Property`] occurred in a run.
+/// How often, or for how long, a [`Property`] occurred in a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Amount {
     /// The number of occurrences.
@@ -56,8 +56,8 @@ pub enum Amount {
 }
 
 impl Property {
-    /// The properties that a search can look for. The others show a lock or a storage check working
-    /// as intended.
+    /// The properties that a search can look for. The remaining properties only show that a lock or
+    /// a storage check works as intended.
     pub const SEARCHABLE: &[Property] = Property::ALL.split_at(Property::HeldByDead as usize).0;
 
     /// Returns how often, or for how long, this property occurred in a run.
@@ -86,8 +86,8 @@ impl Property {
         !matches!(self.amount(outcome), Amount::Count(0) | Amount::Duration(Duration::ZERO))
     }
 
-    /// Returns the class of a run in which nothing worse occurs and no storage check rules out a
-    /// lost update.
+    /// Returns the severity of this property. A run is classified this way unless something worse
+    /// also occurs, or a storage check rules out a lost update.
     pub fn severity(self) -> OutcomeClass {
         match self {
             Property::LostUpdate => OutcomeClass::Corrupted,
@@ -105,7 +105,8 @@ impl Property {
         }
     }
 
-    /// Returns this property's key in the JSON proofs, or `None` if it has no proof.
+    /// Returns the JSON field name of this property's [`Proof`], or `None` if the property has no
+    /// proof.
     pub fn proof_json_key(self) -> Option<&'static str> {
         Some(match self {
             Property::LostUpdate => "lost_updates",
@@ -155,8 +156,8 @@ impl Property {
         matches!(self.severity(), OutcomeClass::Stuck | OutcomeClass::Interrupted)
     }
 
-    /// Returns a value that changes with each event in the proof: a count, or 1 while a condition
-    /// holds.
+    /// Returns the current level of this property: the count so far, or 1 while an overlap is in
+    /// progress and 0 otherwise. Each event that changes the level is part of the proof.
     fn gauge(self, so_far: &Outcome, now: Overlaps) -> u32 {
         match self.amount(so_far) {
             Amount::Count(count) => count,
@@ -174,16 +175,17 @@ impl Property {
 pub enum OutcomeClass {
     /// An update was lost: a write overwrote data that its sender had not read.
     Corrupted,
-    /// A period's job took effect more than once.
+    /// A scheduled job took effect more than once in the same job period.
     Duplicated,
     /// Two jobs or two leaders worked at the same time, and no storage check made that safe.
     Concurrent,
     /// A live client never acquires the lock, or no write was accepted.
     Stuck,
-    /// A period's job was missed, or a leader stepped down while it still held the lock.
+    /// A scheduled run of the job was missed, or a leader stepped down while it still held the
+    /// lock.
     Interrupted,
     /// Two local leases overlapped, or a late write was accepted. No update was lost, but no
-    /// storage check ruled that out.
+    /// storage check would have prevented that.
     AtRisk,
     /// The run was truncated before anything worse happened.
     Incomplete,
@@ -247,13 +249,14 @@ impl Outcome {
 pub struct Proof {
     /// The property that occurred.
     pub property: Property,
-    /// Indices into [`Trace::events`]: either each counted event, or the events that begin and end
-    /// each interval.
+    /// The indices of those events in [`Trace::events`]. For a count, there is one event per
+    /// occurrence. For a duration, there are the events that begin and end each interval.
     pub events: Vec<usize>,
 }
 
 impl Trace {
-    /// Returns a proof for each provable property of this run, most severe first.
+    /// Returns a proof for each property that occurred in this run and can be proved, most severe
+    /// first.
     pub fn proofs(&self) -> Vec<Proof> {
         let found = Property::ALL
             .iter()

@@ -56,7 +56,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn worst_backoff_seed_draws_near_maximum_first() {
+    fn first_draw_with_worst_backoff_seed_is_near_maximum() {
         let is_slow = |&seed: &u32| {
             Random::new(seed).duration_up_to(Duration::from_secs(1)).as_micros() >= 999_990
         };

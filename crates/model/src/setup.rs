@@ -36,8 +36,9 @@ pub struct Setup {
     /// The renewal deadline: how long a holder keeps retrying, measured from the start of the first
     /// failed renewal. `None` selects the default of the service's standard client.
     pub deadline: Option<Duration>,
-    /// The abort policy of the renewal loop. It applies to every client whose own
-    /// [`abort`](ClientSetup::abort) policy is weaker, and is `Never` in a run without renewals.
+    /// The conditions under which the renewal loop aborts the work. A client uses the stricter of
+    /// this and its own [`abort`](ClientSetup::abort) policy. It is `Never` in a run without
+    /// renewals.
     pub renewal_abort: AbortPolicy,
     /// Whether a client releases its lock when it shuts down.
     pub releases_at_shutdown: bool,
@@ -45,10 +46,10 @@ pub struct Setup {
     pub latency: Duration,
     /// The maximum random delay that is added to the latency of each message.
     pub jitter: Duration,
-    /// The rate at which clock faults slew a clock, or `None` if they step it.
+    /// The rate at which a clock fault gradually adjusts a clock, or `None` if the clock jumps.
     pub slew: Option<Ppm>,
-    /// The minimum downtime of a server that restarts without its keys. If this exceeds the lease,
-    /// every lock that the server lost has expired by the time it is back.
+    /// The minimum downtime of a server that loses its lock keys when it restarts. If this exceeds
+    /// the lease, every lock that the server lost has expired by the time it is back.
     pub restart_delay: Duration,
     /// The faults to inject. A fault that targets a client or server outside the run has no effect.
     pub faults: FaultList,
@@ -103,7 +104,8 @@ pub struct Clients {
 }
 
 impl Clients {
-    /// Creates `count` clients, clamped to between 1 and [`ClientId::MAX`].
+    /// Creates `count` clients by calling `client` for each ID. `count` is clamped to between 1 and
+    /// [`ClientId::MAX`].
     pub fn new(count: u8, client: impl Fn(ClientId) -> ClientSetup) -> Clients {
         let mut all = [client(ClientId::A); ClientId::MAX];
         ClientId::first(count.into()).skip(1).for_each(|id| all[id.index()] = client(id));
@@ -130,7 +132,7 @@ impl Index<ClientId> for Clients {
 }
 
 impl Setup {
-    /// Returns the rules of the lock service.
+    /// Returns the profile that describes how the lock service behaves.
     pub fn profile(&self) -> ServiceProfile {
         self.service.profile()
     }
@@ -198,8 +200,8 @@ impl Setup {
         self.clients.iter().any(|client| client.renewal != RenewalPolicy::Never)
     }
 
-    /// Returns the effective abort policy of `client`: the stricter of its own and the renewal
-    /// loop's.
+    /// Returns the effective abort policy of `client`: its own policy or [`Setup::renewal_abort`],
+    /// whichever is stricter.
     pub fn abort_policy(&self, client: ClientId) -> AbortPolicy {
         self.clients[client].abort.max(self.renewal_abort)
     }
@@ -233,8 +235,8 @@ impl Setup {
         }
     }
 
-    /// Returns `fault`, extended to at least the [`Setup::restart_delay`] if it makes a server lose
-    /// its keys.
+    /// Returns `fault` with its duration raised to at least [`Setup::restart_delay`] if it makes a
+    /// server lose its lock keys. Other faults are returned unchanged.
     #[must_use]
     pub fn with_restart_delay(&self, fault: Fault) -> Fault {
         let restarts = matches!(fault.kind, FaultKind::Restart | FaultKind::StateLossOutage);
@@ -259,7 +261,8 @@ impl Setup {
     pub fn handover_delay(&self) -> Duration {
         let (profile, interval) = (self.profile(), self.renewal_interval());
         let poll = self.workload.period().unwrap_or(interval + RecordRules::max_jitter(interval));
-        // One poll observes the last renewal late, and another narrowly misses the expiry.
+        // A waiter can lose two polling intervals: it may see the last renewal one poll late, and
+        // then poll just before the lease expires.
         profile.max_handover_delay
             + self.client_rules.sessions().takeover_delay
             + if profile.is_timed_by_waiters() { poll * 2 } else { Duration::ZERO }
@@ -276,8 +279,8 @@ impl Setup {
     }
 
     /// Returns whether a holder can lose its lock, or believe that it has, without faults or
-    /// jitter. If so, the result can vary between tenures, because the work, the renewals and the
-    /// service's ticks drift relative to each other.
+    /// jitter. If so, the result can differ each time the lock is held, because the work, the
+    /// renewals and the service's expiry scans drift relative to each other.
     pub(super) fn can_expire_without_fault(&self) -> bool {
         let (profile, round_trip) = (self.profile(), self.latency * 2);
         let renewal = Setup { jitter: Duration::ZERO, ..*self }.max_renewal_gap();
@@ -317,7 +320,7 @@ impl Setup {
             | StorageCheck::Fencing { on_reads: false, validates_with_service: false } => {
                 StorageGuarantee::None
             }
-            // Both senders of a duplicate can have valid tokens.
+            // Fencing cannot prevent a duplicate email, because both senders can have valid tokens.
             StorageCheck::Fencing { .. } if self.workload.period().is_some() => {
                 StorageGuarantee::None
             }

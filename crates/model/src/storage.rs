@@ -18,7 +18,8 @@ enumerable! {
         LockValue,
         /// The idempotency key must not have been seen before.
         IdempotencyKey,
-        /// The writer must still hold its lock, which lives in the same database.
+        /// The writer must still hold its lock when it commits. The lock and the data are in the
+        /// same database.
         Transaction,
     }
 }
@@ -114,10 +115,11 @@ impl Storage {
         std::mem::take(&mut self.pending_writes)
     }
 
-    /// Returns the last writer, if any, and the current version.
+    /// Returns the client that wrote the stored value, if any, and the value's version.
     ///
-    /// If reads are fenced, `token` counts as seen, which Junqueira calls marking the resource. A
-    /// lock value is recorded for comparison with later writes.
+    /// If reads are fenced, storage records `token` and from then on rejects lower tokens.
+    /// Junqueira calls this marking the resource. Storage also records the lock value, to compare
+    /// it with that of later writes.
     pub fn read(
         &mut self,
         token: Option<Token>,
@@ -128,9 +130,11 @@ impl Storage {
         (self.value, self.version)
     }
 
-    /// Accepts or rejects a write. `is_valid` is the lock service's verdict on the write's token,
-    /// or `None` if the service is unavailable. If the check needs a verdict and there is none, the
-    /// write is queued and this returns `None`.
+    /// Accepts or rejects a write, and returns the resulting event.
+    ///
+    /// `is_valid` is whether the lock service considers the write's token valid, or `None` if the
+    /// service is unavailable. If the check depends on the service and it is unavailable, the write
+    /// is queued and this returns `None`.
     pub fn write(&mut self, write: Write, is_valid: Option<bool>) -> Option<EventKind> {
         if self.check.validates_with_service() && is_valid.is_none() {
             self.pending_writes.push(write);

@@ -25,7 +25,7 @@ pub struct Trace {
 /// An interval during which a client is in a particular state.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Span {
-    /// The state.
+    /// The kind of state that the client is in.
     pub kind: SpanKind,
     /// The client that is in the state.
     pub client: ClientId,
@@ -50,7 +50,7 @@ pub enum SpanKind {
     Pause,
     /// The client is partitioned from this server, or from all servers if `None`.
     Partition(Option<ServerId>),
-    /// This server, one of several, stores the client's value under the lock key.
+    /// This server of a multi-server lock (Redlock) stores the client's value under the lock key.
     Key(ServerId),
 }
 
@@ -93,7 +93,8 @@ impl Trace {
     }
 
     /// Returns whether the run has so many events that simulating many variations of it would be
-    /// too slow. A client that never acquires the lock can poll for ten minutes.
+    /// too slow. This happens, for example, when a client polls for ten minutes without acquiring
+    /// the lock.
     pub fn is_long(&self) -> bool {
         self.events.len() > 2_000
     }

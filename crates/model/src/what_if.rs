@@ -1,4 +1,4 @@
-//! Counterfactual runs, which change one rule of a setup to show what that rule costs or prevents.
+//! What-if runs, which change one rule of a setup to show what that rule costs or prevents.
 
 use super::budget::StepBudget;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
@@ -9,10 +9,10 @@ use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
 use super::world::World;
 
-/// The factor by which an eager waiter polls more often.
+/// How many times more often waiters poll under [`WhatIf::EagerWaiters`].
 const EAGER_POLL_FACTOR: u64 = 20;
 
-/// A counterfactual change to the rules of a run. No real service supports all of them.
+/// A hypothetical change to the rules of a run. No real service supports all of these changes.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum WhatIf {
     /// A client releases its lock when it shuts down.
@@ -23,7 +23,7 @@ pub enum WhatIf {
     NoLockDelay,
     /// The server drops an unresponsive host immediately.
     NoKeepalive,
-    /// There is no minimum hold.
+    /// A client releases the lock without waiting for a minimum hold time.
     NoMinHold,
     /// A waiter notices almost immediately that the lock is free.
     EagerWaiters,

@@ -35,7 +35,7 @@ use super::workload::{Workload, WorkloadProgress};
 struct RunConfig {
     setup: Setup,
     profile: ServiceProfile,
-    /// See [`Setup::can_expire_without_fault`].
+    /// The cached result of [`Setup::can_expire_without_fault`].
     can_expire_without_fault: bool,
 }
 
@@ -64,15 +64,15 @@ impl World {
         World::with_rules(setup, setup.profile(), |options| options)
     }
 
-    /// Creates the initial world with a custom service profile, applying `change` to each client's
-    /// lock options.
+    /// Creates the initial world with a custom service profile. `change` is applied to each
+    /// client's lock options.
     pub(super) fn with_rules(
         setup: Setup,
         profile: ServiceProfile,
         change: impl Fn(LockOptions) -> LockOptions,
     ) -> World {
         let clients = setup.clients.count();
-        let round = match setup.workload {
+        let cycle_time = match setup.workload {
             Workload::Update { .. } => Duration::ZERO,
             Workload::Cron { every, .. } => every,
             Workload::Leader { .. } => {
@@ -91,7 +91,11 @@ impl World {
             }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
-            faults: FaultSchedule::new(&faults, profile.finite_lease() + round, setup.last_start()),
+            faults: FaultSchedule::new(
+                &faults,
+                profile.finite_lease() + cycle_time,
+                setup.last_start(),
+            ),
             network: Network::new(setup.latency, setup.jitter),
             random: Random::new(setup.seed),
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
@@ -204,8 +208,8 @@ impl World {
         });
     }
 
-    /// Returns the latest time at which the run can end, extended to cover a keepalive timeout that
-    /// would free the lock.
+    /// Returns the run's time limit. If a TCP keepalive timeout would free the lock later than
+    /// that, the limit is extended to include the timeout.
     fn horizon(&self) -> Time {
         self.faults.horizon.max(self.service.holder_keepalive_deadline().unwrap_or_default())
     }
@@ -313,7 +317,8 @@ impl Actors<'_> {
         }
     }
 
-    /// Lets storage accept or reject a write, or block it until the lock service can validate it.
+    /// Passes a write to storage and sends the reply. If storage needs the lock service to validate
+    /// the write and the service is unavailable, the write is blocked instead.
     fn write(&mut self, write: Write, context: &mut Context) {
         let client = write.client;
         let is_valid =

@@ -1,16 +1,17 @@
-//! The old spellings of URL keys and values. They are still accepted, but never printed.
+//! The old spellings of URL parameters and their values. They are still accepted, but never
+//! printed.
 
 /// The part of a URL to which an alias applies.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scope {
-    /// A key of a run, including in `compare`, in `controls` and as an attribute of the custom
-    /// element.
+    /// The name of a URL parameter. The alias also applies inside `compare` and `controls`, and to
+    /// the attributes of the custom HTML element.
     Key,
     /// A requirement in the URL of *Check my lock*.
     Requirement,
     /// A fault kind, in `faults` and in the search bounds.
     Fault,
-    /// A keyword in place of a number.
+    /// A keyword that is given instead of a number, such as `unlimited`.
     Value,
 }
 

@@ -1,5 +1,5 @@
-//! The analysis that the key `ask` opens below the run. [`AnalysisOptions`] parses the options
-//! after the colon.
+//! The URL parameter `ask`, which opens an analysis below the run. Its value is a keyword,
+//! optionally followed by a colon and [`AnalysisOptions`].
 
 use crate::{Keyword, keyword_enum};
 
@@ -14,7 +14,8 @@ keyword_enum! {
     }
 }
 
-/// An analysis and its unparsed options, stored inline so that the type is `Copy`.
+/// A request to open an analysis, with its unparsed options. The text is stored inline so that the
+/// type is `Copy`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AnalysisRequest {
     /// The requested analysis.
@@ -127,7 +128,7 @@ mod tests {
     }
 
     #[test]
-    fn invalid_request_notice_lists_allowed_characters_and_length() {
+    fn notice_for_invalid_request_lists_allowed_characters_and_length() {
         let (query, notices) = Query::parse("ask=lease:LEASE.work");
         assert_eq!(query.view.analysis, None);
         let expected = format!(
@@ -170,7 +171,7 @@ mod tests {
     }
 
     #[test]
-    fn invalid_options_error_names_key_and_allowed_values() {
+    fn error_for_invalid_options_names_parameter_and_allowed_values() {
         let request = AnalysisRequest::parse("lease:12").expect("request is valid");
         let expected = "ask=lease:12: Invalid digit: 12. Expected 0 to 9. Using the defaults.";
         assert_eq!(request.parse_options::<Digit>(), Err(expected.into()));

@@ -1,5 +1,5 @@
-//! Enums for the keys that exist only in URLs. A [`Setup`](locksim_model::Setup) holds their
-//! expanded meaning.
+//! Enums for URL parameters that have no direct counterpart in the model. They are translated into
+//! other settings when the [`Setup`](locksim_model::Setup) is built.
 
 use locksim_model::WorkloadKind;
 
@@ -22,8 +22,8 @@ keyword_enum! {
         Crash = "crash",
         /// Client A is partitioned from the lock service, but can still reach storage.
         Partition = "partition",
-        /// A lock server's wall clock jumps forward, or client B's if the service uses client
-        /// clocks.
+        /// A lock server's wall clock jumps forward. If the service relies on the clients' clocks,
+        /// client B's clock jumps instead.
         ClockJump = "clock-jump",
         /// The lock service loses its leader or its primary.
         Failover = "failover",
@@ -37,7 +37,7 @@ keyword_enum! {
         Revoke = "revoke",
         /// Client B's scheduler fires later than A's.
         SchedulerSkew = "late",
-        /// The faults listed in the key `faults`.
+        /// The run has the faults that are listed in the URL parameter `faults`.
         Custom = "custom",
     }
 }
@@ -46,8 +46,8 @@ keyword_enum! {
     /// Whether a holder renews its lease while it works.
     RenewalChoice {
         /// Renews if the service's standard client library does so automatically. In the `delay`
-        /// scenario, renewal stops at the write, because a client that renewed until the reply
-        /// would keep the lock.
+        /// scenario, the client stops renewing when it sends its write. Otherwise, it would keep
+        /// the lock while the write is delayed.
         Auto = "auto",
         /// Always renews.
         On = "on",
@@ -65,10 +65,10 @@ keyword_enum! {
         Normal = "same",
         /// Client A checks its lease immediately before it writes.
         ChecksLease = "checks",
-        /// Client A's work lasts for the duration in the key `pause`.
+        /// Client A's work takes as long as the URL parameter `pause` specifies.
         LongWork = "works",
-        /// Client A's work lasts for the duration in the key `pause`, and A renews its lease
-        /// meanwhile.
+        /// Client A's work takes as long as the URL parameter `pause` specifies, and A renews its
+        /// lease while it works.
         LongWorkWithRenewal = "renews",
     }
 }
@@ -78,7 +78,7 @@ keyword_enum! {
     TokenSource {
         /// No tokens are issued.
         None = "none",
-        /// A counter that each new holder increments.
+        /// Tokens come from a counter that each new holder increments with `INCR`.
         Incr = "incr",
     }
 }
@@ -96,7 +96,7 @@ keyword_enum! {
 keyword_enum! {
     /// How storage validates a Chubby sequencer.
     SequencerCheck {
-        /// Storage compares it with the latest sequencer that it has observed.
+        /// Storage compares the sequencer with the latest sequencer that it has observed.
         Observed = "observed",
         /// Storage asks Chubby by calling `CheckSequencer`.
         Checked = "checked",
@@ -104,11 +104,11 @@ keyword_enum! {
 }
 
 keyword_enum! {
-    /// When a server rejoins after losing its data.
+    /// Whether a server that has lost its data rejoins immediately or after a delay.
     RestartMode {
-        /// As soon as it has restarted.
+        /// The server rejoins as soon as it has restarted.
         Immediate = "prompt",
-        /// Only after every key that it may have lost has expired.
+        /// The server rejoins only after every lock key that it may have lost has expired.
         Delayed = "delayed",
     }
 }
@@ -128,15 +128,15 @@ keyword_enum! {
 keyword_enum! {
     /// How long a client has exclusive use of a PostgreSQL connection: PgBouncer's `pool_mode`.
     PoolMode {
-        /// Until the client disconnects, as without a pool.
+        /// The client keeps the connection until it disconnects, as it would without a pool.
         Session = "session",
-        /// For one transaction.
+        /// The client keeps the connection for one transaction.
         Transaction = "transaction",
     }
 }
 
 keyword_enum! {
-    /// A URL key that applies only to some services.
+    /// A URL parameter that applies only to some services.
     ServiceOption {
         /// ZooKeeper's `tickTime`.
         Tick = "tick",
@@ -150,19 +150,19 @@ keyword_enum! {
         Retry = "retry",
         /// The maximum number of attempts.
         Tries = "tries",
-        /// Whether the lock is granted only once per period.
+        /// Whether the lock is granted only once per scheduled run of a job.
         Once = "once",
         /// Whether a counter provides fencing tokens.
         Token = "token",
-        /// Whether a release checks ownership.
+        /// Whether a client checks that it still owns the lock before releasing it.
         Release = "release",
-        /// How a renewal treats a key that the client no longer owns.
+        /// What happens when a client renews a lock key that it no longer owns.
         Extend = "extend",
-        /// Whether a waiter verifies that its own key still exists.
+        /// Whether a waiter verifies that its own lock key still exists.
         Recheck = "recheck",
-        /// Whether storage validates a token with the service.
+        /// Whether storage asks Chubby to validate a sequencer.
         Sequencer = "sequencer",
-        /// When a server rejoins after losing its data.
+        /// Whether a server that has lost its data rejoins immediately or after a delay.
         Restart = "restart",
         /// The replication lag.
         Lag = "lag",

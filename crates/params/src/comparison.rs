@@ -9,8 +9,9 @@ use super::schema::{self, KEYS, Key};
 use super::{Query, ViewOptions};
 
 impl Query {
-    /// Returns the second run, or `None` if there is none or it equals the first. Keys that have no
-    /// effect on the second run take their values from the first.
+    /// Returns the query for the second run of a comparison, or `None` if there is no second run or
+    /// it equals the first. URL parameters that have no effect on the second run take their values
+    /// from the first.
     pub fn compared_query(&self) -> Option<Query> {
         let view = ViewOptions { compare: None, ..self.view };
         let normalize = |params: Params| Query { params: params.normalized(), view };
@@ -27,8 +28,9 @@ impl Query {
         differs.then_some(other)
     }
 
-    /// Returns the keys that have a different value in `other` and are relevant to its run. A
-    /// library that is dropped only because the service differs does not count.
+    /// Returns the URL parameters that have a different value in `other` and affect its run.
+    /// `library` is not listed if `other` lacks the library only because it uses a different
+    /// service.
     pub fn differing_keys(&self, other: &Query) -> impl Iterator<Item = &'static Key> {
         let inherited = Params { library: self.params.library, ..other.params };
         let has_own_library = inherited.library() != other.params.library();
@@ -38,8 +40,8 @@ impl Query {
             .filter(|key| (key.get)(self) != (key.get)(other) && (key.is_relevant)(&other.params))
     }
 
-    /// Sets a key of the first run. If the second run had the same value, it is updated too, so
-    /// that the change does not introduce a new difference.
+    /// Sets a URL parameter of the first run. If the second run had the same value, it is updated
+    /// too, so that the change does not introduce a new difference.
     pub fn set(&mut self, key: &Key, value: Value) {
         if let Some(params) = self.view.compare {
             let mut other = Query { params, ..*self };
@@ -51,7 +53,7 @@ impl Query {
         (key.set)(self, value);
     }
 
-    /// Replaces the first run's parameters by calling [`set`](Query::set) for each changed key.
+    /// Replaces the first run's parameters by calling [`set`](Query::set) for each changed value.
     pub fn set_params(&mut self, params: Params) {
         let wanted = Query { params, ..*self };
         for key in KEYS {
@@ -97,8 +99,8 @@ impl Query {
 pub struct EditSequence(Option<(Query, Query)>);
 
 impl EditSequence {
-    /// Returns `shown` with `params` for its first run. The edit continues the sequence unless
-    /// something else has changed the runs since the last call.
+    /// Returns `shown` with its first run set to `params`. If something else has changed the runs
+    /// since the last call, this edit starts a new sequence.
     pub fn apply(&mut self, shown: Query, params: Params) -> Query {
         let runs = |query: &Query| {
             let Query { params, view } = query.normalized();

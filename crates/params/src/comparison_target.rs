@@ -5,10 +5,10 @@ use locksim_model::{ServiceKind, StorageCheckKind};
 use super::params::Params;
 use super::{Query, ViewOptions};
 
-/// The second run of a comparison, described relative to the first.
+/// What a run is compared with, such as the same run on another service.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ComparisonTarget {
-    /// The same run with a storage check added or removed; see [`alternative_policy`].
+    /// The same run with a storage check added or removed; see [`alternative_storage_check`].
     StorageCheck,
     /// The same run with a different service.
     Service(ServiceKind),
@@ -34,7 +34,7 @@ impl ComparisonTarget {
         let params = query.params.normalized();
         let other = match self {
             ComparisonTarget::StorageCheck => {
-                Params { storage: alternative_policy(&params), ..params }
+                Params { storage: alternative_storage_check(&params), ..params }
             }
             ComparisonTarget::Service(service) => Params { service, ..params },
             ComparisonTarget::Previous => before.unwrap_or(params),
@@ -48,15 +48,19 @@ pub fn alternative_service(service: ServiceKind) -> ServiceKind {
     if service == ServiceKind::Redis { ServiceKind::Etcd } else { ServiceKind::Redis }
 }
 
-/// Returns the storage check to compare a run with. If the run has a check, that is no check.
-/// Otherwise it is the first supported one of idempotency keys, fencing tokens and conditional
+/// Returns the storage check for the second run of a comparison.
+///
+/// A run that has a check is compared with unchecked storage. For a run without a check, this
+/// returns the first check that it supports: idempotency keys, fencing tokens or conditional
 /// writes.
-pub fn alternative_policy(params: &Params) -> StorageCheckKind {
+pub fn alternative_storage_check(params: &Params) -> StorageCheckKind {
     match params.storage {
-        StorageCheckKind::Unchecked if params.supports_policy(StorageCheckKind::IdempotencyKey) => {
+        StorageCheckKind::Unchecked
+            if params.supports_storage_check(StorageCheckKind::IdempotencyKey) =>
+        {
             StorageCheckKind::IdempotencyKey
         }
-        StorageCheckKind::Unchecked if params.supports_policy(StorageCheckKind::Fencing) => {
+        StorageCheckKind::Unchecked if params.supports_storage_check(StorageCheckKind::Fencing) => {
             StorageCheckKind::Fencing
         }
         StorageCheckKind::Unchecked => StorageCheckKind::Conditional,

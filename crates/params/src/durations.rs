@@ -6,16 +6,17 @@ pub const MICROS_PER_SECOND: u64 = 1_000_000;
 
 pub const MICROS_PER_MILLI: u64 = 1_000;
 
-/// Parses a duration such as `90`, `500ms`, `5m`, `1h30m` or `1d`. The display format, such as `20
-/// min 1 s`, is also accepted.
+/// Parses a duration such as `90`, `500ms`, `5m`, `1h30m` or `1d`. It also accepts the format that
+/// the page displays, such as `20 min 1 s`.
 pub fn parse_duration(text: &str) -> Option<Duration> {
     parse_decimal(text, MICROS_PER_SECOND)
         .or_else(|| parse_units(text, u64::MAX))
         .map(Duration::from_micros)
 }
 
-/// Parses numbers with strictly decreasing units, all smaller than `unit_limit`, and returns their
-/// sum. Both the limit and the result are in microseconds.
+/// Parses a sequence of numbers with units, such as `1h30m`, and returns the total. Each unit must
+/// be smaller than the previous unit and smaller than `unit_limit`. The limit and the result are in
+/// microseconds.
 fn parse_units(text: &str, unit_limit: u64) -> Option<u64> {
     let is_letter = |it: char| it.is_ascii_alphabetic();
     let (number, rest) = text.split_at(text.find(is_letter)?);
@@ -55,8 +56,8 @@ pub fn humanize_duration(duration: Duration) -> String {
         .join(" ")
 }
 
-/// Prints a duration for a URL, in seconds. Above five minutes, whole minutes and hours use the
-/// units `m` and `h`.
+/// Prints a duration for a URL, normally in seconds. A whole number of minutes above five is
+/// printed with a unit instead, such as `10m` or `2h`.
 pub fn print_duration(duration: Duration) -> String {
     const MINUTE: u64 = 60 * MICROS_PER_SECOND;
     match (duration.as_micros() / MINUTE, duration.as_micros() % MINUTE) {

@@ -1,9 +1,9 @@
 //! The text form of a fault list: comma-separated entries of the form `kind:target:start` or
 //! `kind:target:start:duration`. It never needs percent-encoding.
 //!
-//! The start is either a time in seconds or an anchor in a client's job, optionally followed by `~`
-//! and an offset in seconds. The anchor refers to the targeted client, or to client A for a server
-//! fault.
+//! The start is either a time in seconds or a step in a client's job (an [`Anchor`]). A step can be
+//! followed by `~` and an offset in seconds, so `work~0.25` means 0.25 s after the work begins. The
+//! step is that of the targeted client, or of client A if the fault targets a server.
 //!
 //! Keywords can be abbreviated to two letters (`partition` to three) to shorten a long URL.
 
@@ -33,8 +33,10 @@ pub(super) fn describe_syntax() -> String {
     format!("an entry like {sample}, starting with one of {}", keywords.join(", "))
 }
 
-/// Returns an example entry for the key `faults`, which starts with the keyword of `kind`. The
-/// abbreviated keyword and the target together must identify the kind.
+/// Returns an example of this fault kind as it is written in the URL parameter `faults`.
+///
+/// The example's first word defines the kind's keyword. The parser must be able to tell the kinds
+/// apart by their abbreviated keyword and their target.
 pub fn example(kind: FaultKind) -> &'static str {
     match kind {
         FaultKind::Pause => "pause:A:work~0.25:8",
@@ -57,8 +59,8 @@ pub fn example(kind: FaultKind) -> &'static str {
     }
 }
 
-/// Returns the keyword of a fault kind in `faults`. A server restart and a client crash share
-/// `crash`.
+/// Returns the keyword for a fault kind in the URL parameter `faults`. A server restart and a
+/// client crash both use `crash`.
 fn kind_keyword(kind: FaultKind) -> &'static str {
     example(kind).split(':').next().unwrap_or_default()
 }
@@ -166,7 +168,8 @@ fn parse_message_target(from: &str, to: &str) -> Option<Target> {
     })
 }
 
-/// Parses a single lock server, or `service` as `Some(None)` for all servers.
+/// Parses the name of a lock server. The keyword `service` means all servers and yields
+/// `Some(None)`.
 fn parse_server_or_all(text: &str) -> Option<Option<ServerId>> {
     if text == SERVICE { Some(None) } else { parse_server(text).map(Some) }
 }
@@ -313,7 +316,7 @@ mod tests {
     }
 
     #[test]
-    fn parse_for_setup_rejects_whole_list_on_any_error() {
+    fn parse_for_setup_rejects_whole_list_if_any_entry_is_invalid() {
         let parse_list = |text| parse_for_setup(text, crate::Resolved::default().setup());
         assert!(parse_list("crash:A:1,crash:B:2").is_ok());
         let errors = |text| parse_list(text).expect_err(text);

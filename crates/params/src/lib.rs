@@ -1,11 +1,12 @@
-//! URL parameters, scenarios and client libraries, resolved to a [`Setup`](locksim_model::Setup).
+//! Turns URL parameters, scenarios and client libraries into a [`Setup`](locksim_model::Setup).
 //!
 //! The query string is the page's public interface and holds its entire state. [`schema`] defines
-//! each key once, for parsing, printing, the documentation and the ranges of the controls.
+//! each URL parameter once, as a [`Key`]. The parser, the printer, the documentation and the UI
+//! controls all use that definition.
 //!
-//! [`Params`] has one unvalidated field per key. A setup is only available from [`Resolved`], so
-//! validation cannot be skipped. `Resolved` also converts the model's witnesses back into query
-//! strings:
+//! [`Params`] has one unvalidated field per URL parameter. A setup is only available from
+//! [`Resolved`], so validation cannot be skipped. `Resolved` also builds the query string for a
+//! witness, which is an example run that demonstrates one of a lock's limits:
 //!
 //! ```
 //! use locksim_model::limits::Limits;
@@ -50,7 +51,9 @@ pub use choices::{
     SequencerCheck, ServiceOption, ShutdownMode, TokenSource,
 };
 pub use comparison::EditSequence;
-pub use comparison_target::{ComparisonTarget, alternative_policy, alternative_service, swap_runs};
+pub use comparison_target::{
+    ComparisonTarget, alternative_service, alternative_storage_check, swap_runs,
+};
 pub use durations::{MINUTES_THRESHOLD, humanize_duration, parse_duration};
 pub use keyword::Keyword;
 use locksim_model::{Duration, StorageCheckKind};
@@ -66,19 +69,20 @@ pub use schema::controls::{Controls, EXTRA_CONTROLS, names as control_names};
 pub use schema::value::{Value, ValueKind};
 pub use schema::{KEYS, Key};
 pub use start_times::StartTimes;
-pub use validation::{Conflict, storage_policies};
+pub use validation::{Conflict, supported_storage_checks};
 
 use crate::alias::Scope;
 use crate::library::LibraryId;
 
-/// The maximum length of a query string that is parsed, in bytes.
+/// The length in bytes of the longest query string that the parser accepts.
 pub const MAX_QUERY_LEN: usize = 64 * 1024;
 
 /// The length in bytes above which a printed query is abbreviated, because some applications cannot
 /// handle longer URLs.
 pub const MAX_PRINTED_LEN: usize = 2_000;
 
-/// The maximum number of individual notices for a query. One additional notice counts the rest.
+/// The maximum number of problems that are reported individually for a query. If there are more, a
+/// final notice says how many were omitted.
 const MAX_NOTICES: usize = 8;
 
 keyword_enum! {
@@ -86,9 +90,9 @@ keyword_enum! {
     ThemeChoice {
         /// Follows the user's system setting.
         Auto = "auto",
-        /// Dark on light.
+        /// Dark text on a light background.
         Light = "light",
-        /// Light on dark.
+        /// Light text on a dark background.
         Dark = "dark",
     }
 }
@@ -96,8 +100,8 @@ keyword_enum! {
 /// Display options, none of which affect the run itself.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ViewOptions {
-    /// Whether the URL has the legacy key `embed`, which makes `assets/start.js` open `v1/` to show
-    /// only the figure.
+    /// Whether the URL has the legacy parameter `embed`. If so, `assets/start.js` opens `v1/`,
+    /// which shows only the embeddable simulator.
     pub embed: bool,
     /// The color theme.
     pub theme: ThemeChoice,
@@ -106,7 +110,7 @@ pub struct ViewOptions {
     pub time: Duration,
     /// The parameters of a second run, shown below this one; see [`Query::compared_query`].
     pub compare: Option<Params>,
-    /// The controls of an embedded figure.
+    /// The controls that the simulator shows when it is embedded in another page.
     pub controls: Controls,
     /// A question about the run. Playback stops at the question until the user answers it.
     pub quiz: Option<Quiz>,
@@ -116,20 +120,21 @@ pub struct ViewOptions {
     pub client_view: bool,
     /// Whether the run is shown in full-screen presentation mode.
     pub present: bool,
-    /// The 1-based number of the exercise that the run answers, or 0 for none.
+    /// The number of the exercise (starting at 1) for which this run is the user's answer, or 0 for
+    /// none.
     pub exercise: u8,
     /// Whether the user's answer is that the exercise has no solution.
     pub impossible: bool,
 }
 
 impl ViewOptions {
-    /// Returns whether only what client A knows is shown. Quizzes and exercises disable the client
-    /// view because they are about the whole run.
+    /// Returns whether the client view is active, which shows only what client A knows. Quizzes and
+    /// exercises disable it because they are about the whole run.
     pub fn is_client_view(self) -> bool {
         self.client_view && self.quiz.is_none() && self.exercise == 0
     }
 
-    /// Returns these options for the full page, without the quiz and the embedding options.
+    /// Returns these options without the quiz and the embedding options, for use on the full page.
     pub fn for_full_page(self) -> ViewOptions {
         ViewOptions { embed: false, controls: Controls::default(), quiz: None, ..self }
     }
@@ -173,8 +178,8 @@ impl From<Params> for Query {
 impl Query {
     /// Parses and validates a query string, with or without the leading question mark.
     ///
-    /// A key with an invalid value keeps its default and produces a notice. The other keys still
-    /// apply.
+    /// If a URL parameter has an invalid value, it keeps its default and a notice is returned. The
+    /// other parameters still apply.
     pub fn parse(text: &str) -> (ResolvedQuery, Vec<Notice>) {
         let (query, notices) = Query::parse_unresolved(text);
         (query.resolve(), notices)
@@ -185,7 +190,8 @@ impl Query {
         if text.len() > MAX_QUERY_LEN {
             return (Query::default(), vec![Notice::TooLong]);
         }
-        // Look up the library first, because other keys override its defaults regardless of order.
+        // Find `library` first. The other URL parameters override the library's defaults, even if
+        // they come before it.
         let library = form_urlencoded::parse(text.as_bytes())
             .filter(|(name, _)| name == schema::LIBRARY.name)
             .last();
@@ -227,8 +233,9 @@ impl Query {
             Some(false) | None => {}
         }
         parser.validate();
-        // An exercise with the default run means "open the exercise's starting run". If the URL
-        // sets the default run explicitly, it is an answer, so convert it to a custom run.
+        // A URL such as `exercise=3`, with default parameters, opens the exercise's initial run. If
+        // the URL spells out the defaults, they are the user's answer instead. Convert that run to
+        // a `custom` scenario so that the two cases stay distinct.
         let has_run_keys = KEYS.iter().any(|key| key.affects_run() && parser.has_seen(key.name));
         if parser.query.view.exercise > 0
             && has_run_keys
@@ -250,7 +257,7 @@ impl Query {
         (query, notices)
     }
 
-    /// Returns this query with the parameters that its runs actually use.
+    /// Returns this query with the parameters of both runs validated.
     fn normalized(&self) -> Query {
         let compare = self.compared_query().map(|other| other.params);
         Query { params: self.params.normalized(), view: ViewOptions { compare, ..self.view } }
@@ -275,8 +282,8 @@ impl Query {
         }
     }
 
-    /// Prints the query, formatting each value with `print`. If `relevant_only` is set, keys that
-    /// have no effect are omitted.
+    /// Prints the query, formatting each value with `print`. If `relevant_only` is set, URL
+    /// parameters that have no effect are omitted.
     fn print_with(&self, print: fn(&ValueKind, Value) -> String, relevant_only: bool) -> String {
         let normalized = self.normalized();
         let defaults = default_query(normalized.params.library);
@@ -299,7 +306,7 @@ impl Query {
     }
 }
 
-/// Returns the values of the keys that a URL omits, which depend on the selected library.
+/// Returns a query in which every URL parameter has its default. The defaults depend on `library`.
 fn default_query(library: Option<LibraryId>) -> Query {
     Params { library: None, ..library.map(LibraryId::default_params).unwrap_or_default() }.into()
 }
@@ -332,7 +339,7 @@ mod tests {
     }
 
     #[test]
-    fn invalid_value_is_reported_and_other_keys_apply() {
+    fn invalid_value_is_reported_and_other_parameters_still_apply() {
         let (query, _) = Query::parse("service=zookeeper&lease=1e9");
         assert_eq!(query.params.service, ServiceKind::ZooKeeper);
         assert_eq!(query.params.lease, Params::default().lease);
@@ -353,7 +360,7 @@ mod tests {
     }
 
     #[test]
-    fn unknown_key_is_reported_and_truncated() {
+    fn unknown_parameter_is_reported_with_long_name_truncated() {
         assert_eq!(notices("color=red"), ["Unknown key: color. Ignoring it."]);
         let long = notices(&format!("{}=1", "ä".repeat(500)));
         assert!(long[0].chars().count() < 100, "{long:?}");
@@ -369,10 +376,10 @@ mod tests {
     }
 
     #[test]
-    fn fencing_without_tokens_is_reported_and_dropped() {
+    fn fencing_is_rejected_if_service_issues_no_tokens() {
         let (query, notices) = Query::parse("service=redlock&storage=fencing");
         let (storage, service) = (StorageCheckKind::Fencing, ServiceKind::Redlock);
-        assert_eq!(notices, [Notice::UnsupportedPolicy { storage, service }]);
+        assert_eq!(notices, [Notice::UnsupportedStorageCheck { storage, service }]);
         assert_eq!(query.run().params().storage, StorageCheckKind::Unchecked);
         assert_eq!(query.print(), "service=redlock");
     }

@@ -5,7 +5,8 @@
 use crate::{Keyword, keyword_enum};
 
 keyword_enum! {
-    /// A client library in the catalog. Its keyword is the value of the URL key `library`.
+    /// The identifier of a client library in the catalog. Its keyword is the value of the URL
+    /// parameter `library`.
     LibraryId {
         /// Leader election in Kubernetes' client-go.
         ClientGo = "client-go",
@@ -30,10 +31,10 @@ keyword_enum! {
     }
 }
 
-/// The value of the key `library` that selects no library.
+/// The value of the URL parameter `library` that selects no library.
 pub(crate) const NONE_KEYWORD: &str = "none";
 
-/// All values of the key `library`.
+/// All values of the URL parameter `library`.
 pub(crate) static KEYWORDS: [&str; LibraryId::KEYWORDS.len() + 1] = {
     let mut keywords = [NONE_KEYWORD; LibraryId::KEYWORDS.len() + 1];
     keywords.split_at_mut(1).1.copy_from_slice(LibraryId::KEYWORDS);

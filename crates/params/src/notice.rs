@@ -9,49 +9,49 @@ use super::schema::{COMPARE, STORAGE};
 use super::validation::Conflict;
 use crate::Keyword;
 
-/// The maximum number of characters of an invalid key or value that a notice quotes.
+/// The maximum number of characters that a notice quotes from an invalid name or value.
 const MAX_QUOTED_CHARS: usize = 40;
 
-/// A report that part of a query was ignored or replaced.
+/// A message telling the user that part of the URL was ignored or replaced.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum Notice {
-    /// The key does not exist.
+    /// The URL has an unknown parameter.
     UnknownKey {
-        /// The key, truncated if it is long.
+        /// The parameter's name, truncated if it is long.
         key: String,
     },
-    /// The value is malformed or out of range for its key.
+    /// A URL parameter has a value that is malformed or out of range.
     InvalidValue {
-        /// The key.
+        /// The name of the URL parameter.
         key: &'static str,
-        /// The value, truncated if it is long.
+        /// The invalid value, truncated if it is long.
         value: String,
         /// A description of the allowed values.
         allowed: String,
         /// The value that is used instead, or an empty string if there is none.
         fallback: String,
     },
-    /// An entry in the fault list is malformed, out of range or over the list's capacity.
+    /// An entry in the fault list is malformed or out of range, or the list is already full.
     InvalidFault {
         /// The entry's 1-based position in the list.
         position: usize,
-        /// The entry, truncated if it is long.
+        /// The text of the entry, truncated if it is long.
         entry: String,
     },
     /// An entry in the fault list targets a client or server that is not part of the run.
     MissingFaultTarget {
-        /// The entry.
+        /// The text of the entry, such as `crash:C:2`.
         entry: String,
     },
-    /// A key was given more than once.
+    /// A URL parameter appears more than once.
     DuplicateKey {
-        /// The key.
+        /// The name of the URL parameter.
         key: &'static str,
     },
-    /// Both `storage` and its alias `fencing` were given.
+    /// The URL sets both `storage` and its alias `fencing`, so `fencing` is ignored.
     FencingAliasIgnored,
     /// The storage check requires something that the lock service does not provide.
-    UnsupportedPolicy {
+    UnsupportedStorageCheck {
         /// The requested storage check.
         storage: StorageCheckKind,
         /// The lock service.
@@ -66,7 +66,8 @@ pub enum Notice {
         /// The value that is used instead.
         fallback: String,
     },
-    /// The URL requests the map of two settings, a feature that has been removed.
+    /// The URL has `ask=map`, which used to show a two-dimensional map of settings. That feature
+    /// has been removed.
     MapRemoved,
     /// A problem in the value of `compare`, which describes the second run.
     InCompare(Box<Notice>),
@@ -77,7 +78,7 @@ pub enum Notice {
 }
 
 impl Notice {
-    /// Returns the notice for an unknown key. A long key is truncated.
+    /// Returns the notice for an unknown URL parameter. A long name is truncated.
     pub fn unknown_key(key: &str) -> Notice {
         Notice::UnknownKey { key: truncate(key) }
     }
@@ -112,12 +113,13 @@ impl Notice {
         *self != Notice::MapRemoved
     }
 
-    /// Returns the key whose value was rejected, if the notice is about one.
+    /// Returns the name of the URL parameter whose value was rejected, if the notice is about a
+    /// single parameter.
     pub fn key(&self) -> Option<&'static str> {
         match self {
             Notice::InvalidValue { key, .. } => Some(key),
             Notice::ConflictingValue { conflict, .. } => Some(conflict.keyword()),
-            Notice::UnsupportedPolicy { .. } => Some(STORAGE.name),
+            Notice::UnsupportedStorageCheck { .. } => Some(STORAGE.name),
             Notice::UnknownKey { .. }
             | Notice::InvalidFault { .. }
             | Notice::MissingFaultTarget { .. }
@@ -130,7 +132,8 @@ impl Notice {
         }
     }
 
-    /// Describes the problem and what is allowed, without the fallback.
+    /// Returns a message that describes the problem and what is allowed. It does not say what the
+    /// page does instead.
     pub fn message(&self) -> String {
         match self {
             Notice::UnknownKey { key } => format!("Unknown key: {key}."),
@@ -147,7 +150,7 @@ impl Notice {
             }
             Notice::DuplicateKey { key } => format!("Duplicate key: {key}."),
             Notice::FencingAliasIgnored => "Both storage and fencing are set.".into(),
-            Notice::UnsupportedPolicy { storage, service } => {
+            Notice::UnsupportedStorageCheck { storage, service } => {
                 let reason = match storage {
                     StorageCheckKind::Transaction => "whose lock is not in an SQL database",
                     StorageCheckKind::LockValue => "whose clients have no lock value",
@@ -198,7 +201,7 @@ impl Notice {
         }
     }
 
-    /// Describes what the page does instead.
+    /// Returns the sentence that says what the page does instead, such as "Using 5."
     fn fallback_message(&self) -> Option<String> {
         match self {
             Notice::UnknownKey { .. }
@@ -209,7 +212,7 @@ impl Notice {
             }
             Notice::DuplicateKey { .. } => Some("Using the last value.".into()),
             Notice::FencingAliasIgnored => Some("Ignoring fencing.".into()),
-            Notice::UnsupportedPolicy { .. } => Some("Storage accepts every write.".into()),
+            Notice::UnsupportedStorageCheck { .. } => Some("Storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback_message(),
             Notice::MapRemoved => Some("Showing the run without the map.".into()),
             Notice::Omitted(_) => None,

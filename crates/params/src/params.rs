@@ -1,4 +1,4 @@
-//! The URL parameters that define a run, with one field per key.
+//! The URL parameters that define a run, with one field for each.
 
 use locksim_model::{
     Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageMode, PollingPolicy, Postgres,
@@ -70,15 +70,16 @@ pub struct Params {
     pub retry: Duration,
     /// The maximum number of attempts that a polling client makes. `None` means unlimited.
     pub tries: Option<u32>,
-    /// Whether Redis grants the lock only once per period of a scheduled job.
+    /// Whether Redis grants the lock only once per scheduled run of a job.
     pub once: bool,
     /// The source of fencing tokens on a single Redis server.
     pub token: TokenSource,
-    /// Whether a release checks ownership (Redis, ShedLock and Kubernetes).
+    /// Whether a client checks that it still owns the lock before releasing it (Redis, ShedLock and
+    /// Kubernetes).
     pub release: ReleaseMode,
-    /// How a client renews its key on a single Redis server.
+    /// How a client renews its lock key on a single Redis server.
     pub extend: RenewMode,
-    /// Whether an etcd waiter verifies that its own key still exists before it takes over.
+    /// Whether an etcd waiter verifies that its own lock key still exists before it takes over.
     pub recheck: bool,
     /// Whether clocks are stepped or slewed.
     pub clock: ClockAdjustment,
@@ -92,9 +93,10 @@ pub struct Params {
     pub restart: RestartMode,
     /// What clients do with the lock.
     pub workload: WorkloadKind,
-    /// The period of a scheduled job.
+    /// The time between two scheduled runs of a job.
     pub every: Duration,
-    /// The minimum time for which a client holds the lock, provided that it reaches its write.
+    /// The minimum time for which a client holds the lock. It applies only if the client gets as
+    /// far as its write.
     pub hold: Duration,
     /// The renewal interval. `None` uses the default of the service's standard client library.
     pub interval: Option<Duration>,
@@ -111,7 +113,8 @@ pub struct Params {
     pub pool: PoolMode,
     /// How long PostgreSQL keeps the connection to an unresponsive host open.
     pub keepalive: Duration,
-    /// Whether a polling waiter uses the random backoff delays that postpone its takeover the most.
+    /// Whether a client that polls for the lock gets worst-case backoff delays, so that it takes
+    /// over as late as possible.
     pub worst_backoff: bool,
 }
 
@@ -178,7 +181,8 @@ impl Params {
             max_attempts: self.tries,
             worst_case_backoff: self.worst_backoff,
         };
-        // A transaction pins its connection, and the model assumes no replication lag for it.
+        // A transaction keeps the same connection even in a pool, and the model assumes that it
+        // sees no replication lag.
         let is_transaction = self.storage == StorageCheckKind::Transaction;
         match self.service {
             ServiceKind::Etcd => Service::Etcd(Etcd { lease, recheck: self.recheck }),
@@ -218,7 +222,7 @@ impl Params {
         }
     }
 
-    /// Returns whether a service-specific key applies to the selected service.
+    /// Returns whether a service-specific URL parameter applies to the selected service.
     pub fn has_option(&self, option: ServiceOption) -> bool {
         use ServiceOption::*;
         let options: &[ServiceOption] = match self.service {
@@ -265,8 +269,8 @@ impl Params {
         }
     }
 
-    /// Returns how holders renew their lease, unless client A's behavior overrides it. The result
-    /// is never [`RenewalChoice::Auto`].
+    /// Returns whether and when holders renew their lease, with [`RenewalChoice::Auto`] replaced by
+    /// a concrete choice. Client A may differ; see [`ClientABehavior`].
     pub fn renewal(&self) -> RenewalChoice {
         // On a service without leases, a leader checks its connection instead of renewing.
         if !self.profile().expires()
@@ -292,9 +296,9 @@ impl Params {
                 && self.profile().expires()
     }
 
-    /// Returns the effective replication lag. The `failover` scenario injects its fault as soon as
-    /// A learns that it holds the lock, so the lag is raised until the replica has not yet seen the
-    /// lock.
+    /// Returns the effective replication lag. In the `failover` scenario, the primary fails as soon
+    /// as client A learns that it holds the lock. The lag is raised if necessary, so that the lock
+    /// has not reached the replica by then.
     fn replica_lag(&self) -> Duration {
         let min_lag = self.latency + self.jitter + Duration::from_millis(1);
         if self.scenario == Scenario::Failover { self.lag.max(min_lag) } else { self.lag }

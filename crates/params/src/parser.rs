@@ -1,4 +1,4 @@
-//! Parses a query key by key and collects notices about its problems.
+//! Parses a query one URL parameter at a time, and collects notices about its problems.
 
 use super::choices::Scenario;
 use super::notice::Notice;
@@ -9,33 +9,35 @@ use super::validation::{Conflict, ValidationIssue};
 use super::{Query, faults};
 use crate::Keyword;
 
-/// The value of `ask` that selected the map, a feature that has been removed.
+/// The legacy value of `ask` that showed a two-dimensional map of settings. That feature has been
+/// removed.
 const LEGACY_MAP_KEYWORD: &str = "map";
 
-/// An incremental parser for the keys of a query.
+/// A parser that builds a query one URL parameter at a time.
 pub struct QueryParser {
-    /// The query that provides the fallback for a key with an invalid value.
+    /// The query whose values are used when a URL parameter has an invalid value.
     base: Query,
     /// The query parsed so far.
     pub query: Query,
-    /// The keys parsed so far.
+    /// The names of the URL parameters that have been parsed so far.
     seen_keys: Vec<&'static str>,
     /// The problems found so far.
     pub notices: Vec<Notice>,
 }
 
 impl QueryParser {
-    /// Creates a parser that starts from `base` and changes only the keys that it parses.
+    /// Creates a parser that starts from `base` and changes only the URL parameters that it parses.
     pub fn new(base: Query) -> QueryParser {
         QueryParser { base, query: base, seen_keys: Vec::new(), notices: Vec::new() }
     }
 
-    /// Returns whether the query contains `key`.
+    /// Returns whether the parser has seen the URL parameter `key`.
     pub fn has_seen(&self, key: &str) -> bool {
         self.seen_keys.contains(&key)
     }
 
-    /// Records that the query contains `key`, and adds a notice if it is a duplicate.
+    /// Records that the parser has seen the URL parameter `key`, and adds a notice if it is a
+    /// duplicate.
     pub fn mark_seen(&mut self, key: &'static str) {
         if self.has_seen(key) {
             self.notices.push(Notice::DuplicateKey { key });
@@ -44,7 +46,8 @@ impl QueryParser {
         }
     }
 
-    /// Parses and stores the value of a key. For a duplicate key, the last value wins.
+    /// Parses and stores the value of a URL parameter. If a parameter is repeated, the last value
+    /// wins.
     pub fn parse_key(&mut self, key: &'static Key, text: &str) {
         self.mark_seen(key.name);
         if matches!(key.kind, ValueKind::Analysis)
@@ -83,8 +86,8 @@ impl QueryParser {
         }
     }
 
-    /// Parses the value of a key that is not in the schema. An invalid value adds a notice and
-    /// returns `None`.
+    /// Parses the value of a URL parameter that is not in the schema. If the value is invalid, adds
+    /// a notice and returns `None`.
     pub fn parse_extra_key(
         &mut self,
         key: &'static str,
@@ -104,7 +107,8 @@ impl QueryParser {
         value
     }
 
-    /// Checks that the values are consistent with each other. Call this after parsing all keys.
+    /// Checks that the values are consistent with each other. Call this after parsing all URL
+    /// parameters.
     pub fn validate(&mut self) {
         let given = self.query;
         let (mut validated, issues) = given.params.validate();
@@ -112,19 +116,20 @@ impl QueryParser {
             self.notices.extend(match issue {
                 // `parse_key` has already rejected and reported out-of-range values.
                 ValidationIssue::OutOfRange => None,
-                // Faults inherited from the first run of a comparison matter only if this run uses
-                // them.
+                // The second run of a comparison inherits the first run's faults. Report an
+                // inherited fault only if this run uses it.
                 ValidationIssue::MissingFaultTarget(fault) => (self.seen_keys.contains(&"faults")
                     || validated.scenario == Scenario::Custom)
                     .then(|| Notice::MissingFaultTarget { entry: faults::print_fault(&fault) }),
-                // The second run of a comparison may inherit a setting that does not apply to it.
+                // Report only the settings that the URL gives explicitly, because the second run of
+                // a comparison may inherit a setting that does not apply to it.
                 ValidationIssue::Conflict(conflict) => {
                     let is_given = |key: &&&Key| {
                         key.name == conflict.keyword() && self.seen_keys.contains(&key.name)
                     };
                     KEYS.iter().find(is_given).map(|key| {
-                        // Fall back to the library's lease, because its other defaults depend on
-                        // it.
+                        // Fall back to the library's default lease, because the library's other
+                        // defaults depend on it.
                         if conflict == Conflict::Lease
                             && let Some(base_lease) = self.base.params.lease.finite()
                         {
@@ -135,8 +140,8 @@ impl QueryParser {
                         Notice::ConflictingValue { conflict, value, fallback }
                     })
                 }
-                ValidationIssue::UnsupportedPolicy(storage) => {
-                    Some(Notice::UnsupportedPolicy { storage, service: validated.service })
+                ValidationIssue::UnsupportedStorageCheck(storage) => {
+                    Some(Notice::UnsupportedStorageCheck { storage, service: validated.service })
                 }
             });
         }

@@ -23,12 +23,13 @@ pub enum UserChoice {
     Value(&'static Key, Value),
 }
 
-/// Tracks which values the user has set explicitly across a series of choices. The parameters alone
-/// do not show this, because a preset can supply the same value or temporarily rule it out.
+/// Tracks which values the user has set explicitly over a series of choices. The parameters alone
+/// do not show this: a preset may happen to have the same value, or may conflict with the user's
+/// value and replace it for a while.
 #[derive(Default)]
 pub struct ChoiceTracker {
     user_values: Vec<(&'static Key, Value)>,
-    /// The result of the last choice.
+    /// The query that resulted from the last choice.
     last_query: Option<Query>,
 }
 
@@ -53,7 +54,8 @@ impl ChoiceTracker {
         let after = with_values(preset, params, inherited.chain(self.user_values.iter().copied()));
 
         let is_user_set = |key: &Key| self.user_values.iter().any(|(other, _)| *other == key);
-        // An exercise may store a duration in a key that its scenario does not use.
+        // Keep a value that already had no effect before this choice, because an exercise may store
+        // a duration in a parameter that its scenario does not use.
         let was_irrelevant = |key: &Key| {
             !(key.is_relevant)(params) && (key.get)(&before) == (key.get)(&after.into())
         };
@@ -63,8 +65,8 @@ impl ChoiceTracker {
     }
 }
 
-/// Resets the keys that have no effect on the run, except those for which `is_kept` is true.
-/// Otherwise they would appear in the URL without being visible on the page.
+/// Resets the URL parameters that have no effect on the run, because they would appear in the URL
+/// without being visible on the page. Parameters for which `is_kept` returns true are left alone.
 fn reset_irrelevant(params: Params, is_kept: impl Fn(&Key) -> bool) -> Params {
     let (mut query, defaults) = (Query::from(params), default_query(params.library));
     let normalized = params.normalized();
@@ -74,8 +76,8 @@ fn reset_irrelevant(params: Params, is_kept: impl Fn(&Key) -> bool) -> Params {
     query.params
 }
 
-/// A combination of library, service, workload and scenario, with timing values that demonstrate
-/// it.
+/// A combination of library, service, workload and scenario. It determines timing values that make
+/// the scenario's effect visible.
 #[derive(Clone, Copy)]
 struct Preset {
     library: Option<LibraryId>,
@@ -116,7 +118,8 @@ impl Preset {
     }
 }
 
-/// Returns the preset after a choice. Selecting a service or a workload clears the library.
+/// Returns the preset that applies after the user's choice. Selecting a service or a workload
+/// clears the library.
 fn preset_after(params: &Params, choice: UserChoice) -> Preset {
     let preset = Preset::of(params);
     match choice {
@@ -158,8 +161,8 @@ fn non_preset_values(params: &Params) -> impl Iterator<Item = (&'static Key, Val
     KEYS.iter().copied().filter(is_override).map(move |key| (key, (key.get)(&run)))
 }
 
-/// Returns the preset's parameters with `values` applied. A custom scenario keeps the faults of
-/// `before`.
+/// Returns the preset's parameters with `values` applied. If the preset's scenario is `custom`, the
+/// faults are copied from `before`.
 fn with_values(
     preset: Preset,
     before: &Params,
@@ -174,8 +177,8 @@ fn with_values(
     query.params
 }
 
-/// Returns the preset of the next scenario in the menu for the same service, or `None` if there is
-/// none.
+/// Returns the preset parameters for the next scenario in the menu, keeping the same service.
+/// Returns `None` if there is no next scenario.
 pub fn next_scenario(params: &Params) -> Option<Params> {
     let scenarios_of = |&workload: &WorkloadKind| {
         Scenario::for_workload(workload).iter().map(move |&it| (workload, it))

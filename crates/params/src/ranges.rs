@@ -11,48 +11,51 @@ const fn millis(min: u64, max: u64) -> RangeInclusive<Duration> {
     RangeInclusive::new(Duration::from_millis(min), Duration::from_millis(max))
 }
 
-/// The lease duration that clients request.
+/// The allowed range of the lease duration that clients request.
 pub const LEASE: RangeInclusive<Duration> = millis(500, MAX_MILLIS);
-/// The duration of the scenario's fault.
+/// The allowed range of `pause`, the duration of the scenario's fault.
 pub const PAUSE: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
-/// The duration of the work.
+/// The allowed range of the work duration.
 pub const WORK: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
-/// The message latency, and the jitter that is added to it.
+/// The allowed range of both the message latency and its jitter.
 pub const LATENCY: RangeInclusive<Duration> = millis(0, 5_000);
-/// The time at which a client first requests the lock, as an offset from the start of the run.
+/// The allowed range of a client's start time, which is when it first requests the lock.
 pub const START: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
-/// ZooKeeper's `tickTime`.
+/// The allowed range of ZooKeeper's `tickTime`.
 pub const TICK: RangeInclusive<Duration> = millis(100, 10_000);
-/// The lock-delay. Chubby (section 2.4 of the paper) and Consul allow up to one minute.
+/// The allowed range of the lock-delay. Chubby (section 2.4 of the paper) and Consul allow up to
+/// one minute.
 pub const LOCK_DELAY: RangeInclusive<Duration> = millis(0, 60_000);
-/// The replication lag.
+/// The allowed range of the replication lag.
 pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
-/// The slew rate of a clock. chrony slews at up to 83,333 ppm (`maxslewrate` in `chrony.conf(5)`).
+/// The allowed range of a clock's slew rate. chrony slews at up to 83,333 ppm (`maxslewrate` in
+/// `chrony.conf(5)`).
 pub const SLEW: RangeInclusive<Ppm> = RangeInclusive::new(Ppm::new(1), Ppm::new(83_333));
-/// The delay between attempts to acquire the lock.
+/// The allowed range of the delay between attempts to acquire the lock.
 pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
-/// The maximum number of attempts, unless it is unlimited. The model simulates every attempt.
+/// The allowed range of a client's attempt limit. The model simulates every attempt.
 pub const TRIES: RangeInclusive<u32> = 1..=5_000;
-/// The number of clients.
+/// The allowed number of clients.
 pub const CLIENTS: RangeInclusive<u8> = 2..=ClientId::MAX as u8;
 /// The allowed numbers of Redlock servers. They are odd so that there are no ties.
 pub const NODES: [u8; 4] = [1, 3, 5, 7];
 /// The latest time at which a fault can start.
 pub const MAX_FAULT_START: Time = Time::from_micros(MAX_MILLIS * 1_000);
-/// The duration of a fault.
+/// The allowed range of a fault's duration.
 pub const FAULT: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
-/// The size of a clock jump: up to ten days.
+/// The allowed size of a clock jump: up to ten days.
 pub const JUMP: RangeInclusive<Duration> = millis(0, 864_000_000);
-/// The period of a scheduled job.
+/// The allowed range of the time between two scheduled runs of a job.
 pub const EVERY: RangeInclusive<Duration> = millis(1_000, MAX_MILLIS);
-/// The minimum time for which a client holds the lock.
+/// The allowed range of the minimum time for which a client holds the lock.
 pub const HOLD: RangeInclusive<Duration> = millis(0, MAX_MILLIS);
-/// The renewal interval and the renewal deadline.
+/// The allowed range of both the renewal interval and the renewal deadline.
 pub const RENEWAL: RangeInclusive<Duration> = millis(100, MAX_MILLIS);
-/// How long a server keeps the connection to an unresponsive host open.
+/// The allowed range of the keepalive timeout, after which a server drops an unresponsive host.
 pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, MAX_MILLIS);
 
-/// Returns whether a fault's start and extent are within their ranges.
+/// Returns whether a fault's start time and its duration (or the size of its clock jump) are in
+/// range.
 pub fn is_fault_in_range(fault: &Fault) -> bool {
     let start = match fault.start {
         Start::At(at) => at,

@@ -8,7 +8,7 @@ use crate::validation::ValidationIssue;
 /// Valid parameters and their [`Setup`]. Only [`Params::resolve`] creates one.
 ///
 /// Use the [`setup`](Self::setup) for any information about the run. Use the
-/// [`params`](Self::params) only to display or edit a URL key.
+/// [`params`](Self::params) only to display or edit a URL parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Resolved {
     params: Params,
@@ -16,7 +16,7 @@ pub struct Resolved {
 }
 
 impl Params {
-    /// Validates the parameters and expands their scenario.
+    /// Validates the parameters and builds the [`Setup`] for their scenario.
     ///
     /// This cannot fail: an out-of-range value is clamped, and a conflicting value is reset to its
     /// default.
@@ -43,7 +43,7 @@ impl Resolved {
         Resolved { params, setup: params.to_setup() }
     }
 
-    /// Returns the validated value of every URL key.
+    /// Returns the validated value of every URL parameter.
     pub fn params(&self) -> &Params {
         &self.params
     }

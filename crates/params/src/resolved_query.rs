@@ -25,7 +25,7 @@ impl Query {
 }
 
 impl ResolvedQuery {
-    /// Returns the primary run.
+    /// Returns the main run, which is the first run in a comparison.
     pub fn run(&self) -> &Resolved {
         &self.run
     }

@@ -1,4 +1,5 @@
-//! Converts URL parameters into a [`Setup`]. This is the only place where scenarios are expanded.
+//! Converts URL parameters into a [`Setup`]. This is the only place where a scenario is turned into
+//! faults.
 
 use locksim_model::{
     AbortPolicy, Anchor, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
@@ -14,30 +15,32 @@ use super::choices::{
 use super::params::Params;
 use super::ranges;
 
-/// The offset into A's work at which its fault starts, capped at half of the work.
+/// How long after client A starts its work the scenario's fault begins. For short work, the fault
+/// begins halfway through instead.
 const WORK_FAULT_OFFSET: Duration = Duration::from_millis(250);
 
-/// The time that a Redlock server takes to restart, without any restart delay.
+/// The time that a Redlock server takes to restart, not counting the wait that `restart=delayed`
+/// adds.
 const MIN_RESTART_TIME: Duration = Duration::from_millis(100);
 
-/// The offset into a leader's term at which its fault starts.
+/// How long after the start of a leader's term the scenario's fault begins.
 const TERM_FAULT_OFFSET: Duration = Duration::from_secs(2);
 
 /// The minimum duration of a leader's work, which prevents an infinite loop of writes in zero time.
 const MIN_LEADER_WORK: Duration = Duration::from_millis(100);
 
-/// What the key `pause` measures, which depends on the scenario.
+/// What the URL parameter `pause` measures, which depends on the scenario.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum PauseMeaning {
-    /// A process pause of client A.
+    /// The duration of client A's process pause.
     Pause,
-    /// Client A's work.
+    /// The duration of client A's work.
     Work,
     /// The delay of A's write.
     Delay,
-    /// A network partition between A and the lock service.
+    /// The duration of the network partition between client A and the lock service.
     Partition,
-    /// An outage of the lock service.
+    /// The duration of the lock service's outage.
     Outage,
     /// The scheduler skew between A and B.
     Skew,
@@ -63,8 +66,8 @@ impl Params {
         }
     }
 
-    /// Returns the minimum downtime of a server that has lost its keys: with `restart=delayed`, long
-    /// enough for all of them to expire.
+    /// Returns how long a server stays down, at a minimum, after losing its lock keys. With
+    /// `restart=delayed`, it waits until all of those keys would have expired.
     fn restart_delay(&self, setup: &Setup) -> Duration {
         match self.restart {
             RestartMode::Delayed => {
@@ -74,7 +77,7 @@ impl Params {
         }
     }
 
-    /// Returns what the key `pause` measures, or `None` if the scenario does not use it.
+    /// Returns what the URL parameter `pause` measures, or `None` if the scenario does not use it.
     pub fn pause_meaning(&self) -> Option<PauseMeaning> {
         match self.scenario {
             Scenario::Pause | Scenario::CheckPause => Some(PauseMeaning::Pause),
@@ -100,10 +103,10 @@ impl Params {
     }
 
     /// Builds the setup. The parameters must already be validated.
-    pub(crate) fn to_setup(&self) -> Setup {
+    pub(crate) fn to_setup(self) -> Setup {
         let Params {
             interval, deadline, latency, jitter, seed, every, retry_work: retries, ..
-        } = *self;
+        } = self;
         let release = ReleasePolicy { timing: self.unlock, min_hold: self.hold };
         let mut setup = Setup {
             service: self.lock_service(),
@@ -181,10 +184,10 @@ impl Params {
         }
     }
 
-    /// Returns the parameters of a `custom` scenario that expands to `setup`, which must be the
-    /// setup of these parameters.
-    pub(crate) fn to_custom_scenario(&self, setup: &Setup) -> Params {
-        let mut params = *self;
+    /// Returns these parameters rewritten as a `custom` scenario that produces the same run.
+    /// `setup` must have been built from these parameters.
+    pub(crate) fn to_custom_scenario(self, setup: &Setup) -> Params {
+        let mut params = self;
         params.client_a = params.client_a_behavior();
         params.starts =
             params.starts.with(ClientId::B, params.start_time(ClientId::B).since(Time::ZERO));

@@ -1,4 +1,4 @@
-//! The definition of every URL key: its name, its allowed values and its meaning.
+//! The definition of every URL parameter: its name, its allowed values and its meaning.
 
 pub(super) mod controls;
 pub(super) mod value;
@@ -23,27 +23,28 @@ use crate::library_id::{self, LibraryId};
 /// A legacy alias for `storage`, where `on` means `fencing` and `off` means `any`.
 pub const FENCING_ALIAS: &str = "fencing";
 
-/// The key for the second run of a comparison, which is written as its differences from the first.
+/// The name of the URL parameter that describes the second run of a comparison. Its value lists the
+/// differences from the first run.
 pub const COMPARE: &str = "compare";
 
-/// The definition of a URL key.
+/// The definition of a URL parameter, that is, of one key in the query string.
 #[derive(Debug)]
 pub struct Key {
-    /// The key's name in a URL.
+    /// The parameter's name in a URL.
     pub name: &'static str,
-    /// The label of the key's control, which all other UI text also uses. `None` for display
-    /// options and for `library`.
+    /// The label of the parameter's control. All other UI text refers to the parameter by this
+    /// label. It is `None` for display options and for `library`.
     pub label: Option<&'static str>,
     /// The allowed values.
     pub kind: ValueKind,
     /// A one-line description for the documentation. The app does not show it.
     #[cfg(not(target_arch = "wasm32"))]
     pub help: &'static str,
-    /// Returns whether the key has any effect, given the other parameters.
+    /// Returns whether this parameter has any effect, given the other parameters.
     pub is_relevant: fn(&Params) -> bool,
-    /// Returns the key's value in a query.
+    /// Returns this parameter's value in a query.
     pub get: fn(&Query) -> Value,
-    /// Sets the key's value in a query. The value must be of the key's kind.
+    /// Sets this parameter's value in a query. The value must match `kind`.
     pub set: fn(&mut Query, Value),
 }
 
@@ -54,32 +55,33 @@ impl PartialEq for Key {
 }
 
 impl Key {
-    /// Returns the value that applies if the key is omitted.
+    /// Returns the value that applies if the URL omits this parameter.
     pub fn default_value(&self) -> Value {
         (self.get)(&Query::default())
     }
 
-    /// Returns whether the key is a parameter of the run, as opposed to a display option or
-    /// `library`.
+    /// Returns whether this URL parameter is a setting of the run. Display options and `library`
+    /// are not.
     pub fn affects_run(&self) -> bool {
         self.label.is_some()
     }
 
-    /// Returns whether the page has a control for the key. `client-a` and `starts` are set only by
-    /// URLs (`client-a` also by editing the faults), and `workload` is selected together with the
-    /// scenario.
+    /// Returns whether the page has a control for this URL parameter.
+    ///
+    /// Three settings have none: `starts` can only be set in a URL, `client-a` is set in a URL or
+    /// by editing the faults, and `workload` is selected together with the scenario.
     pub fn has_control(&self) -> bool {
         self.affects_run() && ![CLIENT_A.name, STARTS.name, WORKLOAD.name].contains(&self.name)
     }
 }
 
 impl Params {
-    /// Returns the value of a run parameter.
+    /// Returns the value of the URL parameter `key`.
     pub fn get(&self, key: &Key) -> Value {
         (key.get)(&Query::from(*self))
     }
 
-    /// Sets a run parameter. A value that is not of the key's kind is ignored.
+    /// Sets the URL parameter `key`. A value of the wrong kind is ignored.
     pub fn set(&mut self, key: &Key, value: Value) {
         let mut query = Query::from(*self);
         (key.set)(&mut query, value);
@@ -90,7 +92,7 @@ impl Params {
 const CLIENT_COUNTS: RangeInclusive<u32> =
     *ranges::CLIENTS.start() as u32..=*ranges::CLIENTS.end() as u32;
 
-/// The maximum cursor position.
+/// The latest time at which a URL can place the cursor.
 const MAX_CURSOR_TIME: Duration = Duration::from_secs(1_000 * 3_600);
 
 /// The allowed numbers of Redlock servers, as keywords.
@@ -112,8 +114,9 @@ macro_rules! label {
     };
 }
 
-/// Defines the keys and [`KEYS`]. The last three parts of an entry are the path of the [`Query`]
-/// field, the conversion from that field to a [`Value`], and the conversion back.
+/// Defines a [`Key`] for each URL parameter, and the list [`KEYS`]. The last three parts of an
+/// entry are the path of the [`Query`] field, the conversion from that field to a [`Value`], and
+/// the conversion back.
 macro_rules! keys {
     ($($id:ident $name:literal $(as $label:literal)?: $kind:expr, $help:literal, $is_relevant:expr, $($path:ident).+, $to_value:expr, $from_value:expr;)+) => {
         $(
@@ -134,7 +137,7 @@ macro_rules! keys {
             };
         )+
 
-        /// The key names as constants, for use in `match` patterns.
+        /// The names of the URL parameters as constants, for use in `match` patterns.
         pub mod name {
             $(
                 #[doc = $help]
@@ -142,15 +145,15 @@ macro_rules! keys {
             )+
         }
 
-        /// All keys, in the order in which they are printed.
+        /// All URL parameters, in the order in which they are printed.
         pub static KEYS: &[&Key] = &[$(&$id),+];
     };
 }
 
 keys! {
-    EXERCISE "exercise": ValueKind::Integer(0..=99), "The exercise that the run answers, or 0 for none. Without other keys, the page opens that exercise’s starting run, or reports that the exercise does not exist.",
+    EXERCISE "exercise": ValueKind::Integer(0..=99), "The exercise for which this run is the answer, or 0 for none. If the URL has no other parameters, the page opens the exercise with its initial settings, or reports that the exercise does not exist.",
         always_relevant, view.exercise, u8_to_value, value_to_u8;
-    LIBRARY "library": ValueKind::Choice(&library_id::KEYWORDS), "The client library to simulate. It also sets the service, the workload and the library’s defaults, all of which other keys can override.",
+    LIBRARY "library": ValueKind::Choice(&library_id::KEYWORDS), "The client library to simulate. It also selects the service and the workload, and applies the library’s defaults. Other URL parameters can override any of these.",
         always_relevant, params.library, |it: Option<LibraryId>| Value::Keyword(it.map_or(library_id::NONE_KEYWORD, LibraryId::keyword)),
         |value: Value| value.keyword().map(LibraryId::from_keyword);
     SERVICE "service" as "Lock service": ValueKind::Choice(ServiceKind::KEYWORDS), "The lock service.",
@@ -174,26 +177,26 @@ keys! {
         "How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted.",
         |params| params.scenario == Scenario::Outage, params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
     RENEW "renew" as "Holder renews its lease": ValueKind::Choice(RenewalChoice::KEYWORDS),
-        "Whether clients renew their lease while they work. `auto` follows the service’s standard client library. `work` stops renewing at the write, as `auto` does in the `delay` scenario.",
+        "Whether clients renew their lease while they work. `auto` follows the service’s standard client library. With `work`, a client stops renewing when it sends its write. In the `delay` scenario, `auto` does the same.",
         |params| releases_after_write(params) && params.profile().expires(), params.renew, to_keyword_value(RenewalChoice::keyword), from_keyword_value(RenewalChoice::from_keyword);
     CHECK "check" as "Clients check their lease before writing": ValueKind::Switch, "Whether clients check their lease immediately before they write.",
         always_relevant, params.check, Value::Switch, Value::switch;
     ABORT "abort" as "Clients abort when they learn their lease has expired": ValueKind::Switch, "Whether clients abort their work as soon as they learn that their lease has expired.",
         always_relevant, params.abort_on_lease_loss, Value::Switch, Value::switch;
-    RETRY_WORK "retry-work" as "Clients retry if they could not write": ValueKind::Switch, "Whether clients retry, up to twice, if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times.",
+    RETRY_WORK "retry-work" as "Clients retry if they could not write": ValueKind::Switch, "Whether clients retry (at most twice) if they finish without a confirmed write. A leader that has stepped down campaigns again, any number of times.",
         |params| !is_scheduled(params), params.retry_work, Value::Switch, Value::switch;
     WORK "work" as "Work": ValueKind::Seconds(ranges::WORK), "How long clients work between the read and the write, in seconds. For a leader, the minimum is 0.1.",
         always_relevant, params.work, Value::Duration, Value::duration;
-    EVERY "every" as "Job period": ValueKind::Seconds(ranges::EVERY), "The period of a scheduled job, in seconds.",
+    EVERY "every" as "Job period": ValueKind::Seconds(ranges::EVERY), "The time between two scheduled runs of a job, in seconds.",
         is_scheduled, params.every, Value::Duration, Value::duration;
-    HOLD "hold" as "Minimum hold": ValueKind::Seconds(ranges::HOLD), "The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease still expires earlier if it is not renewed.",
+    HOLD "hold" as "Minimum hold": ValueKind::Seconds(ranges::HOLD), "The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease can still expire before then if it is not renewed.",
         releases_after_write, params.hold, Value::Duration, Value::duration;
-    INTERVAL "interval" as "Renewal interval": ValueKind::SecondsOr(ranges::RENEWAL, AUTO), "The time between renewals, in seconds. `auto` is a third of the lease, half of it for Consul and ShedLock, and 2/15 of it for Kubernetes (RetryPeriod). A leader on PostgreSQL checks its lock every 5 s.",
+    INTERVAL "interval" as "Renewal interval": ValueKind::SecondsOr(ranges::RENEWAL, AUTO), "The time between renewals, in seconds. With `auto`, it is half of the lease for Consul and ShedLock, 2/15 of the lease for Kubernetes (RetryPeriod), and a third of the lease otherwise. A leader on PostgreSQL checks its lock every 5 s.",
         Params::has_renewals, params.interval, duration_or_auto, |value: Value| Some(value.duration());
     DEADLINE "deadline" as "Renewal deadline": ValueKind::SecondsOr(ranges::RENEWAL, AUTO),
         "How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library.",
         Params::has_renewals, params.deadline, duration_or_auto, |value: Value| Some(value.duration());
-    UNLOCK "unlock" as "Clients release the lock": ValueKind::Choice(ReleaseTiming::KEYWORDS), "Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write, as happens inside a transaction.",
+    UNLOCK "unlock" as "Clients release the lock": ValueKind::Choice(ReleaseTiming::KEYWORDS), "Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction.",
         |params| releases_after_write(params) && params.storage != StorageCheckKind::Transaction, params.unlock, to_keyword_value(ReleaseTiming::keyword), from_keyword_value(ReleaseTiming::from_keyword);
     SHUTDOWN "shutdown" as "On shutdown": ValueKind::Choice(ShutdownMode::KEYWORDS), "Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library.",
         |params| has_shutdown(params) || params.profile().is_timed_by_waiters(), params.shutdown, to_keyword_value(ShutdownMode::keyword), from_keyword_value(ShutdownMode::from_keyword);
@@ -208,7 +211,7 @@ keys! {
     FAULTS "faults" as "Faults": ValueKind::Faults, "The faults in the `custom` scenario.",
         |params| params.scenario == Scenario::Custom, params.faults, Value::Faults, Value::faults;
     CLIENT_A "client-a" as "Client A’s behavior": ValueKind::Choice(ClientABehavior::KEYWORDS),
-        "How client A differs in the `custom` scenario: not at all, it checks its lease before writing, it works for the duration of `pause`, or it works that long and renews its lease.",
+        "How client A behaves in the `custom` scenario. With `same`, it behaves like the other clients. With `checks`, it checks its lease before writing. With `works`, its work takes as long as `pause`. With `renews`, it works that long and also renews its lease.",
         |params| params.scenario == Scenario::Custom, params.client_a, to_keyword_value(ClientABehavior::keyword), from_keyword_value(ClientABehavior::from_keyword);
     STARTS "starts" as "Clients request the lock": ValueKind::Starts, "When each client first requests the lock, in seconds.",
         always_relevant, params.starts, Value::Starts, Value::starts;
@@ -224,27 +227,27 @@ keys! {
         |params| params.has_option(ServiceOption::Pool), params.pool, to_keyword_value(PoolMode::keyword), from_keyword_value(PoolMode::from_keyword);
     KEEPALIVE "keepalive" as "An unresponsive host is dropped after": ValueKind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Duration, Value::duration;
-    WORST_BACKOFF "worst-backoff" as "Waiters use the worst-case backoff": ValueKind::Switch, "Whether a polling waiter uses the random backoff delays that postpone its takeover the most.",
+    WORST_BACKOFF "worst-backoff" as "Waiters use the worst-case backoff": ValueKind::Switch, "Whether a client that polls for the lock gets worst-case backoff delays instead of random delays, so that it takes over as late as possible.",
         |params| params.has_option(ServiceOption::WorstBackoff), params.worst_backoff, Value::Switch, Value::switch;
     NODES "nodes" as "Servers": ValueKind::Choice(SERVER_COUNTS), "The number of Redlock servers.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count_value,
         |value: Value| value.keyword().and_then(|keyword| keyword.parse().ok());
     RETRY "retry" as "Retry delay": ValueKind::Millis(ranges::RETRY),
-        "How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Up to 25% of random jitter is added, unless the library has its own rule.",
+        "How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Duration, Value::duration;
     TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, UNLIMITED), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. A scheduled job always makes a single attempt.",
         |params| params.has_option(ServiceOption::Tries) && !is_scheduled(params), params.tries,
         |tries: Option<u32>| tries.map_or(Value::Keyword(UNLIMITED), Value::Number), |value: Value| Some(value.number());
-    ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on a single Redis server also sets a key for the current period, which it never deletes. Laravel’s `onOneServer()` keeps such a key for an hour.",
+    ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on a single Redis server also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour.",
         |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
-    TOKEN "token" as "Fencing token": ValueKind::Choice(TokenSource::KEYWORDS), "Whether a Redis server issues fencing tokens by counting its holders with `INCR`.",
+    TOKEN "token" as "Fencing token": ValueKind::Choice(TokenSource::KEYWORDS), "Whether a Redis server issues fencing tokens from a counter that `INCR` increments for each new lock holder.",
         |params| params.has_option(ServiceOption::Token), params.token, to_keyword_value(TokenSource::keyword), from_keyword_value(TokenSource::from_keyword);
     RELEASE "release" as "Releasing the lock": ValueKind::Choice(ReleaseMode::KEYWORDS), "How Redis, ShedLock and Kubernetes clients release the lock. With `safe`, a client releases it only if it is still the owner.",
         |params| params.has_option(ServiceOption::Release), params.release, to_keyword_value(ReleaseMode::keyword), from_keyword_value(ReleaseMode::from_keyword);
     EXTEND "extend" as "Renewing a key after losing it": ValueKind::Choice(RenewMode::KEYWORDS),
-        "What happens when a Redis client renews a key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner.",
+        "What happens when a Redis client renews a lock key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner.",
         |params| params.has_option(ServiceOption::Extend), params.extend, to_keyword_value(RenewMode::keyword), from_keyword_value(RenewMode::from_keyword);
-    RECHECK "recheck" as "Clients check that their key still exists after waiting": ValueKind::Switch, "Whether an etcd client checks that its own key still exists when it reaches the front of the queue. The client has done so since version 3.5.",
+    RECHECK "recheck" as "Clients check that their key still exists after waiting": ValueKind::Switch, "Whether an etcd client checks that its own lock key still exists when it reaches the front of the queue. etcd’s client has made this check since version 3.5.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
     LAG "lag" as "The replica lags by": ValueKind::Millis(ranges::LAG),
         "The replication lag of Redis or of ShedLock’s database, in milliseconds. In the `failover` scenario, the replica has not yet received A’s lock. `storage=transaction` assumes no lag.",
@@ -259,12 +262,12 @@ keys! {
     SEQUENCER "sequencer" as "Storage checks a sequencer against": ValueKind::Choice(SequencerCheck::KEYWORDS), "Whether storage compares a Chubby sequencer with the latest one it has seen, or asks Chubby to validate it.",
         |params| params.has_option(ServiceOption::Sequencer) && params.storage == StorageCheckKind::Fencing,
         params.sequencer, to_keyword_value(SequencerCheck::keyword), from_keyword_value(SequencerCheck::from_keyword);
-    RESTART "restart" as "A server that lost its data rejoins": ValueKind::Choice(RestartMode::KEYWORDS), "Whether a server that has lost its keys rejoins immediately, or only after every lease has expired.",
+    RESTART "restart" as "A server that lost its data rejoins": ValueKind::Choice(RestartMode::KEYWORDS), "Whether a server that has lost its lock keys rejoins immediately, or only after every lease has expired.",
         |params| params.has_option(ServiceOption::Restart) && has_restart(params),
         params.restart, to_keyword_value(RestartMode::keyword), from_keyword_value(RestartMode::from_keyword);
     TIME "t": ValueKind::Seconds(Duration::ZERO..=MAX_CURSOR_TIME), "The point in the run that is shown, in seconds.",
         always_relevant, view.time, Value::Duration, Value::duration;
-    EMBED "embed": ValueKind::Switch, "A legacy key that opens `v1/`, which shows only the figure.",
+    EMBED "embed": ValueKind::Switch, "A legacy parameter that opens `v1/`, which shows only the figure.",
         always_relevant, view.embed, Value::Switch, Value::switch;
     THEME "theme": ValueKind::Choice(ThemeChoice::KEYWORDS), "The color theme.",
         always_relevant, view.theme, to_keyword_value(ThemeChoice::keyword), from_keyword_value(ThemeChoice::from_keyword);
@@ -308,7 +311,8 @@ fn has_shutdown(params: &Params) -> bool {
     params.scenario == Scenario::Stop || params.scenario == Scenario::Custom && is_listed
 }
 
-/// Returns whether a clock can be adjusted in this run, or in a run that a search derives from it.
+/// Returns whether a clock can be adjusted in this run, either by its own faults or by a fault that
+/// a search adds.
 fn can_adjust_clocks(params: &Params) -> bool {
     params.profile().lease_clock == LeaseClock::Wall
         || matches!(params.scenario, Scenario::ClockJump | Scenario::Custom)
@@ -365,8 +369,8 @@ fn server_count_value(nodes: u8) -> Value {
     })
 }
 
-/// Returns the rows of the key reference in the documentation: name, allowed values, default and
-/// description. Code is enclosed in backticks.
+/// Returns the rows of the documentation's table of URL parameters. Each row has the name, the
+/// allowed values, the default and the description. Code is enclosed in backticks.
 #[cfg(not(target_arch = "wasm32"))]
 pub fn reference_rows() -> Vec<[String; 4]> {
     let code = |text: &str| if text.is_empty() { String::new() } else { format!("`{text}`") };

@@ -1,4 +1,4 @@
-//! The fault search for a resolved run, and the text form of the search bounds.
+//! Sets up the fault search for a run, and parses and prints the search bounds.
 
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{FaultKind, Property, Setup};
@@ -23,8 +23,8 @@ impl Resolved {
         }
     }
 
-    /// Returns the fault schedules to search for this run. They include faults that last as long as
-    /// the scenario's, and are limited to faults that a URL can express.
+    /// Returns the space of fault schedules to search for this run. Its faults can last at least as
+    /// long as the scenario's longest fault, but never longer than a URL can express.
     pub fn search_space(&self, bounds: Bounds) -> SearchSpace {
         let longest = self.setup().faults.iter().map(|fault| fault.duration()).max();
         SearchSpace::new(self.search_base(), bounds)
@@ -80,7 +80,8 @@ pub fn parse_max_faults(text: &str) -> Result<u8, String> {
     number.ok_or_else(|| format!("Invalid number of faults: {text}. Expected 0 to {MAX}."))
 }
 
-/// The text form is `overwritten:2:pause.delay`. Omitted trailing parts take their defaults.
+/// In a URL, the bounds are written as `property:max-faults:kinds`, such as
+/// `overwritten:2:pause.delay`. Omitted trailing parts take their defaults.
 impl AnalysisOptions for Bounds {
     const KIND: AnalysisKind = AnalysisKind::Search;
 

@@ -15,7 +15,7 @@ impl StartTimes {
         Time::ZERO + self.0[client.index()]
     }
 
-    /// Returns these start times with the one for `client` replaced.
+    /// Returns a copy in which `client` starts at `start`.
     pub fn with(mut self, client: ClientId, start: Duration) -> StartTimes {
         self.0[client.index()] = start;
         self

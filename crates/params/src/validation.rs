@@ -1,4 +1,4 @@
-//! Decides which parameter combinations are valid, and which values replace the invalid ones.
+//! Decides which parameter combinations are valid, and how invalid values are replaced.
 
 use locksim_model::{Duration, Fault, ReleaseTiming, StorageCheckKind, WorkloadKind};
 
@@ -8,19 +8,21 @@ use super::ranges;
 use crate::keyword_enum;
 
 keyword_enum! {
-    /// A setting that conflicts with the other settings. Its keyword is the setting's URL key.
+    /// A setting that conflicts with the other settings. Its keyword is the name of the setting's
+    /// URL parameter.
     Conflict {
         /// The service does not support locks without an expiry.
         Lease = "lease",
-        /// The workload's writes do not carry what the storage check needs.
+        /// The storage check does not work with this workload.
         Storage = "storage",
-        /// Only a scheduled job has a period.
+        /// A job period is set, but the workload is not a scheduled job.
         Every = "every",
-        /// A leader holds its lock indefinitely, so a minimum hold does not apply.
+        /// A minimum hold time is set, but a leader holds its lock indefinitely.
         Hold = "hold",
-        /// A leader does not release after a write, and a transaction holds the lock until it ends.
+        /// An early release is requested, but a leader does not release its lock after a write, and
+        /// a transaction holds its lock until it ends.
         Unlock = "unlock",
-        /// A leader always renews.
+        /// Renewal is turned off or limited, but a leader always renews its lease.
         Renew = "renew",
         /// A renewal interval is set, but no client renews.
         Interval = "interval",
@@ -29,7 +31,7 @@ keyword_enum! {
     }
 }
 
-/// A parameter that validation had to change.
+/// A problem that made validation change a parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ValidationIssue {
     /// A number is out of range, and is clamped.
@@ -39,12 +41,12 @@ pub enum ValidationIssue {
     /// A setting conflicts with the other settings, and is reset to its default.
     Conflict(Conflict),
     /// The storage check needs something that the service does not provide, and is disabled.
-    UnsupportedPolicy(StorageCheckKind),
+    UnsupportedStorageCheck(StorageCheckKind),
 }
 
 impl ValidationIssue {
-    /// Returns whether the run is still the intended one, because the dropped setting would have
-    /// had no effect.
+    /// Returns whether this issue can be ignored, because the setting that was dropped would have
+    /// had no effect on the run.
     pub(crate) fn is_ignorable(&self) -> bool {
         matches!(self, ValidationIssue::Conflict(it) if ![Conflict::Lease, Conflict::Storage].contains(it))
     }
@@ -52,7 +54,7 @@ impl ValidationIssue {
 
 /// Returns the storage checks that a workload supports. A scheduled job supports fewer because it
 /// sends an email without reading anything first.
-pub fn storage_policies(workload: WorkloadKind) -> &'static [StorageCheckKind] {
+pub fn supported_storage_checks(workload: WorkloadKind) -> &'static [StorageCheckKind] {
     use StorageCheckKind::*;
     match workload {
         WorkloadKind::Update | WorkloadKind::Leader => {
@@ -63,7 +65,7 @@ pub fn storage_policies(workload: WorkloadKind) -> &'static [StorageCheckKind] {
 }
 
 impl Params {
-    /// Returns the parameters that a run actually uses, and the reasons for any changes.
+    /// Returns the validated parameters, and an issue for each change that validation made.
     pub(crate) fn validate(&self) -> (Params, Vec<ValidationIssue>) {
         let mut params = self.clamped();
         let mut issues = Vec::from_iter((params != *self).then_some(ValidationIssue::OutOfRange));
@@ -78,8 +80,8 @@ impl Params {
         params.faults =
             params.faults.filter_map(|_, it| params.has_fault_target(&it).then_some(it));
         issues.extend(params.resolve_conflicts().into_iter().map(ValidationIssue::Conflict));
-        if !params.supports_policy(params.storage) {
-            issues.push(ValidationIssue::UnsupportedPolicy(std::mem::replace(
+        if !params.supports_storage_check(params.storage) {
+            issues.push(ValidationIssue::UnsupportedStorageCheck(std::mem::replace(
                 &mut params.storage,
                 StorageCheckKind::Unchecked,
             )));
@@ -87,15 +89,15 @@ impl Params {
         (params, issues)
     }
 
-    /// Returns the parameters that a run actually uses.
+    /// Returns the parameters with every invalid or conflicting value replaced.
     #[must_use]
     pub(crate) fn normalized(&self) -> Params {
         self.validate().0
     }
 
     /// Returns whether the service and the workload provide what a storage check needs.
-    pub fn supports_policy(&self, policy: StorageCheckKind) -> bool {
-        storage_policies(self.workload).contains(&policy)
+    pub fn supports_storage_check(&self, policy: StorageCheckKind) -> bool {
+        supported_storage_checks(self.workload).contains(&policy)
             && match policy {
                 StorageCheckKind::Unchecked
                 | StorageCheckKind::Conditional
@@ -111,7 +113,7 @@ impl Params {
         fault.is_possible(&self.profile(), self.clients)
     }
 
-    /// Clamps every number to its range. Parsed values are always in range, but computed ones may
+    /// Clamps every number to its range. Parsed values are always in range, but computed values may
     /// not be.
     fn clamped(&self) -> Params {
         fn clamp_to<T: Ord + Copy>(value: T, range: std::ops::RangeInclusive<T>) -> T {
@@ -160,7 +162,7 @@ impl Params {
                 reset_if(must_expire, &mut self.lease, defaults.lease)
             }
             Conflict::Storage => reset_if(
-                !storage_policies(workload).contains(&self.storage),
+                !supported_storage_checks(workload).contains(&self.storage),
                 &mut self.storage,
                 StorageCheckKind::Unchecked,
             ),
@@ -171,7 +173,7 @@ impl Params {
             Conflict::Unlock => reset_if(
                 is_leader
                     || self.storage == StorageCheckKind::Transaction
-                        && self.supports_policy(self.storage),
+                        && self.supports_storage_check(self.storage),
                 &mut self.unlock,
                 ReleaseTiming::AfterWriteConfirmed,
             ),

@@ -1,4 +1,5 @@
-//! Converts a witness found by the model back into URL parameters.
+//! Converts a witness back into URL parameters. A witness is an example run that the model has
+//! found to demonstrate a failure or a limit.
 
 use locksim_model::{AbortPolicy, ClientId, PollingPolicy, Protocol, RenewalPolicy, Setup, Time};
 
@@ -10,12 +11,12 @@ use crate::start_times::StartTimes;
 use crate::{Query, default_query};
 
 impl Resolved {
-    /// Returns minimal parameters that resolve to exactly `witness`, a setup that the search or the
-    /// limit computation has derived from this run.
+    /// Returns minimal parameters that reproduce `witness` exactly. The witness is an example run
+    /// that the fault search or the limit computation has derived from this run.
     ///
-    /// The result is a `custom` scenario with the same service and library, from which no other key
-    /// can be removed without changing the run. Returns `None` if no URL can express the witness
-    /// because one of its values is out of range.
+    /// The result is a `custom` scenario with the same service and library. Removing any of its
+    /// other URL parameters would change the run. Returns `None` if one of the witness's values is
+    /// out of range, so that no URL can express it.
     pub fn reproduce(&self, witness: &Setup) -> Option<Resolved> {
         let base = with_values_of(*self.to_custom().params(), witness);
         let renewal = match witness.clients[ClientId::B].renewal {
@@ -34,9 +35,9 @@ impl Resolved {
         self.reproduce(witness).as_ref().map(Resolved::print_minimal)
     }
 
-    /// Returns the query string of [`print`](Self::print) without the keys that validation would
-    /// restore anyway. An example is `every` if the library defaults to a scheduled job but the run
-    /// is not one.
+    /// Returns the same query string as [`print`](Self::print), but without the URL parameters that
+    /// validation would restore anyway. For example, `every` is dropped if the library defaults to
+    /// a scheduled job but this run has another workload.
     pub fn print_minimal(&self) -> String {
         let printed = self.print();
         let mut pairs: Vec<&str> = printed.split('&').collect();
@@ -49,14 +50,15 @@ impl Resolved {
         pairs.join("&")
     }
 
-    /// Returns the query string with every key that differs from its default, without a question mark.
+    /// Returns a query string, without the leading question mark, that lists every URL parameter
+    /// that differs from its default.
     pub fn print(&self) -> String {
         Query::from(*self.params()).print()
     }
 }
 
-/// Returns `base` with every value that the search or the limit computation can change copied from
-/// `witness`.
+/// Returns `base` updated with the values of `witness`. Only the values that the fault search or
+/// the limit computation can change are copied.
 fn with_values_of(base: Params, witness: &Setup) -> Params {
     let (a, b) = (witness.clients[ClientId::A], witness.clients[ClientId::B]);
     let starts = witness.client_ids().fold(StartTimes::default(), |starts, id| {
@@ -89,7 +91,7 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
     }
 }
 
-/// Resets every key that does not affect the setup to its default.
+/// Returns `run` with every URL parameter that does not affect its setup reset to the default.
 fn minimized(mut run: Resolved) -> Resolved {
     let defaults = default_query(run.params().library).params;
     let kept = [&schema::SERVICE, &schema::SCENARIO];

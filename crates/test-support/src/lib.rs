@@ -1,4 +1,5 @@
-//! Test helpers shared by the crates of the workspace: random setups, sweeps and event lookups.
+//! Test helpers shared across the workspace: random setups, input counts for slow tests, and
+//! functions that look up events in a trace.
 //!
 //! This crate depends only on the model and its parameters, so that a change to the analysis or the
 //! view never recompiles the tests of the model.
@@ -39,7 +40,7 @@ impl SimulatedRun {
         SimulatedRun { resolved: *resolved, trace: Trace::of(*resolved.setup()) }
     }
 
-    /// Returns the validated value of every URL key.
+    /// Returns the validated value of every URL parameter.
     pub fn params(&self) -> &Params {
         self.resolved.params()
     }
@@ -63,14 +64,14 @@ pub fn run_query(query: &str) -> SimulatedRun {
     run(parse_query(query).params)
 }
 
-/// Parses a query string that must not produce any notice.
+/// Parses a query string. Panics if it produces a notice, for example about an invalid value.
 pub fn parse_query(text: &str) -> ResolvedQuery {
     let (query, notices) = Query::parse(text);
     assert_eq!(notices, [], "{text}");
     query
 }
 
-/// Returns the validated parameters of a query string that must not produce any notice.
+/// Parses a query string and returns its validated parameters. Panics if it produces a notice.
 pub fn resolve_query(query: &str) -> Resolved {
     *parse_query(query).run()
 }
@@ -138,7 +139,7 @@ pub fn has_event(trace: &Trace, predicate: impl Fn(EventKind) -> bool) -> bool {
     trace.events.iter().any(|event| predicate(event.kind))
 }
 
-/// Returns when a client's lock first ends for the given reason.
+/// Returns when a client's lock is first freed for the given reason.
 pub fn lock_end_time(trace: &Trace, me: ClientId, reason: LockEndReason) -> Time {
     first_event_time(trace, |event| event.kind == EventKind::LockEnded { client: me, reason })
 }
@@ -205,8 +206,8 @@ pub const OVERRUN_QUERY: &str = "library=shedlock&every=1m&lease=5m&work=10m&sce
 /// A query in which a network partition causes a split brain.
 pub const SPLIT_BRAIN_QUERY: &str = "service=zookeeper&lease=60&workload=leader&scenario=custom&work=100&faults=partition:A-service:2:100";
 
-/// Returns whether two clients work at the same time, based on the spans rather than the outcome.
-/// Clients that hang at any point are ignored.
+/// Returns whether two clients work at the same time, according to the trace's spans rather than
+/// its outcome. Clients that hang at any point are ignored.
 fn has_concurrent_work(trace: &Trace) -> bool {
     let (beliefs, pauses) = (spans_of(trace, SpanKind::Belief), spans_of(trace, SpanKind::Pause));
     let has_hung =
@@ -226,11 +227,11 @@ pub fn runs_with_concurrent_work() -> impl Iterator<Item = SimulatedRun> {
     short.filter(|it| has_concurrent_work(it)).take(sweep::input_count(200))
 }
 
-/// Returns a run without faults in which a transaction pool in front of PostgreSQL leads to `class`.
+/// Returns a PostgreSQL run with transaction pooling and no faults, whose outcome is `class`.
 ///
 /// # Panics
 ///
-/// If none of the first 20 seeds does.
+/// Panics if none of the first 20 seeds produces that outcome.
 pub fn pooled_run(class: OutcomeClass) -> SimulatedRun {
     let with_seed =
         |seed| run_query(&format!("service=postgres&scenario=normal&pool=transaction&seed={seed}"));

@@ -9,7 +9,7 @@ use locksim_model::{
 use locksim_params::library::LibraryId;
 use locksim_params::{
     ClockAdjustment, KEYS, Key, Params, PoolMode, Query, RenewalChoice, RestartMode, Scenario,
-    SequencerCheck, StartTimes, TokenSource, Value, ValueKind, ranges, storage_policies,
+    SequencerCheck, StartTimes, TokenSource, Value, ValueKind, ranges, supported_storage_checks,
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
@@ -59,8 +59,9 @@ fn durations_up_to(max: Duration) -> impl Strategy<Value = Duration> {
     .prop_map(Duration::from_micros)
 }
 
-/// The fault kinds under which a lock's guarantees still apply, which excludes a permanent hang and
-/// a forced unlock. Pauses and message delays are listed twice because they have the most effect.
+/// The fault kinds under which a lock's guarantees still apply. A permanent hang and a forced
+/// unlock are therefore excluded. Pauses and message delays are listed twice, so that these more
+/// disruptive faults are generated more often.
 const LOCK_FAULT_KINDS: &[FaultKind] = {
     use FaultKind::*;
     &[
@@ -98,7 +99,8 @@ fn faults(kinds: &'static [FaultKind]) -> impl Strategy<Value = Fault> {
         // Most services have a single server, so a fault on any other server would be dropped.
         let servers = if is_multi_server { 5 } else { 1 };
         let target = *target.get(&group.get(rules.targets).targets(ClientId::MAX as u8, servers));
-        // As in URLs, an anchored start refers to the progress of the fault's target client.
+        // As in URLs, a fault that is triggered by a client's progress follows the client that it
+        // targets.
         let client = target.client().unwrap_or(ClientId::A);
         let start = match anchor {
             Some(anchor) => Start::After { client, anchor, offset },
@@ -195,7 +197,7 @@ prop_compose! {
         numbers in random_numbers(),
         service in one_of(ServiceKind::ALL),
         scenario in proptest::sample::select([Scenario::for_workload(WorkloadKind::Update), &[Scenario::Custom]].concat()),
-        storage in one_of(storage_policies(WorkloadKind::Update)),
+        storage in one_of(supported_storage_checks(WorkloadKind::Update)),
         faults in fault_lists(),
     ) -> Params {
         *Params { service, scenario, storage, faults, ..numbers }.resolve().params()
@@ -208,7 +210,7 @@ prop_compose! {
     pub fn custom_setups(services: &'static [ServiceKind])(
         options in random_options(),
         service in one_of(services),
-        storage in one_of(storage_policies(WorkloadKind::Update)),
+        storage in one_of(supported_storage_checks(WorkloadKind::Update)),
         faults in fault_lists(),
         clients in ranges::CLIENTS,
         lease in prop_oneof![2 => Just(5_u64), 1 => 2..8_u64],
@@ -235,8 +237,8 @@ prop_compose! {
     }
 }
 
-/// Generates a value for `key` based only on its kind. Durations are short, so that a run has few
-/// steps.
+/// Generates a value for the URL parameter `key`, based only on its type. Durations are short, so
+/// that a run has few steps.
 fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     let short = |range: &RangeInclusive<Duration>, millis| {
         let min = *range.start();
@@ -274,20 +276,20 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     }
 }
 
-/// Returns the keys to generate values for. `client-view` is excluded because it does not affect a
-/// run, and drawing a value for it would shift every sample.
+/// Returns the URL parameters to generate values for. `client-view` is excluded because it does not
+/// affect a run, and generating a value for it would change all later random values.
 fn sampled_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.name != "client-view")
 }
 
-/// Generates short runs that vary every key of the schema, so new keys are covered automatically.
+/// Generates short runs that vary every URL parameter, so new parameters are covered automatically.
 /// Half of the runs use the custom scenario.
 fn small_setups() -> impl Strategy<Value = Params> {
     small_setups_with(|_| true)
 }
 
-/// Generates short runs that vary only the keys for which `is_drawn` returns true. All other keys
-/// keep their defaults.
+/// Generates short runs that vary only the URL parameters for which `is_drawn` returns true. All
+/// other parameters keep their defaults.
 pub fn small_setups_with(is_drawn: fn(&Key) -> bool) -> impl Strategy<Value = Params> {
     let value = |key: &'static Key| {
         if is_drawn(key) { small_value(key) } else { Just(key.default_value()).boxed() }
@@ -314,7 +316,7 @@ pub fn any_setups() -> impl Strategy<Value = Params> {
 
 prop_compose! {
     /// Generates setups that cover every workload, scenario and fault, with mostly default values
-    /// for the other keys.
+    /// for the other parameters.
     pub fn workload_setups()(
         small in small_setups(),
         options in proptest::collection::vec(0..4_u8, sampled_keys().count()),
@@ -369,7 +371,8 @@ prop_compose! {
     }
 }
 
-/// Returns a strategy that draws equally from scenarios, custom faults and workloads.
+/// Generates setups from [`update_setups`], [`custom_setups`] and [`workload_setups`] with equal
+/// probability.
 pub fn mixed_setups() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL), workload_setups()]
 }

@@ -1,5 +1,5 @@
-//! Sizing for sweeps, which are tests that check a property on many inputs. `cargo test` runs a
-//! sample of the inputs, while `cargo xtask test` runs all of them (see `.cargo/sweeps.toml`).
+//! Input counts for sweeps, which are tests that check a property on many inputs. `cargo test` runs
+//! a sample of the inputs, while `cargo xtask test` runs all of them (see `.cargo/sweeps.toml`).
 
 use std::env;
 
@@ -12,13 +12,15 @@ pub fn input_count(all: usize) -> usize {
     if is_full_sweep() { all } else { all.div_ceil(10) }
 }
 
-/// Returns how many inputs must exercise the case under test, given that a full sweep requires
-/// `all`. A sample has more variance, so it requires only half of its proportional share.
+/// Returns the minimum number of inputs that must reach the case under test: `all` in a full sweep,
+/// and a twentieth of `all` otherwise. That is less than the tenth that is run, because a small
+/// sample varies more.
 pub fn min_hits(all: usize) -> usize {
     if is_full_sweep() { all } else { all / 20 }
 }
 
-/// Returns all of the slow inputs in a full sweep, and every fourth input otherwise.
+/// Returns every input in a full sweep, and every fourth input otherwise. Use it for inputs that
+/// are slow to test.
 pub fn subsample<T>(all: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     all.into_iter().step_by(if is_full_sweep() { 1 } else { 4 })
 }

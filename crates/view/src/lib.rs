@@ -1,4 +1,5 @@
-//! The presentation of a run, as pure functions that do not depend on a browser.
+//! Turns a simulated run into text and diagrams. Everything here is a pure function that works
+//! without a browser.
 //!
 //! | module | content |
 //! | --- | --- |

@@ -3,13 +3,14 @@
 use locksim_params::keyword_enum;
 
 keyword_enum! {
-    /// The resource that a lock protects, which determines the consequence of concurrent work.
+    /// The kind of resource that a lock protects. It determines what goes wrong when two clients
+    /// work at the same time.
     Resource {
         /// Data that can be overwritten.
         Data = "data",
-        /// An irreversible side effect, such as a payment, that can be duplicated.
+        /// An irreversible side effect, such as a payment, that must not happen twice.
         Effect = "effect",
-        /// Work whose duplication only wastes resources.
+        /// Work that is wasteful but harmless to do twice.
         Work = "work",
     }
 }

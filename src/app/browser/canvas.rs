@@ -7,7 +7,7 @@ use wasm_bindgen::JsCast as _;
 
 use super::{dark_scheme_query, is_dark, listen};
 
-/// Returns a signal of the page's effective theme.
+/// Returns a signal with the page's current theme, light or dark.
 pub fn use_theme() -> Signal<Theme> {
     let dark = RwSignal::new(is_dark());
     let update = move || {
@@ -17,7 +17,7 @@ pub fn use_theme() -> Signal<Theme> {
         }
     };
     Effect::new(move || {
-        // The query or the host page of an embedded figure can change the theme.
+        // The theme can be changed by a URL parameter, or by the page that embeds the figure.
         let listener = window_event_listener_untyped("lock-simulator:theme", move |_| update());
         on_cleanup(move || listener.remove());
         if let Some(media) = dark_scheme_query() {

@@ -5,7 +5,7 @@ use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::js_sys::Reflect;
 
-/// The status message if the clipboard is unavailable.
+/// The message that is shown when the clipboard is unavailable.
 const COPY_DENIED_TEXT: &str =
     "The browser blocked clipboard access. Select the text and copy it manually.";
 

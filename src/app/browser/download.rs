@@ -11,10 +11,10 @@ use web_sys::{
 
 use super::canvas;
 
-/// The fallback error message.
+/// The message that is shown when an export fails and no more specific message applies.
 pub const EXPORT_FAILED_TEXT: &str = "The browser could not create this file.";
 
-/// How long an object URL stays valid, so that its download can start.
+/// How long to keep an object URL valid. Revoking it too early would cancel the download.
 const URL_LIFETIME: std::time::Duration = std::time::Duration::from_secs(60);
 
 /// Starts a download, and returns a status message.
@@ -52,7 +52,8 @@ pub fn rasterize(
         canvas.get_context("2d").ok().flatten().ok_or(EXPORT_FAILED_TEXT)?.unchecked_into();
     let image = context.get_image_data(0.0, 0.0, canvas.width().into(), canvas.height().into());
     let rgba = image.map_err(|_| EXPORT_FAILED_TEXT)?.data().0;
-    // The corner is always white, unless the browser returns noise to prevent fingerprinting.
+    // The top-left pixels of a diagram are always white. If they are not, the browser is returning
+    // random data to prevent fingerprinting.
     match rgba.starts_with(&[255; 16]) {
         true => Ok((canvas, rgba)),
         false => Err(

@@ -17,8 +17,8 @@ pub fn query_string() -> String {
     window().location().search().unwrap_or_default()
 }
 
-/// Returns the document's base URL, or an empty string during prerendering. For the custom element
-/// and for saved files, this is the URL of the site.
+/// Returns the document's base URL, or an empty string during prerendering. Inside the custom
+/// element or a downloaded HTML file, the base URL points to the simulator's site.
 pub fn url() -> String {
     match cfg!(not(feature = "ssr")) {
         true => document().base_uri().ok().flatten().unwrap_or_default(),
@@ -28,7 +28,8 @@ pub fn url() -> String {
 
 /// Sets the URL's query string, either pushing a history entry or replacing the current one.
 pub fn set_query_string(query: &str, push: bool) {
-    // With a `<base>`, the query would resolve against the site's URL instead of this document's.
+    // If the document has a `<base>` element, the new URL would point to the simulator's site
+    // instead of this document.
     if find("base").is_some() {
         return;
     }
@@ -39,7 +40,8 @@ pub fn set_query_string(query: &str, push: bool) {
     };
     if let Ok(history) = window().history() {
         let index = history_index();
-        // This fails in a document without its own URL, where the run should still change.
+        // This fails if the document has no URL of its own. Ignore the error, because the app works
+        // without updating the address bar.
         let _ = if push {
             history.push_state_with_url(&(index + 1).into(), "", Some(&url))
         } else {
@@ -48,7 +50,7 @@ pub fn set_query_string(query: &str, push: bool) {
     }
 }
 
-/// Returns the number of edits that can be undone, which is stored in each history entry.
+/// Returns the index of the current history entry, which is the number of edits that can be undone.
 pub fn history_index() -> u32 {
     let state = window().history().and_then(|it| it.state()).ok();
     state.and_then(|it| it.as_f64()).unwrap_or_default() as u32
@@ -118,7 +120,8 @@ pub fn focus(selector: &str) {
 /// Scrolls to the simulator at the top of the page, and focuses its play button.
 pub fn scroll_to_run() {
     focus("#simulator .play");
-    // The timeline is sticky, so scrolling to it would not reveal the start of the simulator.
+    // Scroll to the caption and the heading, because the timeline is sticky and already counts as
+    // visible.
     scroll_into_view("#simulator .strip");
     scroll_into_view(".chapter");
 }
@@ -136,7 +139,7 @@ pub fn reveal_panel() {
     }
 }
 
-/// Returns the value of a prerendered `<select>` by name, or `None` during prerendering.
+/// Returns the value of the `<select>` with the given name, or `None` during prerendering.
 pub fn selected_value(name: &str) -> Option<String> {
     if cfg!(feature = "ssr") {
         return None;
@@ -145,8 +148,8 @@ pub fn selected_value(name: &str) -> Option<String> {
     select.dyn_into::<web_sys::HtmlSelectElement>().ok().map(|select| select.value())
 }
 
-/// Returns a signal of whether an element is in the viewport, updated until the current reactive
-/// owner is cleaned up.
+/// Returns a signal that is true while the element is in the viewport. The signal stops updating
+/// when the current reactive owner is cleaned up.
 pub fn is_visible(id: &'static str) -> Signal<bool> {
     let is_visible = RwSignal::new(false);
     Effect::new(move || {
@@ -173,8 +176,8 @@ pub fn on_resize(element: &Element, callback: impl Fn() + 'static) {
     }
 }
 
-/// Adds an event listener until the current reactive owner is cleaned up. It uses the capture
-/// phase, so it also receives events of descendants that do not bubble.
+/// Adds an event listener, which is removed when the current reactive owner is cleaned up. The
+/// listener runs in the capture phase, so it also receives events that do not bubble.
 pub fn listen(
     target: &web_sys::EventTarget,
     event: &'static str,
@@ -185,8 +188,8 @@ pub fn listen(
     StoredValue::new_local(EventListener::new_with_options(target, event, options, callback));
 }
 
-/// Makes `link` the only element in `within` that has `aria-current`.
-pub fn mark_current(within: Option<&Element>, link: &Element) {
+/// Sets `aria-current` on `link`, and removes it from all other elements in `within`.
+pub fn set_aria_current(within: Option<&Element>, link: &Element) {
     let links = within.and_then(|it| it.query_selector_all("[aria-current]").ok());
     for index in 0..links.as_ref().map_or(0, web_sys::NodeList::length) {
         let other = links.as_ref().and_then(|links| links.get(index));
@@ -215,7 +218,7 @@ pub fn find_control(container: &Element, id: &str) -> Option<web_sys::HtmlElemen
     container.query_selector(&format!("[data-id='{id}']")).ok()??.dyn_into().ok()
 }
 
-/// Returns whether a click is a primary click without a modifier for a new tab or window.
+/// Returns whether this is a left click without Ctrl, Cmd or Shift, which open a new tab or window.
 pub fn is_plain_click(event: &web_sys::MouseEvent) -> bool {
     event.button() == 0 && !event.ctrl_key() && !event.meta_key() && !event.shift_key()
 }
@@ -229,7 +232,7 @@ pub fn set_theme(theme: ThemeChoice) {
         ThemeChoice::Auto => root.remove_attribute("data-theme"),
         ThemeChoice::Light | ThemeChoice::Dark => root.set_attribute("data-theme", theme.keyword()),
     };
-    // Canvases have to repaint.
+    // Tell the canvases to repaint in the new theme.
     if let Ok(event) = web_sys::Event::new("lock-simulator:theme") {
         let _ = window().dispatch_event(&event);
     }
@@ -240,7 +243,7 @@ pub fn dark_scheme_query() -> Option<web_sys::MediaQueryList> {
     window().match_media("(prefers-color-scheme: dark)").ok().flatten()
 }
 
-/// Returns whether the effective theme is dark.
+/// Returns whether the page currently uses the dark theme.
 pub fn is_dark() -> bool {
     let root = document().document_element();
     match root.and_then(|root| root.get_attribute("data-theme")).as_deref() {

@@ -54,7 +54,7 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
         Some(error) => (!is_typing.get()).then_some(error),
         None => missing().map(|it| it.prompt.into()),
     };
-    // Clear the error of a removed field, because the user can no longer correct it.
+    // Clear a field's error when the field is removed, because the user can no longer correct it.
     on_cleanup(move || drop(check.field_errors.try_update(|it| it.remove(input.key()))));
     let control = match input.choices(&check.query.get_untracked()).is_empty() {
         true => Either::Left(view! { <TextInput check input id=id.clone() is_typing /> }),
@@ -108,7 +108,8 @@ fn TextInput(
     id: String,
     is_typing: RwSignal<bool>,
 ) -> impl IntoView {
-    // The user's text, which is displayed verbatim until it is valid and committed.
+    // The text that the user is typing. The field shows it unchanged until the user confirms a
+    // valid value.
     let draft = RwSignal::new(None::<String>);
     Effect::watch(move || check.load_count.track(), move |(), _, _| draft.set(None), false);
     let is_invalid = move || check.field_errors.read().contains_key(input.key());
@@ -121,7 +122,8 @@ fn TextInput(
     };
     let finish = move || {
         is_typing.set(false);
-        // If the URL had an invalid value, the field shows the default, which Enter accepts.
+        // If the URL had an invalid value, the field shows the default. Pressing Enter accepts that
+        // default and clears the error.
         if draft.read_untracked().is_none() {
             check.field_errors.write().remove(input.key());
         } else if !untrack(is_invalid) {

@@ -58,8 +58,8 @@ fn ResponsiveCanvas(
     view! { <figure node_ref=figure>{children.map(|it| it())}<canvas node_ref=canvas role="img" aria-label=label></canvas></figure> }
 }
 
-/// The timelines of the same faults under the current and proposed settings, on a shared time
-/// scale.
+/// The timelines that show the same faults with the current and the proposed settings. They use the
+/// same time scale.
 #[component]
 pub fn Figures(figures: Vec<LinkedText>, caption: String, resource: Resource) -> impl IntoView {
     let run =
@@ -83,7 +83,8 @@ pub fn Figures(figures: Vec<LinkedText>, caption: String, resource: Resource) ->
     }
 }
 
-/// Plots of pause tolerance and failover time against lease duration, computed when first expanded.
+/// Plots of how pause tolerance and failover time depend on the lease duration. They are computed
+/// when the user expands the section.
 #[component]
 pub fn Plots(query: CheckQuery) -> impl IntoView {
     let is_open = RwSignal::new(false);

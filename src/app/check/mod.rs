@@ -27,15 +27,15 @@ const PENDING_TEXT: &str = "Checking …";
 struct CheckState {
     /// The query in the URL.
     query: RwSignal<CheckQuery>,
-    /// The validation errors by field key. No report is displayed while there are any.
+    /// The validation error of each invalid field, by URL parameter. Any error hides the report.
     field_errors: RwSignal<BTreeMap<&'static str, String>>,
-    /// The warnings about the URL that do not belong to a field.
+    /// The warnings about URL parameters that have no form field.
     notices: RwSignal<Vec<String>>,
-    /// The number of times that all fields were reloaded, from the URL or by selecting another
-    /// lock.
+    /// A counter that is incremented whenever the whole form is reloaded, for example when the user
+    /// selects another lock.
     load_count: RwSignal<u32>,
-    /// The key of the field that the user typed in last. Further typing there reuses the history
-    /// entry.
+    /// The URL parameter of the field that the user last typed in. Further typing in that field
+    /// does not add a history entry.
     last_typed_key: StoredValue<Option<&'static str>>,
 }
 
@@ -75,7 +75,8 @@ impl CheckState {
         self.load(query_string);
     }
 
-    /// Sets the query after a field edit. `typed` is the field's key if the user typed the value.
+    /// Sets the query after the user edits a field. If the value was typed rather than selected,
+    /// `typed` is the field's URL parameter.
     fn update_query(self, query: CheckQuery, typed: Option<&'static str>) {
         if query != self.query.get_untracked() {
             browser::set_query_string(
@@ -94,7 +95,7 @@ impl CheckState {
     }
 }
 
-/// The form and its report.
+/// The "Check my lock" page, with its form and report.
 #[component]
 pub fn CheckPage() -> impl IntoView {
     let check = CheckState::new(&browser::query_string());
@@ -133,7 +134,8 @@ fn scroll_to_report() {
     }
 }
 
-/// The most recent report, which is grayed out and inert if the input has changed since.
+/// The most recent report. It is grayed out and disabled if the input has changed since it was
+/// computed.
 #[component]
 fn LatestReport(check: CheckState, reports: WorkerResource<ReportRequest>) -> impl IntoView {
     let is_stale = Signal::derive(move || reports.current().is_none());

@@ -16,8 +16,8 @@ use crate::app::browser;
 use crate::app::browser::clipboard::copy;
 use crate::app::tasks::worker::Response;
 
-/// The possible causes of the user's symptom, each rated by likelihood once the report is
-/// available.
+/// The list of possible causes of the user's symptom. Once the report is ready, each cause shows
+/// how likely it is.
 #[component]
 pub fn Causes(
     check: CheckState,
@@ -97,7 +97,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
     }
 }
 
-/// A link to another checker query, which opens without reloading the page.
+/// A link that loads other settings into the checker without reloading the page.
 #[component]
 fn CheckLink(check: CheckState, query: String, class: &'static str, text: String) -> impl IntoView {
     let href = format!("?{query}");

@@ -1,4 +1,4 @@
-//! The worker requests of the checker page.
+//! The requests that the checker page sends to the web worker.
 
 use locksim_check::adviser::{LeaseTradeoff, advise, lease_tradeoffs};
 use locksim_check::query::CheckQuery;
@@ -6,10 +6,10 @@ use locksim_check::text::Report;
 
 use crate::app::tasks::worker::Request;
 
-/// The delay that avoids sending a request for every digit that the user types.
+/// How long to wait after a keystroke before sending a request, in milliseconds.
 const TYPING_DEBOUNCE_MS: u32 = 200;
 
-/// Requests the report.
+/// A request to compute the checker's report.
 #[derive(Clone, Copy, PartialEq)]
 pub struct ReportRequest(pub CheckQuery);
 
@@ -27,7 +27,7 @@ impl Request for ReportRequest {
     }
 }
 
-/// Requests the data points of the lease plots.
+/// A request to compute the data for the plots that compare lease durations.
 #[derive(Clone, Copy, PartialEq)]
 pub struct PlotRequest(pub CheckQuery);
 

@@ -26,7 +26,8 @@ const PLAY_ICON: &str = "M4 2l14 8-14 8z";
 const PAUSE_ICON: &str = "M4 2h4v16H4zM12 2h4v16h-4z";
 const REPLAY_ICON: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6L10 0z";
 
-/// The caption or verdict, with the play button, the next button and any quiz answers.
+/// The bar below the timeline. It shows the caption or verdict, the play and next buttons, and the
+/// answers to a quiz question.
 #[component]
 pub fn Caption() -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
@@ -40,7 +41,8 @@ pub fn Caption() -> impl IntoView {
         _ if run.is_pending() => String::new(),
         Some(feedback) => feedback,
         None if shows_whole_run() && question().is_none() => verdict(run, player).reason,
-        // The main page already displays the premise above the timeline.
+        // Only an embedded figure needs the introduction, because the main page shows it above the
+        // timeline.
         None if shows_whole_run() && url.place() == Placement::Embedded => {
             intro_caption(url.run().setup().workload.kind()).into()
         }
@@ -63,7 +65,8 @@ pub fn Caption() -> impl IntoView {
     }
 }
 
-/// Returns the caption at the playback position, or the verdict's title for the whole run.
+/// Returns the caption for the current playback position, or the verdict's title if the whole run
+/// is displayed.
 pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState) -> String {
     match (run.status(), &timeline.frame().playhead) {
         (Some(status), _) => status.into(),
@@ -85,7 +88,7 @@ fn verdict(run: RunState, player: PlayerState) -> Verdict {
     player.progress().verdict_override.unwrap_or_else(|| run.scene().verdict.clone())
 }
 
-/// A button for each answer to a question.
+/// The answer buttons for a quiz question.
 #[component]
 fn Answers(question: Arc<Question>) -> impl IntoView {
     let navigator = use_navigator();
@@ -121,7 +124,7 @@ fn SimulatorLink() -> impl IntoView {
     }
 }
 
-/// The URL of the run, displayed only in print.
+/// The URL of the run, which is visible only when the page is printed.
 #[component]
 pub fn PrintedUrl() -> impl IntoView {
     let (url, quiz) = (use_url(), use_quiz());
@@ -149,8 +152,8 @@ pub fn PlayButton() -> impl IntoView {
     };
     let on_click = move |_| {
         playback.toggle();
-        // A short viewport cannot fit both the timeline and this button. An embedded figure must
-        // not scroll its host page.
+        // On a small screen, the timeline may be out of view when the user clicks this button.
+        // Scroll only on the main page, because an embedded figure must not scroll its host page.
         if url.place() == Placement::Page && player.progress_untracked().is_playing {
             browser::scroll_into_view(".diagram");
         }

@@ -14,7 +14,7 @@ fn step_url(step: LessonPosition) -> String {
 pub fn ChapterHeading() -> impl IntoView {
     let lesson = use_lesson();
     let last = Memo::new(move |last| lesson.step().or(last.copied()).unwrap_or_default());
-    // From a custom run, the back link returns to the last lesson step.
+    // If the user has left the lesson by editing the run, go back to the step that they left.
     let back = move || lesson.step().map_or(Some(last.get()), LessonPosition::previous);
     let number_label = move || match lesson.step().and_then(LessonPosition::chapter_number) {
         Some(number) => format!("{number} of {NUMBERED_CHAPTERS}"),

@@ -1,11 +1,12 @@
-//! The button that skips to the end of playback, or takes the next step afterward.
+//! The next button, which skips to the end during playback and otherwise goes to the next step.
 
 use leptos::prelude::*;
 use locksim_check::next_step::ButtonLabel;
 
 use crate::app::context::{use_lesson, use_next_step, use_player, use_quiz, use_run, use_url};
 
-/// A single button for both purposes, so that it keeps the focus when playback ends.
+/// The next button. It also serves as the skip button, so that the focus is not lost when playback
+/// ends.
 #[component]
 pub fn NextButton() -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());

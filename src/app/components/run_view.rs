@@ -13,14 +13,15 @@ use super::timeline::keyframes::Keyframes;
 use crate::app::context;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
 
-/// Provides the state for a query string, and connects it to the browser history and the keyboard.
+/// Creates the page's state from a query string, and sets up history navigation and keyboard
+/// shortcuts.
 pub fn init_page(query_string: &str, placement: Placement) {
     context::provide(query_string, placement);
     use_navigator().start();
     shortcuts::listen();
 }
 
-/// The sentence, timeline and caption of the run.
+/// The main view of a run: the sentence that describes its settings, the timeline and the caption.
 #[component]
 pub fn RunView() -> impl IntoView {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
@@ -62,12 +63,12 @@ pub fn Notices() -> impl IntoView {
         }
     };
     let notices = move || url.notices().into_iter().enumerate().map(notice).collect_view();
-    view! { <div aria-live="polite">{notices}</div> <LibraryRejection /> }
+    view! { <div aria-live="polite">{notices}</div> <LibraryValidationWarning /> }
 }
 
-/// The validation rule of the client library that the settings violate, if any.
+/// A warning that appears if the real client library would reject the current settings.
 #[component]
-fn LibraryRejection() -> impl IntoView {
+fn LibraryValidationWarning() -> impl IntoView {
     let url = use_url();
     let rule = Memo::new(move |_| validation_error(&url.run()).filter(|_| !url.is_client_view()));
     move || {

@@ -5,12 +5,13 @@ use leptos::prelude::*;
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
 use locksim_params::{
-    Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, schema, storage_policies,
+    Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, schema,
+    supported_storage_checks,
 };
 use locksim_view::text::{
     describe_non_defaults, duration_preposition, extra_faults_suffix, granted_lease_suffix,
-    policy_name, premise, receiver_name, scenario_option_label, scenario_suffix, service_name,
-    short_scenario_suffix, unsupported_reason, workload_clause, workload_name,
+    premise, receiver_name, scenario_option_label, scenario_suffix, service_name,
+    short_scenario_suffix, storage_check_name, unsupported_reason, workload_clause, workload_name,
 };
 
 use crate::app::browser;
@@ -18,8 +19,8 @@ use crate::app::context::{use_navigator, use_quiz, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::url::{Change, UrlState};
 
-/// The sentence that describes the run. An embedded figure gets the short form, unless its author
-/// lets users change the service, scenario or storage.
+/// The sentence that describes the run. An embedded figure uses [`ShortSentence`], unless its
+/// author lets users change the service, scenario or storage check.
 #[component]
 pub fn Sentence() -> impl IntoView {
     let (url, run) = (use_url(), use_run());
@@ -45,14 +46,15 @@ pub fn Premise() -> impl IntoView {
     }
 }
 
-/// Lists all other non-default settings, so that none affects the run unseen.
+/// A list of the non-default settings that the sentence does not mention, so that the user sees
+/// everything that affects the run.
 #[component]
 fn OtherSettings() -> impl IntoView {
     let url = use_url();
     view! { <small>{move || describe_non_defaults(&url.run())}</small> }
 }
 
-/// The short form, which has controls for the lease and pause durations only.
+/// The short version of the sentence, in which only the lease and pause durations are editable.
 #[component]
 fn ShortSentence() -> impl IntoView {
     let url = use_url();
@@ -76,7 +78,8 @@ fn ShortSentence() -> impl IntoView {
     }
 }
 
-/// The full form, with controls for the service, scenario, durations and storage policy.
+/// The full version of the sentence, with controls for the service, scenario, durations and storage
+/// check.
 #[component]
 fn FullSentence() -> impl IntoView {
     let url = use_url();
@@ -86,7 +89,8 @@ fn FullSentence() -> impl IntoView {
         params.fence_reads && (schema::FENCE_READS.is_relevant)(&params)
     };
     let workload = Memo::new(move |_| url.run().setup().workload.kind());
-    // A line can break after a `<select>`, so the period has to share its span.
+    // If the scenario's `<select>` ends the sentence, keep the final "." in the same span.
+    // Otherwise, it could wrap onto a line of its own.
     let ends_with_scenario = move || !has_duration() && scenario_suffix(&url.run()).is_empty();
     let before_lease =
         move || if ends_with_scenario() { " The lease is " } else { ". The lease is " };
@@ -151,7 +155,8 @@ fn scenario_options(run: &Resolved) -> SelectOptions {
         .collect()
 }
 
-/// Renders the clause about the workload, which a single update does not have.
+/// Renders the part of the sentence that describes the workload. The single-update workload needs
+/// no description.
 fn workload_clause_view(workload: WorkloadKind) -> impl IntoView {
     let clause = workload_clause(workload)?;
     Some(match workload.is_scheduled() {
@@ -168,23 +173,25 @@ fn fence_reads_options(_: &Resolved) -> SelectOptions {
     vec![("on", "with reads too".into(), true), ("off", "only with writes".into(), true)]
 }
 
-/// Returns the storage policies of the workload.
+/// Returns the `<select>` options for the storage checks that apply to the workload.
 fn policy_options(run: &Resolved) -> SelectOptions {
     let params = run.params();
     let check = |&policy: &StorageCheckKind| {
         let is_possible =
-            params.supports_policy(policy) || unsupported_reason(policy, params).is_none();
+            params.supports_storage_check(policy) || unsupported_reason(policy, params).is_none();
         let none = format!(" ({} has none)", service_name(params.service));
-        let name = policy_name(policy).to_string() + if is_possible { "" } else { &none };
+        let name = storage_check_name(policy).to_string() + if is_possible { "" } else { &none };
         (policy.keyword(), name, is_possible)
     };
-    storage_policies(params.workload).iter().map(check).collect()
+    supported_storage_checks(params.workload).iter().map(check).collect()
 }
 
-/// The options of a `<select>`: the value in the query, the label, and whether it is enabled.
+/// The options of a `<select>`. Each has a URL value, a label, and a flag that is true if the
+/// option is enabled.
 type SelectOptions = Vec<(&'static str, String, bool)>;
 
-/// An inline `<select>` for a key, or plain text if the key is not editable.
+/// A `<select>` for a setting in the sentence. If the setting is not editable, it renders as plain
+/// text.
 #[component]
 fn InlineSelect(
     key: &'static Key,
@@ -223,7 +230,8 @@ fn InlineSelect(
     })
 }
 
-/// An inline input for a duration in seconds, or plain text if the key is not editable.
+/// An input for a duration in the sentence, in seconds. If the setting is not editable, it renders
+/// as plain text.
 #[component]
 fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
     let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
@@ -299,7 +307,7 @@ impl FieldError {
         input.set_value(&current());
     }
 
-    /// Renders the error, which belongs directly after the field.
+    /// Renders the error message. Place it directly after the field.
     pub fn view(self) -> impl IntoView {
         move || {
             self.message
@@ -321,7 +329,7 @@ fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> 
     })
 }
 
-/// Sets a key from its text in a query string, ignoring invalid values.
+/// Parses `text` as the value of a URL parameter and applies it. Invalid values are ignored.
 pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, text: &str) {
     if let Some(value) = key.kind.parse(text) {
         navigator.pick(change, UserChoice::Value(key, value));

@@ -8,10 +8,10 @@ use wasm_bindgen::JsCast as _;
 use crate::app::browser;
 use crate::app::context::{use_lesson, use_playback, use_player, use_presenter, use_quiz, use_url};
 
-/// The elements that handle keys themselves.
+/// A CSS selector for the elements that handle keyboard input themselves.
 const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";
 
-/// Handles the shortcuts until the current reactive owner is cleaned up.
+/// Listens for keyboard shortcuts until the current reactive owner is cleaned up.
 pub fn listen() {
     let on_key = key_handler();
     Effect::new(move || {
@@ -50,7 +50,8 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
                 presenter.forward()
             }
             " " if !is_in_control => playback.toggle(),
-            // There is no next keyframe, so leave the key to a slide deck that hosts the figure.
+            // There is no next keyframe. Ignore the key press, so that a slide deck that embeds
+            // this figure can go to its next slide.
             "arrowright" if is_figure && shows_whole_run => return,
             "arrowleft" if !is_in_control || is_in_player => playback.step(-1),
             "arrowright" if !is_in_control || is_in_player => playback.step(1),

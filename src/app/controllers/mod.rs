@@ -1,5 +1,5 @@
-//! User actions that change more than one owner in `state`. A controller keeps its owners private,
-//! so components read state from the owners themselves.
+//! Controllers implement the user actions that change more than one of the objects in `state`. They
+//! do not expose those objects, so components read the state directly.
 
 pub mod navigator;
 pub mod next_step;

@@ -1,4 +1,4 @@
-//! Applies query changes and their effects on playback, dragging, the quiz and the panels.
+//! Changes the query, and updates playback, dragging, the quiz and the panels to match.
 
 use leptos::prelude::*;
 use locksim_analysis::quiz::Answer;
@@ -31,7 +31,7 @@ pub struct Navigator {
 }
 
 impl Navigator {
-    /// Creates the controller from the owners in the context.
+    /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Navigator {
         Navigator {
             url: expect_context(),
@@ -45,8 +45,8 @@ impl Navigator {
         }
     }
 
-    /// Seeks to the position in the initial query. On the main page, also applies the query's theme
-    /// and follows the back and forward buttons.
+    /// Seeks to the playback position in the initial URL. On the main page, also applies the theme
+    /// and starts handling the browser's back and forward buttons.
     pub fn start(self) {
         self.seek_to_query();
         // An embedded figure adds no history entries, and its script sets the theme.
@@ -64,7 +64,8 @@ impl Navigator {
         });
     }
 
-    /// Displays a query with its question and playback position, leaving the history unchanged.
+    /// Loads a query string, including its quiz question and playback position. Does not change the
+    /// browser history.
     pub fn load(self, query_string: &str) {
         let (query, notices) = Query::parse(query_string);
         self.player.show_whole_run();
@@ -101,7 +102,7 @@ impl Navigator {
     pub fn open(self, query: Query) {
         let ViewOptions { theme, present, .. } = self.url.query_untracked().view;
         self.panels.close(Panel::Compare);
-        self.url.reset_picker();
+        self.url.reset_choices();
         self.navigate(
             Change::Step,
             Query { view: ViewOptions { theme, present, ..query.view }, ..query },
@@ -118,12 +119,12 @@ impl Navigator {
         self.navigate(change, self.url.with_params(change, params));
     }
 
-    /// Applies a selection, along with the preset values that it implies.
+    /// Applies a value that the user selected, along with any presets that go with it.
     pub fn pick(self, change: Change, choice: UserChoice) {
-        self.edit(change, |params| self.url.apply_pick(params, choice));
+        self.edit(change, |params| self.url.apply_choice(params, choice));
     }
 
-    /// Navigates to the current run with other display options.
+    /// Changes the display options of the current run, and adds a history entry.
     pub fn edit_view(self, edit: impl FnOnce(&mut ViewOptions)) {
         let mut query = *self.url.query_untracked();
         edit(&mut query.view);
@@ -138,7 +139,7 @@ impl Navigator {
         }
     }
 
-    /// Asks the user to predict the stored value.
+    /// Starts a quiz that asks the user which value will end up in storage.
     pub fn start_quiz(self) {
         self.panels.close_all();
         self.edit_view(|view| view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }));

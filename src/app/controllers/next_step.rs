@@ -1,4 +1,5 @@
-//! The action of the next button: skip to the end, continue the lesson, or apply the follow-up.
+//! Handles clicks on the next button, which skips to the end of playback, continues the lesson, or
+//! opens a suggested follow-up run.
 
 use leptos::prelude::*;
 use locksim_check::next_step::FollowUpAction;
@@ -16,10 +17,11 @@ use crate::app::state::player::PlayerState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
 
-/// The player's generation and the open panel. If either changes, the user has moved on.
+/// The player's generation counter and the open panel. If either changes, the user has done
+/// something else, so a deferred click is discarded.
 type Activity = (u32, Option<Panel>);
 
-/// A click that arrived before the follow-up.
+/// A click on the next button that is waiting for the worker to compute the follow-up.
 struct DeferredClick {
     retry: Box<dyn FnOnce()>,
     activity: Activity,
@@ -40,7 +42,7 @@ pub struct NextStep {
 }
 
 impl NextStep {
-    /// Creates the controller from the owners in the context.
+    /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> NextStep {
         NextStep {
             url: expect_context(),
@@ -55,25 +57,28 @@ impl NextStep {
         }
     }
 
-    /// Takes the next step, as soon as it is known.
+    /// Goes to the next step, waiting for the worker to compute it if necessary.
     pub fn advance(self) {
         self.try_advance(Box::new(move || self.advance()));
     }
 
-    /// Takes the next step. If that is not known yet, returns `false` and calls `retry` once it is.
+    /// Goes to the next step. If the worker is still computing that step, returns `false` and calls
+    /// `retry` when it is ready.
     pub fn try_advance(self, retry: Box<dyn FnOnce()>) -> bool {
         if self.player.progress_untracked().elapsed.is_some() {
             self.player.show_whole_run();
             return true;
         }
         match untrack(|| self.lesson.step()).map(LessonPosition::next) {
-            Some(Some(step)) => self.play_difference(|| {
+            Some(Some(step)) => self.navigate_and_play(|| {
                 self.panels.close_all();
                 self.navigator.open(*step.step().query());
             }),
             Some(None) => self.player.show_summary(),
             None if untrack(|| self.url.is_client_view()) => {
-                self.play_difference(|| self.navigator.edit_view(|view| view.client_view = false));
+                self.navigate_and_play(|| {
+                    self.navigator.edit_view(|view| view.client_view = false)
+                });
             }
             None => {
                 let Some(follow_up) = untrack(|| self.run.follow_ups().current()) else {
@@ -87,7 +92,7 @@ impl NextStep {
                         let losses = follow_up.reply.loss_intervals.clone();
                         self.run.when_ready(move || self.resizer.grow_until_loss(&losses));
                     }
-                    FollowUpAction::ShowRun(query) => self.play_difference(|| {
+                    FollowUpAction::ShowRun(query) => self.navigate_and_play(|| {
                         self.navigator.edit(Change::Step, |it| *it = Query::parse(query).0.params);
                     }),
                 }
@@ -110,8 +115,9 @@ impl NextStep {
         (self.player.generation(), untrack(|| self.panels.current()))
     }
 
-    /// Navigates, then plays the new run from where it differs from the one the user just watched.
-    fn play_difference(self, navigate: impl FnOnce()) {
+    /// Calls `navigate`, then plays the new run from the first point where it differs from the
+    /// previous run.
+    fn navigate_and_play(self, navigate: impl FnOnce()) {
         let before = self.run.scene_untracked();
         navigate();
         self.playback.play(move |story| {

@@ -1,4 +1,5 @@
-//! Playback commands. Each waits for a pending scene, and none passes an unanswered question.
+//! Playback commands. Each command waits until the scene is ready, and playback never goes past an
+//! unanswered quiz question.
 
 use leptos::prelude::*;
 use locksim_model::Time;
@@ -21,7 +22,7 @@ pub struct Playback {
 }
 
 impl Playback {
-    /// Creates the controller from the owners in the context.
+    /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Playback {
         Playback {
             run: expect_context(),
@@ -44,18 +45,20 @@ impl Playback {
         });
     }
 
-    /// Plays from the position that `from` selects, up to the end or to an unanswered question.
+    /// Starts playback at the position that `from` returns. Playback stops at the end of the run or
+    /// at an unanswered quiz question.
     pub fn play(self, from: impl FnOnce(&Story) -> f64 + 'static) {
         self.run.when_ready(move || {
             self.drag.release();
             let scene = self.run.scene_untracked();
             let from = from(scene.story());
-            self.player.play(scene, from, self.end());
+            self.player.play(scene, from, self.end_ms());
         });
     }
 
-    /// Returns the last position that does not reveal the answer to a question, in milliseconds.
-    fn end(self) -> f64 {
+    /// Returns the position where playback must stop, in milliseconds. During a quiz, that is just
+    /// before the answer is revealed.
+    fn end_ms(self) -> f64 {
         let scene = self.run.scene_untracked();
         let story = scene.story();
         untrack(|| self.quiz.open_question()).map_or(story.duration_ms, |question| {
@@ -63,7 +66,7 @@ impl Playback {
         })
     }
 
-    /// Pauses at a simulation time, unless a question is unanswered.
+    /// Seeks to a simulation time and pauses. Does nothing while a quiz question is unanswered.
     pub fn seek(self, at: Time) {
         self.run.when_ready(move || {
             if untrack(|| self.quiz.open_question()).is_none() {
@@ -78,7 +81,7 @@ impl Playback {
     pub fn step(self, keyframes: isize) {
         self.run.when_ready(move || {
             let scene = self.run.scene_untracked();
-            let (story, end) = (scene.story(), self.end());
+            let (story, end) = (scene.story(), self.end_ms());
             let count = (0..story.keyframes.len())
                 .take_while(|&it| story.keyframe_shown_ms(it) < end)
                 .count();

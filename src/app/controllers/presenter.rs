@@ -29,12 +29,13 @@ pub struct Presenter {
     playback: Playback,
     navigator: Navigator,
     next_step: NextStep,
-    /// The runs presented so far, each with the keyframe at which its successor started.
+    /// The history for [`Presenter::back`]. Each entry holds an earlier run, and the keyframe at
+    /// which the next run started playing.
     visited: StoredValue<Vec<(ResolvedQuery, usize)>>,
 }
 
 impl Presenter {
-    /// Creates the controller from the owners in the context.
+    /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Presenter {
         Presenter {
             url: expect_context(),

@@ -1,4 +1,4 @@
-//! Changes the lease or pause duration through its handle on the timeline.
+//! Changes the lease or pause duration when the user drags its handle on the timeline.
 
 use leptos::prelude::*;
 use locksim_analysis::run::Interval;
@@ -36,7 +36,8 @@ pub fn duration_of(params: &Params, kind: HandleKind) -> Duration {
     }
 }
 
-/// The controller for the timeline's handles. Its `x` arguments are pixels from the diagram's left edge.
+/// The controller for the timeline's drag handles. All `x` arguments are in pixels from the left
+/// edge of the diagram.
 #[derive(Clone, Copy)]
 pub struct Resizer {
     url: UrlState,
@@ -48,7 +49,7 @@ pub struct Resizer {
 }
 
 impl Resizer {
-    /// Creates the controller from the owners in the context.
+    /// Creates the controller from the state in the Leptos context.
     pub fn from_context() -> Resizer {
         Resizer {
             url: expect_context(),
@@ -60,7 +61,7 @@ impl Resizer {
         }
     }
 
-    /// Stops playback and starts a drag, which pins the axis.
+    /// Stops playback and starts a drag. The time axis stays fixed during the drag.
     pub fn grab(self, HandlePosition { handle, .. }: HandlePosition) {
         self.player.show_whole_run();
         self.url.end_adjustment();
@@ -103,7 +104,8 @@ impl Resizer {
         }
     }
 
-    /// Returns the drag with an extended axis, if `x` is far enough right to need one.
+    /// Returns a copy of the current drag with a longer time axis, or `None` if `x` is not far
+    /// enough right to extend the axis.
     pub fn extended_drag(self, x: f64) -> Option<HandleDrag> {
         let drag = self.drag.handle_untracked()?;
         let axis =
@@ -122,7 +124,8 @@ impl Resizer {
         }
     }
 
-    /// Animates client A's fault up to the shortest duration that loses data, then reports it.
+    /// Gradually lengthens client A's fault until it causes data loss, then shows that duration in
+    /// the verdict.
     pub fn grow_until_loss(self, losses: &[Interval]) {
         let handles = handles(&self.run.scene_untracked().run);
         let handle = handles.into_iter().find(|handle| handle.kind == HandleKind::Pause);
@@ -133,7 +136,8 @@ impl Resizer {
         let end = limit.round_up(PAUSE_STEP);
         self.url.end_adjustment();
         self.navigator.edit(Change::Adjustment(schema::PAUSE.name), |params| params.pause = end);
-        // Pin the axis of the longest fault for the whole animation.
+        // Use the axis for the final duration throughout the animation, so that the scale does not
+        // change.
         let axis = self.timeline.frame_untracked().diagram.axis.clone();
         let start = end.saturating_sub(PAUSE_STEP * 14).max(PAUSE_STEP);
         self.drag.grab(HandleDrag { handle, duration: start, axis });

@@ -26,7 +26,7 @@ pub fn Course() -> impl IntoView {
     let (url, run) = (use_url(), use_run());
     let (quiz, panels) = (use_quiz(), use_panels());
     let solutions = Solutions::load();
-    // Fill in the exercise number and the run, which a link or history entry may omit.
+    // Fill in the exercise number and the exercise's settings if the URL omits them.
     let complete = move || {
         let query = *url.query();
         let mut number = query.view.exercise;
@@ -45,7 +45,8 @@ pub fn Course() -> impl IntoView {
     };
     untrack(complete);
     Effect::new(complete);
-    // With the fault panel open, the diagram has handles for faults instead of the lease.
+    // Open the fault panel, so that the diagram shows drag handles for the faults instead of the
+    // lease.
     panels.open(Panel::Faults);
 
     let grader = Grader::new(url, run);
@@ -75,7 +76,8 @@ pub fn Course() -> impl IntoView {
     }
 }
 
-/// Converts a query into an answer to an exercise, keeping the user's theme.
+/// Returns the query for answering an exercise with the settings in `query`. The user's theme is
+/// preserved.
 fn answer_query(url: UrlState, exercise: u8, query: Query) -> Query {
     let (theme, impossible) = (url.query_untracked().view.theme, query.view.impossible);
     let query = Query {
@@ -94,7 +96,7 @@ fn open_exercise(url: UrlState, navigator: Navigator, solutions: Solutions, numb
     request_animation_frame(|| browser::focus("#task"));
 }
 
-/// The exercise navigation, in which solved exercises are marked.
+/// The navigation bar that lists all exercises and marks those that are solved.
 #[component]
 fn Overview(solutions: Solutions) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
@@ -123,8 +125,8 @@ fn Task(
 ) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let has_next = url.place() == Placement::Page && usize::from(number) < EXERCISES.len();
-    // The fault editor mounts its handles in the timeline, so an effect delays it until the
-    // timeline is in the DOM.
+    // The fault editor mounts its handles inside the timeline. Use an effect, so that the editor is
+    // not created until the timeline is in the DOM.
     let follows_rules = RwSignal::new(false);
     Effect::new(move || follows_rules.set(exercise.rule_violation(&url.run()).is_none()));
     view! {
@@ -157,7 +159,8 @@ fn Controls(exercise: &'static Exercise) -> impl IntoView {
     view! { <div class="controls">{exercise.editable_keys.iter().map(setting).collect_view()} {faults}</div> }
 }
 
-/// The hints, revealed one at a time, and the buttons to restart or declare the task impossible.
+/// The hints, which are revealed one at a time, and the "This is impossible" and "Start over"
+/// buttons.
 #[component]
 fn Help(number: u8, exercise: &'static Exercise) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());

@@ -15,14 +15,14 @@ use crate::app::tasks::slices::run_in_slices;
 
 type Answer = (&'static Exercise, ResolvedQuery);
 
-/// How long an edited answer must stay unchanged before its search starts.
+/// How long to wait after an edit before searching for a counterexample.
 const DEBOUNCE: Duration = Duration::from_millis(150);
 
 /// The result of grading an answer without running a search.
 #[derive(Clone, PartialEq)]
 enum QuickGrade {
     Ready(Box<Grade>),
-    /// The grade depends on the answer's scene, which is still being computed.
+    /// The answer cannot be graded until its simulation has finished.
     AwaitsScene,
     NeedsSearch,
 }
@@ -41,7 +41,7 @@ impl QuickGrade {
     }
 }
 
-/// The reactive grade of the answer in the URL.
+/// Grades the answer in the URL, and grades it again whenever it changes.
 #[derive(Clone, Copy)]
 pub struct Grader {
     /// The grade, or `None` while a search or a long run is in progress.
@@ -52,15 +52,18 @@ pub struct Grader {
 }
 
 impl Grader {
-    /// Grades the answer in the query, and displays the attack on a defense in the timeline.
+    /// Starts grading the answer in the URL. If grading finds a counterexample, the timeline shows
+    /// it.
     pub fn new(url: UrlState, run: RunState) -> Grader {
         let answer = Memo::new(move |_| {
             let query = url.query();
             Some((Exercise::by_number(query.view.exercise).ok()?, query))
         });
-        // Most answers need no search, so their grade updates live during a drag.
-        let known = Memo::new(move |_| answer.get().map(|answer| QuickGrade::of(run, answer)));
-        let needs_search = Signal::derive(move || *known.read() == Some(QuickGrade::NeedsSearch));
+        // Most answers can be graded without a search, so the grade updates while the user drags.
+        let quick_grade =
+            Memo::new(move |_| answer.get().map(|answer| QuickGrade::of(run, answer)));
+        let needs_search =
+            Signal::derive(move || *quick_grade.read() == Some(QuickGrade::NeedsSearch));
         let (searched, progress) = (RwSignal::new(None::<(Answer, Grade)>), RwSignal::new(0.0));
         let searched_grade = move |answer| {
             searched.get().filter(|(graded, _)| *graded == answer).map(|(_, grade)| grade)
@@ -80,12 +83,14 @@ impl Grader {
                 }
             });
         });
-        let grade = Memo::new(move |_| match known.get()? {
+        let grade = Memo::new(move |_| match quick_grade.get()? {
             QuickGrade::Ready(grade) => Some(*grade),
             QuickGrade::AwaitsScene => None,
             QuickGrade::NeedsSearch => searched_grade(answer.get()?),
         });
-        Effect::new(move || run.set_attack(grade.get().and_then(|grade| grade.counterexample)));
+        Effect::new(move || {
+            run.set_counterexample(grade.get().and_then(|grade| grade.counterexample))
+        });
         Grader { grade, needs_search, progress }
     }
 
@@ -94,7 +99,7 @@ impl Grader {
     }
 }
 
-/// The grade, or the caption while the run plays.
+/// The bar below the timeline, which shows the grade or, during playback, the caption.
 #[component]
 pub fn ResultStrip(grader: Grader, children: Children) -> impl IntoView {
     let timeline = use_timeline();

@@ -22,7 +22,8 @@ fn local_storage() -> Option<web_sys::Storage> {
     window().local_storage().ok()?
 }
 
-/// Returns an exercise's storage key. Separate keys prevent lost updates between two tabs.
+/// Returns the local storage key for an exercise. Each exercise has its own key, so that two tabs
+/// do not overwrite each other's solutions.
 fn storage_key(number: u8) -> String {
     format!("lock-simulator:exercise:{number}")
 }

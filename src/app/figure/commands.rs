@@ -1,4 +1,5 @@
-//! Executes commands from an embedded figure's host page, which `assets/v1/figure.js` forwards.
+//! Executes the commands that a host page sends to an embedded figure through
+//! `assets/v1/figure.js`.
 
 use leptos::prelude::*;
 use locksim_model::Time;
@@ -23,11 +24,12 @@ struct Commands {
     player: PlayerState,
     playback: Playback,
     navigator: Navigator,
-    /// The query that the host page set last.
+    /// The query string that the host page most recently set.
     host_query: StoredValue<String>,
 }
 
-/// Listens for commands, each a name, a space and an argument. `query` is the host's initial query.
+/// Listens for commands from the host page. A command is a name and an argument, separated by a
+/// space, such as `seek 500000`. `query` is the host page's initial query string.
 pub fn listen(query: String) {
     let commands = Commands {
         url: use_url(),
@@ -71,7 +73,7 @@ impl Commands {
         match name {
             "play" if !progress.is_playing => self.playback.toggle(),
             "pause" => self.player.pause(),
-            // The whole run comes after the last keyframe, so a step from there restarts.
+            // If the whole run is displayed, there is no next keyframe, so go back to the first.
             "step" => self.playback.step(if progress.elapsed.is_some() { 1 } else { isize::MIN }),
             "seek" => {
                 if let Ok(microseconds) = argument.parse() {
@@ -82,7 +84,7 @@ impl Commands {
         }
     }
 
-    /// Displays another query. A change of theme alone does not interrupt playback.
+    /// Displays the run for a query string. If only the theme has changed, playback continues.
     fn show(self, query_string: &str) {
         let ((query, notices), current) = (Query::parse(query_string), self.url.query_untracked());
         let rethemed =

@@ -1,4 +1,4 @@
-//! The figure: a simulator embedded in a host page.
+//! A figure, which is a simulator embedded in another web page (the host page).
 
 pub mod commands;
 
@@ -17,8 +17,8 @@ use crate::app::context::{use_quiz, use_run, use_url};
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
 
-/// The follow-up that was computed when a figure was prerendered. Reusing it means that the first
-/// interaction neither starts a worker nor changes the label of the next button.
+/// The suggested next step for a figure's run, computed during prerendering. It lets the next
+/// button show its final label immediately, without starting a worker.
 #[derive(Clone)]
 pub struct PrecomputedFollowUp(Arc<Response<FollowUpRequest>>);
 
@@ -48,7 +48,7 @@ impl PrecomputedFollowUp {
 pub fn Figure(
     /// The query string, without the leading `?`.
     query: String,
-    /// The follow-up of the prerendered figure, if any.
+    /// The suggested next step, if it was computed during prerendering.
     prepared: Option<PrecomputedFollowUp>,
 ) -> impl IntoView {
     init_page(&query, Placement::Embedded);

@@ -1,4 +1,4 @@
-//! The chunks behind the entry points of the page and the worker.
+//! The entry points of the page and the worker, which load their code on demand.
 
 use web_sys::HtmlElement;
 
@@ -24,7 +24,7 @@ pub type Mount = fn(HtmlElement);
 ///
 /// # Errors
 ///
-/// If the chunk cannot be fetched.
+/// Fails if the chunk cannot be fetched.
 pub async fn load_components() -> Result<Mount, LoadError> {
     if browser::find(".check").is_some() { check_page().await } else { run_page().await }
 }
@@ -33,7 +33,7 @@ pub async fn load_components() -> Result<Mount, LoadError> {
 ///
 /// # Errors
 ///
-/// If the chunk cannot be fetched.
+/// Fails if the chunk cannot be fetched.
 pub async fn handle_message(message: &str) -> Result<String, LoadError> {
     match message.split_once('?') {
         Some((ReportRequest::NAME, query)) => report(query).await,

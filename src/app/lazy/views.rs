@@ -18,7 +18,7 @@ use crate::app::context::ContextBridge;
 use crate::app::course::Course;
 use crate::app::simulator::service_table::ServiceTable;
 
-/// Defines a split function that mounts a component in a container.
+/// Defines a lazily loaded function that mounts a component in a container.
 macro_rules! chunk {
     ($name:ident from $file:ident: $view:expr) => {
         split!($name(container: HtmlElement, contexts: ContextBridge) -> (), from $file: {
@@ -38,7 +38,7 @@ chunk!(course from faults: view! { <Course /> });
 chunk!(share from share: view! { <Share /> });
 chunk!(service_table from run: view! { <ServiceTable /> });
 
-/// A view whose code is in a chunk.
+/// A view whose code is fetched on demand.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Chunk {
     Log,
@@ -50,7 +50,7 @@ pub enum Chunk {
     Course,
 }
 
-/// Resolves to whether the chunk could be loaded.
+/// A future that resolves to `true` if the chunk was loaded.
 type FetchFuture = Pin<Box<dyn Future<Output = bool>>>;
 
 impl Chunk {
@@ -69,7 +69,7 @@ impl Chunk {
     }
 }
 
-/// The error that replaces a chunk that failed to load. A click anywhere on it retries.
+/// The error message that is shown when a chunk fails to load. Clicking it retries the request.
 #[component]
 fn LoadFailed() -> impl IntoView {
     view! { <p role="alert">"This section failed to load. " <button class="txt line">"Try again"</button></p> }

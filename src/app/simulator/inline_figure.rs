@@ -9,13 +9,14 @@ use crate::app::components::timeline::Timeline;
 use crate::app::context;
 use crate::app::context::{use_playback, use_player, use_run, use_timeline, use_url};
 
-/// A run's one-sentence summary with a compact diagram.
+/// A small figure with a one-sentence summary of a run, its timeline and a play button.
 #[component]
 pub fn InlineFigure(
     /// The query of the run to display.
     #[prop(into)]
     query: Signal<ResolvedQuery>,
-    /// Whether to play the decisive part of the run whenever the query changes.
+    /// Whether to start playback when the query changes. Playback starts at the first lost or
+    /// rejected write.
     #[prop(optional)]
     autoplay: bool,
 ) -> impl IntoView {

@@ -31,7 +31,8 @@ pub fn init() {
     });
 }
 
-/// Redirects to the checker, which earlier releases had as a section of this page.
+/// Redirects old links to the checker page. In earlier releases, the checker was a section of this
+/// page.
 fn redirect_legacy_url(url: UrlState) {
     let (query, location) = (url.query_untracked(), window().location());
     let has_anchor = location.hash().is_ok_and(|it| ["#own", "#which"].contains(&it.as_str()));
@@ -58,8 +59,8 @@ fn bind_theme_select(url: UrlState) {
     });
 }
 
-/// Replaces the static table with its component when the user interacts with it, or when it scrolls
-/// into view and the parameters differ from the defaults.
+/// Replaces the static table with its component when the user interacts with it. If the settings
+/// differ from the defaults, the table is replaced as soon as it scrolls into view.
 fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
     const ID: &str = "table";
     let Some(container) = document().get_element_by_id(ID).and_then(|it| it.dyn_into().ok()) else {
@@ -94,8 +95,8 @@ fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
     });
 }
 
-/// Opens a link to a run without reloading the page, either in the adjacent inline figure or in the
-/// main simulator.
+/// Handles a click on a link to a run. The run opens in the adjacent inline figure or in the main
+/// simulator, without reloading the page.
 fn handle_link_click(navigator: Navigator, figures: MountedFigures, event: &MouseEvent) {
     let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
     let link =
@@ -108,15 +109,14 @@ fn handle_link_click(navigator: Navigator, figures: MountedFigures, event: &Mous
     let pair = link.closest(".pair").ok().flatten().filter(|_| link.has_attribute("data-run"));
     if let Some(figure) = pair.as_ref().and_then(|pair| pair.query_selector(".live").ok().flatten())
     {
-        browser::mark_current(pair.as_ref(), &link);
+        browser::set_aria_current(pair.as_ref(), &link);
         return show_inline_figure(figures, figure, query);
     }
     navigator.open(*query);
     browser::scroll_to_run();
 }
 
-/// Displays a run in an inline figure, mounting the figure on first use, and plays the run's
-/// ending.
+/// Displays a run in an inline figure and starts playback. The figure is mounted on first use.
 fn show_inline_figure(figures: MountedFigures, figure: Element, query: ResolvedQuery) {
     let known = figures.with_value(|figures| {
         figures.iter().find(|(other, _)| *other == figure).map(|(_, run)| *run)

@@ -9,8 +9,8 @@ use locksim_analysis::table::{
 use locksim_model::{OutcomeClass, ServiceKind, Setup, StorageCheckKind};
 use locksim_params::{Keyword, Params, Resolved, Scenario};
 use locksim_view::text::{
-    capitalize, class_description, class_name, format_duration, policy_short_name, scenario_name,
-    service_name,
+    capitalize, format_duration, outcome_description, outcome_label, scenario_name, service_name,
+    storage_check_short_name,
 };
 
 use super::inline_figure::InlineFigure;
@@ -29,11 +29,11 @@ const POLICY_OPTIONS: [(Option<StorageCheckKind>, &str); 4] = [
 /// The maximum number of services that fit side by side on a phone. The rest go in a second table.
 const SERVICES_PER_TABLE: usize = 5;
 
-/// The number of steps simulated before the table is first displayed, which is enough for the
-/// default settings.
+/// The number of simulation steps to run before the table is first displayed. With the default
+/// settings, this is enough to fill the whole table.
 const INITIAL_STEP_BUDGET: u64 = 100_000;
 
-/// The outcomes of the finished runs, in cell order.
+/// The outcomes that have been computed so far, in the order of the table's cells.
 type CellOutcomes = RwSignal<Vec<OutcomeClass>>;
 
 /// The position of a cell in the table.
@@ -45,14 +45,16 @@ struct Cell {
     has_storage_check: bool,
 }
 
-/// The table, which takes its remaining settings from the simulator's current run.
+/// The table that compares the lock services. All settings other than the service, scenario,
+/// storage check and faults come from the current run.
 #[component]
 pub fn ServiceTable() -> impl IntoView {
     let url = use_url();
     // The user may have changed the selection before the component loaded.
     let chosen = browser::selected_value("check").and_then(|index| index.parse().ok());
     let check = RwSignal::new(chosen.unwrap_or(0_usize));
-    // Reset the parameters that the table varies, so that changing them does not recompute it.
+    // Ignore the parameters that the table sets itself, so that changing them does not recompute
+    // the table.
     let params = Memo::new(move |_| {
         let Params { service, scenario, storage, faults, .. } = Params::default();
         Params { service, scenario, storage, faults, ..url.query().params }
@@ -137,14 +139,14 @@ fn render_tables(
     simulate(runs, outcomes);
     let legend = move || {
         let is_used = |class: &OutcomeClass| outcomes.read().contains(class);
-        let entry = |class| view! { <li><i class=class_name(class)></i>{capitalize(class_description(class))}</li> };
+        let entry = |class| view! { <li><i class=outcome_label(class)></i>{capitalize(outcome_description(class))}</li> };
         OutcomeClass::ALL.into_iter().filter(is_used).map(entry).collect_view()
     };
     view! { {tables} <ul class="key">{legend}</ul> }
 }
 
-/// Computes the outcomes of the runs, synchronously within the initial budget and then in time
-/// slices. Replacing the table cancels the remaining work.
+/// Computes the outcomes of the runs. The first [`INITIAL_STEP_BUDGET`] steps run immediately, and
+/// the rest run in time slices. Replacing the table cancels the remaining work.
 fn simulate(runs: Vec<Setup>, outcomes: CellOutcomes) {
     let mut classes = BatchClassifier::new(runs);
     let has_more = classes.advance(INITIAL_STEP_BUDGET);
@@ -158,7 +160,7 @@ fn simulate(runs: Vec<Setup>, outcomes: CellOutcomes) {
     }
 }
 
-/// Renders one table, and appends the setup of each cell to `runs`.
+/// Renders one table, and appends the setup to simulate for each table cell to `runs`.
 fn render_table(
     services: &'static [ServiceKind],
     params: &Params,
@@ -171,7 +173,7 @@ fn render_table(
         let Cell { service, .. } = cell;
         let (column, storage, run) =
             (column_params(params, service), cell.storage(params, check), cell.run(params, check));
-        let policy = policy_short_name(storage);
+        let policy = storage_check_short_name(storage);
         if run.params().storage != storage {
             return view! { <td><span class="none">"no "{policy}</span></td> }.into_any();
         }
@@ -180,7 +182,7 @@ fn render_table(
         }
         let index = runs.len();
         runs.push(*run.setup());
-        let class = Memo::new(move |_| outcomes.read().get(index).copied().map(class_name));
+        let class = Memo::new(move |_| outcomes.read().get(index).copied().map(outcome_label));
         let name = move || class.get().unwrap_or("simulating");
         let with: String = if storage == StorageCheckKind::Unchecked {
             policy.into()
@@ -224,7 +226,7 @@ fn render_table(
         view! { <th class="s" colspan="2" scope="colgroup">{service_name(service)}</th> }
     });
     let checks = services.iter().map(|&service| {
-        let with = policy_short_name(second_column_policy(service, params, check));
+        let with = storage_check_short_name(second_column_policy(service, params, check));
         view! { <th class="k" scope="col">"no check"</th> <th class="k" scope="col">{with}</th> }
     });
     view! {

@@ -3,8 +3,8 @@
 use leptos::prelude::*;
 use locksim_view::diagram::{HandleDrag, TimeAxis};
 
-/// The owner of the drag state. The time axis is pinned during a drag, so that the target does not
-/// move under the pointer.
+/// The state of the current drag. The time axis stays fixed during a drag, so that the dragged item
+/// does not shift under the pointer.
 #[derive(Clone, Copy, Default)]
 pub struct DragState {
     handle: RwSignal<Option<HandleDrag>>,
@@ -12,7 +12,7 @@ pub struct DragState {
 }
 
 impl DragState {
-    /// Returns the lease or pause handle being dragged, with its pinned axis.
+    /// Returns the lease or pause handle that is being dragged, if any.
     pub fn handle(self) -> Option<HandleDrag> {
         self.handle.get()
     }
@@ -34,7 +34,8 @@ impl DragState {
         self.handle.set(None);
     }
 
-    /// Returns the pinned axis while a fault is being dragged in the fault editor.
+    /// Returns the time axis to use while the user drags a fault, or `None` if no fault is being
+    /// dragged.
     pub fn fault_axis(self) -> Option<TimeAxis> {
         self.fault_axis.get()
     }

@@ -6,7 +6,7 @@ use locksim_view::diagram::Placement;
 
 use super::url::UrlState;
 
-/// The owner of the lesson state. Only the main page has a lesson.
+/// The current lesson step, and whether presentation mode is on. Only the main page has a lesson.
 #[derive(Clone, Copy)]
 pub struct LessonState {
     step: Memo<Option<LessonPosition>>,

@@ -1,7 +1,7 @@
-//! The reactive state of a page that shows a run, split by owner.
+//! The reactive state of a page that shows a run, with one state object per module.
 //!
-//! An owner writes only its own signals, although it may derive values from other owners. Actions
-//! that change several owners belong in `controllers`.
+//! Each object writes only its own signals, although it may read from the others. Actions that
+//! change several objects belong in `controllers`.
 
 pub mod drag;
 pub mod lesson;

@@ -13,7 +13,7 @@ pub enum Panel {
 }
 
 impl Panel {
-    /// Returns the panel that a query opens initially.
+    /// Returns the panel that should be open when `query` is loaded, if any.
     pub fn opened_by(query: &Query) -> Option<Panel> {
         match query.view.analysis {
             Some(request) if request.kind == AnalysisKind::Search => Some(Panel::Faults),
@@ -22,7 +22,7 @@ impl Panel {
     }
 }
 
-/// The owner of the open panel. At most one is open at a time.
+/// Tracks which panel is open. At most one panel is open at a time.
 #[derive(Clone, Copy)]
 pub struct PanelState(RwSignal<Option<Panel>>);
 

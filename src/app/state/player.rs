@@ -16,7 +16,7 @@ const KEYFRAME_DURATION: Duration = Duration::from_millis(2_200);
 /// when a background tab, which receives no frames, becomes visible again.
 const MAX_FRAME_TIME: f64 = 60.0;
 
-/// The owner of the playback state.
+/// The playback state: position, speed and repeat mode.
 #[derive(Clone, Copy)]
 pub struct PlayerState {
     progress: RwSignal<Progress>,
@@ -32,9 +32,11 @@ pub struct Progress {
     pub elapsed: Option<f64>,
     pub is_playing: bool,
     pub has_played: bool,
-    /// Replaces the run's verdict until the position changes.
+    /// A verdict to show instead of the run's own. It is cleared when the playback position
+    /// changes.
     pub verdict_override: Option<Verdict>,
-    /// Whether the lesson summary replaces the run, until the position changes.
+    /// Whether the lesson summary is shown instead of the run. It is reset when the playback
+    /// position changes.
     pub shows_summary: bool,
 }
 
@@ -56,8 +58,8 @@ impl PlayerState {
         self.progress.get_untracked()
     }
 
-    /// Returns a counter that every start, pause and seek increments. An animation stops when it
-    /// changes.
+    /// Returns a counter that is incremented on every play, pause and seek. A running animation
+    /// stops when the counter changes.
     pub fn generation(self) -> u32 {
         self.generation.get_value()
     }
@@ -84,7 +86,7 @@ impl PlayerState {
         self.stop_at(Some(elapsed));
     }
 
-    /// Displays the whole run with another verdict.
+    /// Displays the whole run, with `verdict` in place of the run's own verdict.
     pub fn show_verdict(self, verdict: Verdict) {
         self.show_whole_run();
         self.progress.update(|it| it.verdict_override = Some(verdict));
@@ -140,7 +142,7 @@ impl PlayerState {
         });
     }
 
-    /// Displays the keyframes from `index` on, without motion between them.
+    /// Displays the keyframes one at a time without animation, starting at `index`.
     fn step_keyframes(self, scene: Arc<Scene>, index: usize, until: f64, generation: u32) {
         if self.generation.try_get_value() != Some(generation) {
             return;

@@ -1,4 +1,4 @@
-//! The quiz question about a run. The run's outcome stays hidden until it is answered.
+//! The quiz question about a run. The run's outcome stays hidden until the user answers.
 
 use std::sync::Arc;
 
@@ -9,12 +9,12 @@ use locksim_view::diagram::Question;
 use super::run::RunState;
 use super::url::UrlState;
 
-/// The owner of the current question and the user's answer.
+/// The current quiz question and the user's answer.
 #[derive(Clone, Copy, Default)]
 pub struct QuizState(RwSignal<Option<(Arc<Question>, Option<Answer>)>>);
 
 impl QuizState {
-    /// Returns the question while it is unanswered.
+    /// Returns the current question if the user has not answered it yet.
     pub fn open_question(self) -> Option<Arc<Question>> {
         self.0.get().filter(|(_, answer)| answer.is_none()).map(|(question, _)| question)
     }
@@ -30,7 +30,8 @@ impl QuizState {
             let question = |quiz| (Arc::new(Question::new(&run.scene_untracked().run, quiz)), None);
             self.0.set(url.query_untracked().view.quiz.map(question));
         };
-        // A question about a placeholder scene is not displayed, but it already hides all spoilers.
+        // Set a question even if the scene is not ready, because having a question hides the
+        // outcome. It is replaced with the real question once the scene is ready.
         ask();
         if untrack(|| run.is_pending()) {
             run.when_ready(ask);

@@ -1,5 +1,7 @@
-//! The simulated run. Most scenes are computed synchronously within a step budget. A long run is
-//! simulated in time slices, while a worker computes its verdict.
+//! The simulated run and its scene, which holds the data needed to display it.
+//!
+//! Short runs are simulated synchronously. A run that exceeds the step budget is simulated in time
+//! slices, while a web worker computes its verdict.
 
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,32 +18,35 @@ use crate::app::tasks::requests::{FollowUpRequest, PENDING_TEXT, VerdictRequest}
 use crate::app::tasks::slices::run_in_slices;
 use crate::app::tasks::worker::WorkerResource;
 
-/// The owner of the scene for the current query, and of its follow-up.
+/// The scene for the current query, and the suggested next step.
 #[derive(Clone, Copy)]
 pub struct RunState {
     scene: Memo<Arc<Scene>>,
     is_pending: Memo<bool>,
     requested: Memo<(SceneSpec, Placement)>,
-    /// Callbacks that wait for the scene of the given runs.
+    /// The callbacks that are waiting for a scene, each with the spec of that scene.
     queue: StoredValue<Vec<(SceneSpec, Deferred)>, LocalStorage>,
-    attack: RwSignal<Option<Resolved>>,
+    counterexample: RwSignal<Option<Resolved>>,
     follow_ups: WorkerResource<FollowUpRequest>,
 }
 
 type Deferred = Box<dyn FnOnce()>;
 
 impl RunState {
-    /// Creates the state. The scene is recomputed only when a run changes, not for display options.
+    /// Creates the state. The scene is recomputed when the run changes, but not when only display
+    /// options change.
     pub fn new(url: UrlState, lesson: LessonState, drag: DragState) -> RunState {
-        let attack = RwSignal::new(None::<Resolved>);
-        // A slide enlarges the compact layout of an embedded figure.
+        let counterexample = RwSignal::new(None::<Resolved>);
+        // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
         let placement =
             Memo::new(
                 move |_| if lesson.is_presenting() { Placement::Embedded } else { url.place() },
             );
         let requested = Memo::new(move |_| {
             (
-                SceneSpec::of(&attack.get().map_or_else(|| url.query(), ResolvedQuery::from)),
+                SceneSpec::of(
+                    &counterexample.get().map_or_else(|| url.query(), ResolvedQuery::from),
+                ),
                 placement.get(),
             )
         });
@@ -71,10 +76,11 @@ impl RunState {
         let follow_ups = WorkerResource::new(Memo::new(move |_| {
             follow_up_request(url, lesson.step().is_some(), drag.handle().is_some())
         }));
-        RunState { scene, is_pending, requested, queue, attack, follow_ups }
+        RunState { scene, is_pending, requested, queue, counterexample, follow_ups }
     }
 
-    /// Returns the scene. While a long run is pending, this is the previous or the default scene.
+    /// Returns the current scene. While a long run is being simulated, returns the previous scene,
+    /// or the default scene if there is none.
     pub fn scene(self) -> Arc<Scene> {
         self.scene.get()
     }
@@ -93,19 +99,21 @@ impl RunState {
         self.is_pending().then_some(PENDING_TEXT)
     }
 
-    /// Describes the run in one sentence, unless it is pending.
+    /// Returns a one-sentence description of the run, or `None` while it is being simulated.
     pub fn sentence(self) -> Option<String> {
         (!self.is_pending()).then(|| run_summary(&self.scene().run))
     }
 
-    /// Returns the suggested next step and the pause durations that lose data, from a worker.
+    /// Returns the resource that computes the follow-up in a worker. The follow-up contains the
+    /// suggested next step, and the pause durations that cause data loss.
     pub fn follow_ups(self) -> WorkerResource<FollowUpRequest> {
         self.follow_ups
     }
 
-    /// Displays the attack on a student's defense instead of the run in the query.
-    pub fn set_attack(self, attack: Option<Resolved>) {
-        self.attack.set(attack);
+    /// Sets the counterexample to a student's answer, which is displayed instead of the run in the
+    /// URL.
+    pub fn set_counterexample(self, counterexample: Option<Resolved>) {
+        self.counterexample.set(counterexample);
     }
 
     /// Calls `callback` as soon as the scene is ready, or never if the run changes first.
@@ -118,7 +126,8 @@ impl RunState {
     }
 }
 
-/// Returns a request if the follow-up is needed, either for the next button or during a drag.
+/// Returns the request for the follow-up, or `None` if it is not needed. It is needed for the label
+/// of the next button, and while the user drags a handle.
 fn follow_up_request(url: UrlState, is_lesson: bool, is_dragging: bool) -> Option<FollowUpRequest> {
     let query = url.query();
     let has_button = url.place() != Placement::Sidebar
@@ -139,7 +148,8 @@ fn memo_by_identity(
     Memo::new_with_compare(compute, |one, other| address(one) != address(other))
 }
 
-/// Returns the scene of runs that exceed the budget, once both the trace and the verdict are ready.
+/// Computes the scene for a run that exceeds the step budget. The memo is `None` until both the
+/// trace and the verdict are ready.
 fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<Scene>>> {
     let verdicts = WorkerResource::new(Memo::new(move |_| {
         request.get().map(|(runs, _)| VerdictRequest(runs))
@@ -166,7 +176,8 @@ fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<
         let requested = simulated.get().filter(|it| Some(*it) == request.get())?;
         let verdict = match verdicts.current() {
             Some(it) => it.reply.clone(),
-            // A worker cannot start offline. Blocking briefly is better than failing.
+            // The worker may fail to start, for example when offline. Compute the verdict on the
+            // main thread instead, even though that blocks the page briefly.
             None if verdicts.has_failed() => requested.0.verdict(),
             None => return None,
         };

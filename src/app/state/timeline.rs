@@ -1,4 +1,4 @@
-//! The timeline's layout and its current frame, derived from the other owners.
+//! The timeline's layout and its current frame, which are derived from the other state objects.
 
 use std::sync::Arc;
 
@@ -24,7 +24,7 @@ pub struct Frame {
     pub playhead: Option<Playhead>,
 }
 
-/// The owner of the timeline's width, axis and frame.
+/// The timeline's width, time axis and current frame.
 #[derive(Clone, Copy)]
 pub struct TimelineState {
     width: RwSignal<f64>,
@@ -43,7 +43,7 @@ impl TimelineState {
         panels: PanelState,
     ) -> TimelineState {
         let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
-        let peers = scale_peers(run, lesson);
+        let peers = runs_sharing_scale(run, lesson);
         let axis = memo_without_eq(move |_| {
             drag.fault_axis().unwrap_or_else(|| run.scene().shared_axis(&peers.get(), width.get()))
         });
@@ -78,7 +78,8 @@ impl TimelineState {
         self.frame.get_untracked()
     }
 
-    /// Returns the time axis. A dragged handle pins an axis of its own, which is in the frame.
+    /// Returns the time axis. While a handle is being dragged, the displayed axis may differ, so
+    /// read it from the frame instead.
     pub fn axis_untracked(self) -> Arc<TimeAxis> {
         self.axis.get_untracked()
     }
@@ -107,16 +108,19 @@ fn memo_without_eq<T: Send + Sync + 'static>(
     Memo::new_with_compare(move |previous| Arc::new(compute(previous)), |_, _| true)
 }
 
-/// Returns the runs whose time scale the timeline shares, so that a shorter pause looks shorter:
-/// those of the chapter, or the run before the user changed a duration.
-fn scale_peers(run: RunState, lesson: LessonState) -> Memo<Arc<Vec<Run>>> {
+/// Returns the runs that share a time scale with the current run, so that a shorter pause also
+/// looks shorter. In a lesson, these are all runs of the chapter. Otherwise, it is the run from
+/// before the user changed a duration.
+fn runs_sharing_scale(run: RunState, lesson: LessonState) -> Memo<Arc<Vec<Run>>> {
     memo_without_eq(move |previous: Option<&Arc<Vec<Run>>>| {
         let scene = run.scene();
         if let Some(step) = lesson.step().filter(|_| !scene.run.is_client_view) {
             return step.chapter().runs();
         }
-        let kept =
-            previous.into_iter().flat_map(|runs| runs.iter()).find(|it| scene.keeps_scale_of(it));
+        let kept = previous
+            .into_iter()
+            .flat_map(|runs| runs.iter())
+            .find(|it| scene.should_keep_scale_of(it));
         vec![kept.unwrap_or(&scene.run).clone()]
     })
 }

@@ -1,4 +1,4 @@
-//! The query, its notices, and the browser history.
+//! The URL query, the warnings about it, and the browser history.
 
 use leptos::prelude::*;
 use locksim_check::query::CheckQuery;
@@ -15,9 +15,10 @@ use crate::app::browser;
 /// How an edit is recorded in the browser history.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Change {
-    /// A new history entry.
+    /// A single edit, which adds a history entry.
     Step,
-    /// A continuous adjustment of the named key. Consecutive adjustments share one entry.
+    /// Part of a continuous change to the named URL parameter, such as a drag. Consecutive
+    /// adjustments share one history entry.
     Adjustment(&'static str),
 }
 
@@ -26,11 +27,11 @@ pub enum Change {
 pub struct HistoryPosition {
     /// The number of edits that can be undone.
     pub index: u32,
-    /// The index after redoing every undone edit.
+    /// The index of the newest history entry, which is greater than `index` after an undo.
     pub last: u32,
 }
 
-/// The owner of the query. Every write goes through [`UrlState::set`].
+/// The current query and its undo history.
 #[derive(Clone, Copy)]
 pub struct UrlState {
     place: Placement,
@@ -38,7 +39,7 @@ pub struct UrlState {
     is_client_view: Memo<bool>,
     notices: RwSignal<Vec<String>>,
     history: RwSignal<HistoryPosition>,
-    /// The key of the adjustment in progress.
+    /// The URL parameter that the user is currently adjusting, if any.
     adjusting: StoredValue<Option<&'static str>>,
     previous_params: StoredValue<Option<Params>>,
     /// Keeps a compared run in sync with edits of the main run.
@@ -73,7 +74,7 @@ impl UrlState {
         self.query.get()
     }
 
-    /// Returns the validated run of the query.
+    /// Returns the validated parameters of the current run.
     pub fn run(self) -> Resolved {
         self.query.with(|query| *query.run())
     }
@@ -87,13 +88,14 @@ impl UrlState {
         self.query.track();
     }
 
-    /// Returns whether only what client A can observe is displayed.
+    /// Returns whether the client view is on, which shows only what client A can observe.
     pub fn is_client_view(self) -> bool {
         self.is_client_view.get()
     }
 
-    /// Returns whether the user may change the named setting or open the named panel. The author of
-    /// an embedded figure decides that. Not reactive.
+    /// Returns whether the user may change the named setting or open the named panel. Everything is
+    /// allowed on the main page, while the author of an embedded figure can restrict it. Not
+    /// reactive.
     pub fn offers(self, name: &str) -> bool {
         let controls = self.query_untracked().view.controls;
         self.place == Placement::Page || controls.has(name) && !controls.is_locked(name)
@@ -104,7 +106,7 @@ impl UrlState {
         self.query().view.controls == Controls::NONE && self.place == Placement::Embedded
     }
 
-    /// Returns the URL of *Check my lock* for the current settings.
+    /// Returns the URL that opens the current settings on the "Check my lock" page.
     pub fn checker_url(self) -> String {
         ["check.html?", &CheckQuery::of_run(&self.run()).print()].concat()
     }
@@ -148,11 +150,12 @@ impl UrlState {
         }
     }
 
-    /// Adopts a query that came from outside, such as the back button, leaving the history unchanged.
+    /// Loads a query without changing the history, for example after the user clicks the back
+    /// button.
     pub fn load(self, query: ResolvedQuery, notices: &[Notice]) {
         self.end_adjustment();
         self.previous_params.set_value(Some(self.query_untracked().params));
-        self.reset_picker();
+        self.reset_choices();
         self.query.set(query);
         self.notices.set(notices.iter().map(ToString::to_string).collect());
     }
@@ -175,7 +178,7 @@ impl UrlState {
         if query.params != before.params && !self.notices.with_untracked(Vec::is_empty) {
             self.notices.set(Vec::new());
         }
-        // The storage policy may need a feature that the new service lacks.
+        // Warn the user if the new service does not support the current storage check.
         if query.params.service != before.params.service
             && query.params.storage == before.params.storage
             && let Some(reason) = unsupported_reason(before.run().params().storage, &query.params)
@@ -192,15 +195,15 @@ impl UrlState {
         }
     }
 
-    /// Returns the query with new parameters. A compared run receives the same edit, so that the two
-    /// runs still differ in only one respect.
+    /// Returns the current query with `params` applied. If two runs are being compared, the same
+    /// edit is applied to both, so that they still differ in only one way.
     pub fn with_params(self, change: Change, params: Params) -> Query {
         let current = *self.query_untracked();
         let mut query = current;
         self.chain.update_value(|chain| query = chain.apply(current, params));
-        // A student who tries again withdraws the claim that the exercise is impossible.
+        // Editing the answer to an exercise clears an earlier "This is impossible" answer.
         query.view.impossible = false;
-        // An edit that would make both runs equal swaps them instead.
+        // If the edit would make the two compared runs identical, swap them instead.
         if change == Change::Step
             && current.compared_query().is_some()
             && query.compared_query().is_none()
@@ -210,13 +213,13 @@ impl UrlState {
         query
     }
 
-    /// Applies a selection to `params`, along with the preset values that it implies.
-    pub fn apply_pick(self, params: &mut Params, choice: UserChoice) {
+    /// Applies a value that the user selected to `params`, along with any presets that go with it.
+    pub fn apply_choice(self, params: &mut Params, choice: UserChoice) {
         self.picker.update_value(|picker| *params = picker.apply(params, choice));
     }
 
     /// Forgets which values the user set explicitly.
-    pub fn reset_picker(self) {
+    pub fn reset_choices(self) {
         self.picker.set_value(ChoiceTracker::default());
     }
 
@@ -225,7 +228,8 @@ impl UrlState {
         self.adjusting.set_value(None);
     }
 
-    /// Reads the history position from the browser. A new entry discards everything to redo.
+    /// Reads the history position from the browser. If `is_new_entry` is true, also clears the redo
+    /// history.
     pub fn sync_history(self, is_new_entry: bool) {
         let index = browser::history_index();
         self.history.update(|it| {

@@ -1,4 +1,5 @@
-//! Computations that would block the main thread: in a web worker or, failing that, in time slices.
+//! Runs long computations without blocking the page, either in a web worker or in time slices on
+//! the main thread.
 
 pub mod requests;
 pub mod slices;

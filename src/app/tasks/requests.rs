@@ -1,4 +1,4 @@
-//! The worker requests of pages that show a run.
+//! The requests that the simulator sends to the web worker.
 
 use locksim_analysis::Run;
 use locksim_check::next_step::FollowUp;
@@ -11,7 +11,7 @@ use super::worker::Request;
 /// The placeholder for a verdict that is still being computed.
 pub const PENDING_TEXT: &str = "Simulating this run …";
 
-/// Requests a verdict that exceeds the main thread's step budget.
+/// A request to compute a verdict that would take too long on the main thread.
 #[derive(Clone, Copy, PartialEq)]
 pub struct VerdictRequest(pub SceneSpec);
 
@@ -29,7 +29,7 @@ impl Request for VerdictRequest {
     }
 }
 
-/// Requests the suggested next step after a run.
+/// A request to compute the suggested next step after a run.
 #[derive(Clone, Copy, PartialEq)]
 pub struct FollowUpRequest(pub Resolved);
 

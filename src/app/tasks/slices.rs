@@ -1,5 +1,7 @@
-//! Time slicing on the main thread, for work that does not fit a worker's single request and reply:
-//! its result is too large to send (a trace), or is needed before it is complete (a search).
+//! Runs long computations on the main thread in short time slices.
+//!
+//! Use this instead of a worker if the result is too large to send in a message, such as a trace,
+//! or if partial results are needed, as in a search.
 
 use std::time::Duration;
 
@@ -7,20 +9,22 @@ use leptos::prelude::*;
 
 use crate::app::browser::now;
 
-/// The duration of a slice in milliseconds: half a frame, so that rendering keeps up.
+/// The duration of a time slice in milliseconds. At half a frame, it leaves enough time for
+/// rendering.
 const SLICE_MS: f64 = 8.0;
 
-/// The number of simulation steps between two reads of the clock. They take well under 1 ms.
+/// How many simulation steps to run before checking the clock again. This many steps take well
+/// under 1 ms.
 const STEPS_PER_CLOCK_READ: u64 = 250;
 
-/// Runs one slice, and returns whether work remains.
+/// A closure that runs one time slice, and returns whether work remains.
 type Slice = StoredValue<Box<dyn FnMut() -> bool>, LocalStorage>;
 
-/// Advances `task` in slices, starting after `delay`, until it is done or the current reactive owner
-/// is cleaned up. An effect that calls this therefore cancels the task when it runs again.
+/// Advances `task` in time slices, starting after `delay`. The task is canceled when the current
+/// reactive owner is cleaned up, for example when the calling effect runs again.
 ///
 /// `advance` performs about the given number of steps and returns whether work remains. `report` is
-/// called after each slice, with whether the task is done.
+/// called after each slice, and its second argument is true if the task is done.
 pub fn run_in_slices<T: 'static>(
     delay: Duration,
     mut task: T,

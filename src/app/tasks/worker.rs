@@ -1,4 +1,4 @@
-//! Runs computations that can take seconds in a web worker, which loads the same WebAssembly.
+//! Runs slow computations in a web worker, which loads the same WebAssembly module as the page.
 
 use std::cell::OnceCell;
 use std::sync::Arc;
@@ -12,30 +12,31 @@ use wasm_bindgen::{JsCast as _, JsValue};
 use web_sys::MessageEvent;
 use web_sys::js_sys::Function;
 
-/// How long a worker may continue with an outdated request, in milliseconds. Starting a new worker
-/// takes longer than most requests.
+/// How long to let a worker finish an outdated request before terminating it, in milliseconds. Most
+/// requests take less time than starting a new worker.
 const GRACE_PERIOD: u32 = 200;
 
-/// How long an outdated response may stand in for the current one, in milliseconds.
+/// How long to keep showing the previous response while waiting for a new one, in milliseconds.
 const STALE_AFTER: u32 = 300;
 
 thread_local! {
     static FACTORY: OnceCell<Function> = const { OnceCell::new() };
 }
 
-/// Registers the function that creates a worker, because only the page's script knows its URL.
+/// Registers the JavaScript function that creates a worker. The page's script supplies it, because
+/// only that script knows the worker's URL.
 pub fn set_factory(factory: Function) {
     FACTORY.with(|it| drop(it.set(factory)));
 }
 
-/// A request to a worker. Its message is the name, a question mark and a query string.
+/// A request to a worker, which is sent as a message of the form `name?query_string`.
 pub trait Request: Copy + PartialEq + Send + Sync + 'static {
     type Reply: Serialize + DeserializeOwned + Send + Sync + 'static;
 
-    /// The name by which `lazy::entry::handle_message` dispatches the request.
+    /// The name that identifies this type of request in `lazy::entry::handle_message`.
     const NAME: &'static str;
 
-    /// How long a changed request has to stay the same before it is sent, in milliseconds.
+    /// How long to wait for further changes before sending a request, in milliseconds.
     const DEBOUNCE: u32;
 
     /// Serializes the request.
@@ -81,11 +82,12 @@ pub struct Response<R: Request> {
     pub reply: R::Reply,
 }
 
-/// The worker's response to a reactive request. Work on an outdated request is canceled.
+/// A value that a web worker computes from a request. When the request changes, the old computation
+/// is canceled and a new one starts.
 #[derive(Clone, Copy)]
 pub struct WorkerResource<R: Request> {
     latest: RwSignal<Option<Arc<Response<R>>>>,
-    /// Whether `latest` is too old to stand in for the current response.
+    /// Whether `latest` is too old to show while waiting for the current response.
     is_stale: RwSignal<bool>,
     has_failed: RwSignal<bool>,
     request: Memo<Option<R>>,
@@ -106,7 +108,8 @@ impl<R: Request> WorkerResource<R> {
         };
         // Dropping the previous request's timers cancels them.
         Effect::new(move |before: Option<[Timeout; 2]>| {
-            // A response from before a gap in the requests is stale.
+            // If there is no request, mark the last response as stale, so that it is not shown when
+            // the next request starts.
             if request.read().is_none() {
                 resource.is_stale.set(true);
             }
@@ -127,7 +130,7 @@ impl<R: Request> WorkerResource<R> {
         self.latest.get()
     }
 
-    /// Supplies a precomputed response, so that its request needs no worker.
+    /// Stores a precomputed response, so that no worker has to be started for its request.
     pub fn preload(self, response: Option<Arc<Response<R>>>) {
         self.latest.set(response);
     }
@@ -138,8 +141,8 @@ impl<R: Request> WorkerResource<R> {
         self.latest.get().filter(|it| Some(it.request) == request)
     }
 
-    /// Returns the current response or, briefly, the previous one, so that rapid edits do not
-    /// flicker.
+    /// Returns the current response. For a short time after the request changes, falls back to the
+    /// previous response, so that the page does not flicker during rapid edits.
     pub fn recent(self) -> Option<Arc<Response<R>>> {
         self.current().or_else(|| self.latest.get().filter(|_| !self.is_stale.get()))
     }
@@ -149,7 +152,8 @@ impl<R: Request> WorkerResource<R> {
         self.has_failed.get()
     }
 
-    /// Returns the text to display without a response: `pending`, or an error if the worker failed.
+    /// Returns the text to display while there is no response: an error message if the worker
+    /// failed, or `pending` otherwise.
     pub fn status(self, pending: &'static str) -> &'static str {
         match self.has_failed() {
             true => "The computation failed. Change a value or reload the page.",
@@ -162,7 +166,7 @@ impl<R: Request> WorkerResource<R> {
         untrack(|| self.request.get().filter(|_| self.current().is_none()))
     }
 
-    /// Sends the current request, unless it is answered or in flight.
+    /// Sends the current request, unless it already has a response or is in flight.
     pub fn send(self) {
         let missing = self.unanswered();
         let sent = self.in_flight.get_value();

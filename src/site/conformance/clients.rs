@@ -73,8 +73,8 @@ impl ComparedCase<'_> {
     }
 
     fn messages(&self) -> BTreeSet<&str> {
-        // Show only the first log line for each message, because the rest of the line varies by
-        // run.
+        // Show only the first log line that matches each message, because details in the line vary
+        // from run to run.
         let all = self.run.params().library().into_iter().flat_map(|library| library.messages);
         all.filter_map(|message| self.case.find_log_line(message)).collect()
     }
@@ -102,13 +102,14 @@ impl ComparedCase<'_> {
             .collect()
     }
 
-    /// Returns every milestone that occurs in at least one simulated or real run.
+    /// Returns every client action, such as "B acquires the lock", that occurs in at least one
+    /// simulated or real run.
     fn milestones(&self) -> BTreeSet<Milestone> {
         self.model.milestones(self.real_timelines())
     }
 
     fn model_times(&self, milestone: Milestone) -> String {
-        self.model.describe_times(milestone, format_range)
+        self.model.format_predicted_times(milestone, format_range)
     }
 
     fn real_times(&self, milestone: Milestone) -> String {

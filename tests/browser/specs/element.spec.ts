@@ -79,7 +79,7 @@ test("an attribute overrides the same key in the query attribute, and a boolean 
 });
 
 test("the legacy attributes obey and mark give the same run as abort and fence-reads", async ({ page, baseURL }) => {
-  const legacy = '<lock-simulator id="legacy" storage="fencing" obey mark></lock-simulator>';
+  const legacy = '<lock-simulator id="legacy" query="abort=off" storage="fencing" obey mark></lock-simulator>';
   const current = '<lock-simulator id="current" storage="fencing" abort fence-reads></lock-simulator>';
   await openHost(page, baseURL!, `${SCRIPT}${legacy}${current}`);
   for (const id of ["#legacy", "#current"]) {

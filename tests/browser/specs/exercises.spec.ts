@@ -104,7 +104,7 @@ test("a submitted link shows its grade or why it is invalid", { tag: "@smoke" },
   await expect(caption(page)).toHaveText("Solved. A’s write is lost.");
   await expect(page.locator("nav .solved")).toHaveCount(0);
   await page.goto("exercises.html?exercise=5&pause=5.2");
-  await expect(page.locator(".explanation")).toHaveText("storage=any: this exercise locks storage at fencing.");
+  await expect(page.locator(".explanation")).toHaveText("storage=any: this exercise requires storage to be “fencing”.");
   await page.getByRole("button", { name: "Start over" }).click();
   await expect(caption(page)).toHaveText("Not yet. B’s write is safe.");
   await expect(page.getByRole("slider")).toHaveCount(2);

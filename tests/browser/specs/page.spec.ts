@@ -238,9 +238,9 @@ test("the diagram's handles are sliders that work by keyboard and by pointer", a
 test("the log lists key steps, expands to all steps, and seeks to a clicked step", async ({ page }) => {
   await open(page);
   await expect(page.locator(".log li:visible")).toHaveCount(8);
-  await page.locator(".log").getByRole("button", { name: /The lock is free, so B acquires it/ }).click();
-  await expect(caption(page)).toHaveText("The lock is free, so B acquires it.");
-  await expect(page.locator(".log [aria-current=step]")).toContainText("The lock is free, so B acquires it.");
+  await page.locator(".log").getByRole("button", { name: /Client B now acquires the lock/ }).click();
+  await expect(caption(page)).toHaveText("Client B now acquires the lock.");
+  await expect(page.locator(".log [aria-current=step]")).toContainText("Client B now acquires the lock.");
   const steps = await showAllSteps(page);
   await steps.getByRole("button", { name: /A pauses for 8 s/ }).click();
   await expect(steps.locator("[aria-current=step]")).toContainText("A pauses for 8 s");

@@ -1,4 +1,4 @@
-//! Tests of the prerendered HTML and the claims that it makes about runs.
+//! Tests that the prerendered pages describe the runs that they link to correctly.
 
 use locksim_analysis::table::{cell_run, cells, column_params};
 use locksim_model::{Outcome, OutcomeClass, StorageCheckKind};
@@ -8,7 +8,8 @@ use locksim_view::text::stored_value_name;
 
 use super::{generated, links};
 
-/// The stored value and outcome class that the article claims for each run that it links to.
+/// The result that the article claims for each linked run: the query string, the stored value and
+/// the outcome class.
 const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
     ("service=redis&scenario=crash", "from B", OutcomeClass::Safe),
     ("scenario=check-pause&client-view=on", "from A", OutcomeClass::Corrupted),
@@ -93,7 +94,7 @@ fn run_links_are_valid_and_canonical() {
 }
 
 #[test]
-fn every_service_loses_data_unchecked_and_none_with_conditional_writes() {
+fn every_service_can_lose_data_unless_writes_are_conditional() {
     for (service, scenario) in cells() {
         let class_with = |storage| {
             let query =

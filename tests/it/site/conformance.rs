@@ -1,4 +1,4 @@
-//! The conformance page and summary, which report the runs on real servers.
+//! Tests of the conformance page and its summary, which report the results of runs on real servers.
 
 use lock_simulator::site::{conformance_page, conformance_summary};
 use locksim_conformance::clients::Case;
@@ -22,7 +22,7 @@ fn recorded() -> MatrixResults {
     serde_json::from_slice(&text).expect("the results are valid")
 }
 
-/// Returns results in which every cell has three runs that agree with the model.
+/// Returns results in which every test configuration has three runs that agree with the model.
 fn all_agreeing() -> MatrixResults {
     let mut results =
         MatrixResults { earlier_attempts: Vec::new(), claims: Vec::new(), ..recorded() };
@@ -54,7 +54,7 @@ fn every_attempt_is_published_with_mismatches_explained() {
 }
 
 #[test]
-fn every_cell_has_link_and_agreement_count() {
+fn every_table_cell_links_to_its_run_and_counts_matches() {
     let results = all_agreeing();
     let page = page(&results);
     let links = links(&page);
@@ -89,7 +89,7 @@ fn mismatched_cell_is_listed_with_its_difference() {
 }
 
 #[test]
-fn claim_shows_measurement_and_is_repeated_on_mismatch() {
+fn failed_claim_is_also_listed_under_mismatches() {
     for (agreed, count) in [(true, 1), (false, 2)] {
         let mut claim = recorded().claims.remove(0);
         (claim.agreed, claim.measured) = (agreed, "It stayed.".into());

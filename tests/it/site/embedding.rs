@@ -1,4 +1,4 @@
-//! The scripts, the guide and the docs are consistent about embedded figures.
+//! Tests that the scripts, the embedding guide and the docs agree on how embedded figures work.
 
 use std::collections::BTreeSet;
 
@@ -24,7 +24,7 @@ fn between<'a>(text: &'a str, start: &str, end: &str) -> &'a str {
 }
 
 #[test]
-fn guide_and_docs_cover_every_key_attribute_and_event() {
+fn guide_and_docs_cover_every_parameter_attribute_and_event() {
     let keys = KEYS.iter().map(|key| key.name).chain([COMPARE]);
     let attributes = ATTRIBUTES.iter().map(|attribute| attribute.name);
     let events = EVENTS.iter().map(|event| event.name);
@@ -37,7 +37,7 @@ fn guide_and_docs_cover_every_key_attribute_and_event() {
 }
 
 #[test]
-fn figure_element_and_guide_use_same_events() {
+fn scripts_and_guide_use_same_events_and_attributes() {
     let [element, figure] = SCRIPTS;
     let names: BTreeSet<&str> =
         EVENTS.iter().map(|event| event.name.trim_start_matches("lock-simulator:")).collect();
@@ -59,7 +59,7 @@ fn figure_element_and_guide_use_same_events() {
 }
 
 #[test]
-fn preset_height_is_420_px_without_server_lanes_or_extra_summary_line() {
+fn presets_are_420_px_tall_unless_they_need_extra_rows() {
     for (name, preset) in lock_simulator::site::presets() {
         let has_server_lanes =
             ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());

@@ -1,4 +1,4 @@
-//! The generated files are up to date.
+//! Tests that the generated files are up to date.
 
 use std::fs;
 
@@ -8,7 +8,8 @@ use resvg::tiny_skia::Pixmap;
 
 use super::{generated, root};
 
-/// The allowed difference per color channel, because processors round differently.
+/// The maximum difference allowed in each color channel. Rendering differs slightly between CPUs
+/// because of rounding.
 const CHANNEL_TOLERANCE: u8 = 3;
 /// The maximum size of a bitmap file, in bytes.
 const MAX_BITMAP_SIZE: usize = 100_000;
@@ -50,7 +51,7 @@ fn link_preview_and_icons_are_up_to_date() {
 }
 
 #[test]
-fn seeded_browser_runs_have_valid_queries() {
+fn random_runs_for_browser_tests_have_valid_queries() {
     let runs: [serde_json::Value; 3] = serde_json::from_str(&generated("random-runs.json"))
         .expect("the file should contain three runs");
     for run in runs {

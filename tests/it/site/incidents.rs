@@ -1,4 +1,4 @@
-//! The gallery of incidents reproduced from public reports.
+//! Tests of the incident gallery, which reproduces incidents from public bug reports.
 
 use lock_simulator::site::{INCIDENTS, Incident, SYMPTOMS};
 use locksim_analysis::Run;
@@ -50,7 +50,7 @@ fn every_incident_loses_data() {
 }
 
 #[test]
-fn every_remedy_improves_outcome() {
+fn every_fix_improves_outcome() {
     for Incident { title, query: original, remedy_query, .. } in INCIDENTS {
         let [before, after] = [original, remedy_query].map(|query| outcome(query).class());
         assert!(after > before, "{title}: {after:?} after {before:?}");
@@ -106,10 +106,10 @@ fn runs_use_settings_from_reports() {
     }
 }
 
-/// Each step log contains the events that the incident's description mentions.
+/// Checks that each incident's step log contains the events that its description mentions.
 #[test]
 fn logs_match_incident_descriptions() {
-    for (label, in_original, in_remedy) in [
+    for (label, in_original, in_fixed) in [
         (
             "bigdata#25",
             &["A pauses for 49.7 s", "“from B” is lost", "A is disconnected from ZooKeeper"][..],
@@ -169,7 +169,7 @@ fn logs_match_incident_descriptions() {
         for part in in_original {
             assert!(log(before).contains(part), "{label}: {part}");
         }
-        assert!(log(after).contains(in_remedy), "{label}: {in_remedy}");
+        assert!(log(after).contains(in_fixed), "{label}: {in_fixed}");
     }
 }
 
@@ -238,7 +238,7 @@ fn every_symptom_has_failing_run_with_fix_or_warning() {
         assert!(fix.run_query.is_some() || fix.warning.is_some(), "{}", symptom.check_query);
         for fixed in fix.run_query.iter() {
             let after = outcome(fixed);
-            // No setting can recover the period in which a job was killed.
+            // No setting can make up for the scheduled run that the crash interrupted.
             let is_one_crash = after.missed == 1 && outcome(symptom.run_query).missed > 100;
             assert!(after.class() >= OutcomeClass::Protected || is_one_crash, "{fixed}");
         }
@@ -247,7 +247,7 @@ fn every_symptom_has_failing_run_with_fix_or_warning() {
 }
 
 #[test]
-fn library_messages_appear_under_symptom_with_reproducing_run() {
+fn library_messages_are_listed_under_their_symptom_and_link_to_run() {
     let page = super::generated("incidents.html").replace("&#39;", "'");
     for message in LibrarySpec::all().flat_map(|library| library.messages) {
         let symptom = page.split("<li id=\"").find(|it| it.starts_with(message.symptom.keyword()));

@@ -1,5 +1,5 @@
-//! Checks the layout's character width table against a real font. The label overlap tests rely on
-//! that table.
+//! Checks the character widths that the diagram layout assumes against a real font. The tests for
+//! overlapping labels rely on those widths.
 
 use std::sync::Arc;
 

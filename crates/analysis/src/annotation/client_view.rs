@@ -1,4 +1,4 @@
-//! Annotations for the client view, in which client A takes every event at face value.
+//! Annotations for the client view, which shows only what client A observes and believes.
 
 use locksim_model::{ClientId, Event, EventKind};
 

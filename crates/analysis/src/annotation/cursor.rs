@@ -27,7 +27,8 @@ pub enum AcquireFailure {
     },
 }
 
-/// A client's attempts that failed for the same reason. The group is reported at its first event.
+/// All of one client's attempts that failed for the same reason. The step log reports the whole
+/// group once, at the first failure.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AcquireFailureGroup {
     /// The trace index of the first failure.
@@ -90,11 +91,11 @@ pub struct ClientState {
     session_resumed: bool,
     /// Whether the client is partitioned from all lock servers.
     partitioned: bool,
-    /// Whether the client's latest grant was reported as a step.
+    /// Whether the step log reported the most recent grant of the lock to this client.
     granted: bool,
     /// Whether the client has learned that it holds the lock.
     pub acquired: bool,
-    /// The number of servers that store the client's key.
+    /// The number of servers that store the client's lock key.
     pub key_count: usize,
 }
 
@@ -135,7 +136,8 @@ pub struct TraceCursor<'a> {
     pub tracker: OutcomeTracker,
     client_states: [ClientState; ClientId::MAX],
     acquire_failures: Vec<AcquireFailureGroup>,
-    /// The servers whose latest key was set by a failed attempt. Such keys are not reported.
+    /// The servers on which the most recent lock key was set by an attempt that then failed. The
+    /// step log does not mention those keys.
     servers_with_orphan_key: Vec<Node>,
 }
 
@@ -205,8 +207,8 @@ impl<'a> TraceCursor<'a> {
         match self.events()[index].kind {
             EventKind::LockRequested => !state.acquire_failed,
             EventKind::Renewed { .. } => !state.renewed,
-            // If the lease had already expired at acquisition, the acquisition step has reported
-            // that.
+            // Skip the expiry if the lease had already expired when the client acquired the lock,
+            // because the acquisition step says so.
             EventKind::LocalLeaseExpired => {
                 self.setup().profile().has_lease()
                     && (self.tracker.has_local_lease(me) || state.dead)
@@ -227,7 +229,7 @@ impl<'a> TraceCursor<'a> {
     fn is_informative_server_event(&self, index: usize) -> bool {
         let (before, event) = (&self.events()[..index], self.events()[index]);
         let simultaneous = || before.iter().rev().take_while(|other| other.at == event.at);
-        let is_first_key =
+        let is_first_key_change =
             || !simultaneous().any(|other| is_same_key_change(other.kind, event.kind));
         match event.kind {
             EventKind::Queued { .. }
@@ -249,12 +251,12 @@ impl<'a> TraceCursor<'a> {
                 !before.iter().rev().any(|it| it.kind == event.kind)
             }
             EventKind::KeySet { client, .. } => {
-                !self.attempt_fails(index, client) && is_first_key()
+                !self.attempt_fails(index, client) && is_first_key_change()
             }
             EventKind::KeyRemoved { client, .. } => {
                 self.client_state(client).granted
                     && !self.servers_with_orphan_key.contains(&event.actor)
-                    && is_first_key()
+                    && is_first_key_change()
             }
             _ => true,
         }
@@ -271,8 +273,8 @@ impl<'a> TraceCursor<'a> {
         self.events()[index..].iter().take_while(move |event| event.at == at)
     }
 
-    /// Returns the servers of a client's consecutive permanent partition events, starting at
-    /// `index`.
+    /// Returns the servers that a client is permanently partitioned from by the event at `index`
+    /// and by the partition events that directly follow it. `None` stands for all servers.
     pub fn permanent_partitions(&self, index: usize, me: ClientId) -> Vec<Option<ServerId>> {
         let partition = |event: &Event| match event.kind {
             EventKind::Partitioned { server, duration: None } if event.client() == Some(me) => {
@@ -283,8 +285,8 @@ impl<'a> TraceCursor<'a> {
         self.events()[index..].iter().map_while(partition).collect()
     }
 
-    /// Returns whether the client misses the grant at `index` and finds its own key when it
-    /// retries.
+    /// Returns whether the client never receives the grant at `index`, and so finds its own lock
+    /// key when it retries.
     pub fn is_grant_unnoticed(&self, index: usize, me: ClientId) -> bool {
         let is_held_by_self = |group: &&AcquireFailureGroup| {
             (group.client, group.reason) == (me, AcquireFailure::HeldBySelf)
@@ -296,8 +298,9 @@ impl<'a> TraceCursor<'a> {
         })
     }
 
-    /// Returns the time from the event at `index` until its actor's next event that matches
-    /// `predicate`, if there is one. For overlapping faults, this gives their combined duration.
+    /// Returns the time from the event at `index` until the next event on the same node that
+    /// matches `predicate`, if there is one. For overlapping faults, this is their combined
+    /// duration.
     pub fn time_until(
         &self,
         index: usize,
@@ -334,8 +337,8 @@ impl<'a> TraceCursor<'a> {
         self.setup().servers() == 1 && event.is_some_and(is_grant) && next.is_some_and(is_lost)
     }
 
-    /// Returns whether a client's current attempt fails or is still pending when the run ends,
-    /// regardless of what the servers granted.
+    /// Returns whether a client's current attempt fails, even if some servers granted the lock. An
+    /// attempt also counts as failed if the client is still retrying when the run ends.
     fn attempt_fails(&self, index: usize, me: ClientId) -> bool {
         if self.is_grant_reply_lost(index) {
             return false;
@@ -359,7 +362,8 @@ impl<'a> TraceCursor<'a> {
     }
 }
 
-/// Returns whether two events both set or both remove the same client's key, on any server.
+/// Returns whether two events make the same change (set or remove) to the same client's lock key,
+/// possibly on different servers.
 pub fn is_same_key_change(left: EventKind, right: EventKind) -> bool {
     match (left, right) {
         (EventKind::KeySet { client, .. }, EventKind::KeySet { client: other, .. })

@@ -40,8 +40,8 @@ pub enum FaultAnnotation {
     MessageDelayed {
         /// The message and its delay.
         message: DelayedMessage,
-        /// Whether the message carries a grant, in which case the grant's annotation also reports
-        /// it.
+        /// Whether the message tells the client that the lock was granted. If so, the annotation
+        /// for the grant mentions the delay too.
         is_grant: bool,
     },
     /// The client is partitioned from one or more lock servers.
@@ -77,9 +77,9 @@ pub enum FaultAnnotation {
 pub enum PausePhase {
     /// The client does not hold the lock and knows it.
     Waiting,
-    /// The first pause since the client acquired the lock.
+    /// The client pauses for the first time since it acquired the lock.
     FirstWhileHolding,
-    /// A subsequent pause since the client acquired the lock.
+    /// The client has already paused at least once since it acquired the lock.
     LaterWhileHolding,
 }
 
@@ -99,7 +99,7 @@ pub enum ResumeState {
     LossDetected,
     /// The client has lost the lock but does not know it.
     UnawareOfLoss,
-    /// The client's local lease has expired, but the service has not ended the lock yet.
+    /// The client's local lease has expired, but the service still considers it the holder.
     ExpiredButHeld,
     /// The client's lease is still valid.
     LeaseValid,
@@ -205,8 +205,8 @@ fn resume_state(run: &Run, client: &ClientAttempt, at: Time) -> ResumeState {
     }
 }
 
-/// Returns how many servers remain reachable after all partitions that start at `at`, or `None`
-/// unless `server` is the first server partitioned.
+/// Returns how many servers the client can still reach after all partitions that start at `at`.
+/// Returns `None` for all but the first of those partitions, so that the count is reported once.
 fn reachable_server_count(
     run: &Run,
     client: &ClientAttempt,

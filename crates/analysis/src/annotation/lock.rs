@@ -24,9 +24,9 @@ pub enum LockAnnotation {
         value: Option<LockValue>,
         /// The client's local lease deadline.
         until: Time,
-        /// Whether the lock has already ended on the service.
+        /// Whether the client has already lost the lock, according to the service.
         is_lost: bool,
-        /// Whether the grant message was delayed or initially lost.
+        /// Whether the message that granted the lock was delayed or lost.
         is_delayed: bool,
     },
     /// The application code learns that it has acquired the lock. The client view omits the lease
@@ -48,7 +48,8 @@ pub enum LockAnnotation {
     },
     /// The client's library loses contact with the service.
     SessionSuspended {
-        /// The number of suspensions from here on, including this one.
+        /// The number of times that the session is suspended in the rest of the run, including this
+        /// time.
         count: usize,
     },
     /// The client's library regains contact with the service.
@@ -60,26 +61,26 @@ pub enum LockAnnotation {
         /// Whether the client loses the lock before it sends the write.
         is_lost_before_write: bool,
     },
-    /// The client has finished but keeps the lock for the minimum hold.
+    /// The client has finished but keeps the lock until the minimum hold time has passed.
     ReleaseDeferred {
-        /// The end of the minimum hold.
+        /// When the minimum hold time ends.
         until: Time,
     },
     /// The client releases the lock before its write is acknowledged.
     ReleasedEarly,
     /// The client keeps polling without success, and the simulation skips those requests.
     PollingSkipped {
-        /// When the simulation of the requests resumes.
+        /// When the simulation stops skipping requests.
         until: Time,
     },
 }
 
-/// A renewal and the later renewals in the same attempt.
+/// A summary of one lease renewal and all later renewals in the same attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RenewalSeries {
     /// The new local lease deadline.
     pub until: Time,
-    /// Whether the lock has already ended on the service.
+    /// Whether the client has already lost the lock, according to the service.
     pub is_lost: bool,
     /// Whether this is the first periodic renewal. etcd's renewal right after the grant does not
     /// count.
@@ -95,11 +96,12 @@ pub struct RenewalSeries {
 /// Whether a client can tell that its lease has expired.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ExpiryAwareness {
-    /// The client watches its deadline, already doubts its session, or is dead.
+    /// The expiry does not surprise the client: it monitors its lease deadline, knows that its
+    /// session is suspended, or is no longer running.
     Expected,
     /// The client is paused.
     Paused,
-    /// The client does not watch its deadline.
+    /// The client does not monitor its lease deadline, so it misses the expiry.
     Unaware,
 }
 

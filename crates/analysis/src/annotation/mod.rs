@@ -2,8 +2,8 @@
 //! annotations.
 //!
 //! An annotation adds context that the raw event lacks, such as whether a resuming client has lost
-//! its lock or how often a failed attempt recurs. Each submodule defines and derives one kind of
-//! annotation.
+//! its lock or how many times its request fails. Each submodule defines one kind of annotation and
+//! computes it from the trace.
 
 mod client_view;
 mod cursor;
@@ -31,7 +31,7 @@ pub use super::repetition::Repetition;
 use super::repetition::RepetitionIndex;
 use super::run::{Overlap, Run};
 
-/// The maximum number of steps in the log before the rest is omitted.
+/// The maximum number of steps in the step log. Later steps are omitted.
 const MAX_STEPS: usize = 500;
 
 /// A trace event and its annotation.
@@ -46,8 +46,8 @@ pub struct AnnotatedEvent {
     pub actor: Node,
     /// The interpretation of the event.
     pub annotation: Annotation,
-    /// Whether the event appears in the step log. If not, the surrounding steps already cover it,
-    /// but a story that omits those steps may still need it.
+    /// Whether the event appears in the step log. The log omits events that nearby steps already
+    /// describe, but the animation may still need a caption for them.
     pub is_step: bool,
 }
 
@@ -71,15 +71,17 @@ pub enum Annotation {
     WorkOverlap(Overlap),
     /// A sequence of repeated events starts here.
     Repetition(Repetition),
-    /// The step limit is reached. The only later event that is annotated is the first violating
-    /// write.
+    /// The step log has reached its maximum length. After this point, only the first write that
+    /// causes a lost update or a duplicate is annotated.
     StepsOmitted,
     /// The run hit a simulation limit, so its outcome is unknown.
     Truncated,
 }
 
-/// Returns the annotated events of a run in order. Identical simultaneous events on several servers
-/// are merged into one annotation, as are repeated attempts, periods and updates.
+/// Returns the annotated events of a run in order.
+///
+/// An event that occurs on several servers at the same time gets a single annotation. Repeated
+/// attempts, job periods and updates are also summarized in one annotation.
 pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
     if run.is_client_view {
         return client_view::annotate(run);
@@ -102,8 +104,9 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
         };
         let is_shown = steps < MAX_STEPS && !repetitions.is_repeat(index);
         let is_informative = is_shown && cursor.is_informative(index);
-        let is_wanted =
-            is_informative || Some(index) == violation || is_shown && is_key_event(run, event);
+        let is_wanted = is_informative
+            || Some(index) == violation
+            || is_shown && is_needed_for_animation(run, event);
         let own = is_wanted.then(|| annotate_event(&cursor, index)).flatten();
         let is_step = is_informative && summary.is_none();
         let is_last_of_instant = trace.events.get(index + 1).is_none_or(|next| next.at > event.at);
@@ -128,8 +131,8 @@ pub fn annotate(run: &Run) -> Vec<AnnotatedEvent> {
     annotated
 }
 
-/// Returns whether a story may need an event even if the step log merges it into other steps.
-fn is_key_event(run: &Run, event: &Event) -> bool {
+/// Returns whether the animation may need an event even if the step log omits it.
+fn is_needed_for_animation(run: &Run, event: &Event) -> bool {
     match (event.kind, event.client()) {
         (
             EventKind::Granted { .. } | EventKind::LockEnded { .. } | EventKind::Partitioned { .. },

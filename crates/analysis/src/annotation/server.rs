@@ -33,9 +33,9 @@ pub enum ServerAnnotation {
     ReplicaPromoted {
         /// The replication lag.
         lag: Duration,
-        /// The holder according to the replica.
+        /// The client that holds the lock, according to the replica.
         holder: Option<ClientId>,
-        /// The holder whose lock was never replicated.
+        /// The client that loses the lock because the replica never received it.
         displaced: Option<DisplacedHolder>,
     },
     /// The old primary keeps serving after a failover.

@@ -7,9 +7,9 @@ use super::cursor::TraceCursor;
 /// An event in which a job becomes due or a write reaches storage.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StorageAnnotation {
-    /// A period of the scheduled job starts.
+    /// The scheduled job becomes due for the given job period.
     JobDue(Period),
-    /// This client's write has arrived but is blocked because the lock service is unavailable.
+    /// The given client's write has arrived but is blocked because the lock service is unavailable.
     WriteBlocked(ClientId),
     /// Storage accepts a write.
     Accepted(WriteAcceptance),
@@ -30,11 +30,12 @@ pub struct WriteAcceptance {
     pub released_early: bool,
     /// Whether the write is an email that has already been delivered.
     pub is_duplicate: bool,
-    /// Whether the write preserves other clients' lines.
+    /// Whether the file still contains data from other clients after the write.
     pub preserves_other_data: bool,
-    /// The client whose value is replaced without having been read.
+    /// The previous writer, if the sender replaced that client's value without reading it.
     pub unread_writer: Option<ClientId>,
-    /// The client whose line is lost. If several lines are lost, this is the most recent writer.
+    /// The client whose data this write erases. If there are several, this is the client that wrote
+    /// most recently.
     pub overwritten_client: Option<ClientId>,
 }
 
@@ -45,7 +46,8 @@ pub struct WriteRejection {
     pub write: Write,
     /// Why the storage check failed.
     pub reason: RejectReason,
-    /// Whether the write is late. If not, it is rejected despite a valid lock or lease.
+    /// Whether the sender had lost the lock when the write arrived. If not, storage rejected a
+    /// client that had a valid lock or lease.
     pub is_late: bool,
     /// Whether the write took much longer than the normal message latency.
     pub is_slow: bool,

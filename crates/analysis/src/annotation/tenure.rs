@@ -10,12 +10,12 @@ use crate::run::{ClientAttempt, Interval, Run, Tenure};
 /// A change to a client's lock state on the service.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub enum TenureAnnotation {
-    /// The client joins the wait queue, with its fencing token if the service assigns one that
-    /// early.
+    /// The client joins the wait queue. Contains its fencing token if the service assigns tokens to
+    /// waiters.
     Queued(Option<Token>),
-    /// The client's tenure starts.
+    /// The service grants the lock to the client.
     Granted(Grant),
-    /// The client's tenure ends.
+    /// The client stops holding the lock, according to the service.
     Ended(TenureEnd),
     /// The client has unlocked, but a pooled connection still holds the lock.
     UnlockIneffective {
@@ -23,7 +23,8 @@ pub enum TenureAnnotation {
         /// reentrantly.
         wrong_connection: bool,
     },
-    /// A promoted replica restores the client's lock because it never saw the lock end.
+    /// The client's lock reappears after a failover, because the promoted replica never learned
+    /// that the lock had ended.
     StaleLockRestored,
     /// The client's lock ended without a release, so nobody can acquire it during the lock-delay.
     LockDelayBegan {
@@ -37,21 +38,21 @@ pub enum TenureAnnotation {
     },
     /// The client releases a lock that it does not hold.
     NothingToRelease,
-    /// Another client renews this client's key, mistaking it for its own.
+    /// Another client renews this client's lock key, mistaking the key for its own.
     RenewedByOther {
         /// The renewing client.
         by: ClientId,
         /// The number of such renewals in the whole run.
         count: usize,
     },
-    /// Servers of a multi-server lock store the client's key.
+    /// One or more servers of a multi-server lock store the client's lock key.
     KeysSet {
         /// The servers that store the key at this instant.
         servers: Vec<Node>,
-        /// The random value of the key.
+        /// The random value that is stored in the lock key to identify its owner.
         value: LockValue,
     },
-    /// Servers of a multi-server lock remove the client's key.
+    /// One or more servers of a multi-server lock remove the client's lock key.
     KeysRemoved {
         /// The servers that remove the key at this instant.
         servers: Vec<Node>,
@@ -60,25 +61,25 @@ pub enum TenureAnnotation {
     },
 }
 
-/// The start of a tenure.
+/// The details of a grant of the lock to a client.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Grant {
     /// The fencing token issued with the grant.
     pub token: Option<Token>,
-    /// The number of servers that store the client's key, for a multi-server lock.
+    /// The number of servers that store the client's lock key, for a multi-server lock.
     pub server_count: usize,
-    /// How the grant relates to the client's requests.
+    /// What led to the grant, and whether the client noticed it.
     pub kind: GrantKind,
     /// The effect on the client's work, or `None` if the attempt fails despite the grant.
     pub effect: Option<GrantEffect>,
 }
 
-/// How a grant relates to the requests of the client's library.
+/// The circumstances in which the service granted the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GrantKind {
     /// The grant answers a lock request.
     Requested,
-    /// The client misses the grant and finds its own key when it retries.
+    /// The client never receives the grant, and finds its own lock key when it retries.
     Unnoticed,
     /// A renewal recreated a lock that had been lost.
     RecreatedByRenewal,
@@ -87,19 +88,20 @@ pub enum GrantKind {
 /// The effect of a grant on the client's work.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum GrantEffect {
-    /// The reply is delayed by this duration, or lost if `None`.
+    /// The reply that grants the lock is delayed by the given duration. `None` means that it is
+    /// lost.
     ReplyDelayed(Option<Duration>),
-    /// The client is already working and never learns that it had lost the lock.
+    /// The client regains the lock while it is working, and never learns that it had lost it.
     Reacquired,
     /// The client learns of the grant and starts working.
     WorkStarted {
         /// When the client learns of the grant.
         at: Time,
-        /// The period, if the work is a scheduled job.
+        /// The job period, if the work is a scheduled job.
         period: Option<Period>,
-        /// Whether another client has already started the job for this period.
+        /// Whether another client has already started the job in the same job period.
         is_duplicate_job: bool,
-        /// Whether the token is no higher than the previous tenure's token.
+        /// Whether the fencing token is no higher than the previous holder's token.
         is_token_reused: bool,
         /// How the lock became available.
         handover: Handover,
@@ -113,7 +115,7 @@ pub enum Handover {
     FirstGrant,
     /// The same client was the previous holder.
     SameClient,
-    /// This client finished its work and released the lock.
+    /// The given client finished its work and released the lock.
     Released(ClientId),
     /// The previous holder released the lock without using it.
     ReleasedUnused,
@@ -128,28 +130,28 @@ pub enum Handover {
     },
 }
 
-/// The end of a tenure.
+/// The details of how a client stopped holding the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct TenureEnd {
     /// Why the tenure ended.
     pub reason: LockEndReason,
-    /// The number of servers that still store the client's key, for a multi-server lock.
+    /// The number of servers that still store the client's lock key, for a multi-server lock.
     pub server_count: usize,
     /// Whether the client still believes that it holds the lock.
     pub believes_held: bool,
-    /// How the end relates to the client's work, or `None` if the client never learned of the
-    /// grant.
+    /// The circumstances in which the tenure ended, or `None` if the client never learned that it
+    /// held the lock.
     pub kind: Option<TenureEndKind>,
 }
 
-/// How the end of a tenure relates to the holder's work.
+/// The circumstances in which a client stopped holding the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TenureEndKind {
-    /// There is nothing to add to [`TenureEnd::reason`].
+    /// The tenure ended with no special circumstances, so [`TenureEnd::reason`] fully describes it.
     Ordinary,
     /// The holder released the lock before its write was acknowledged.
     ReleasedEarly,
-    /// The lease is valid but appears expired by another client's clock.
+    /// The lease is still valid, but another client's clock says that it has expired.
     ClockSkew,
     /// A service fault ended the lease early.
     ServiceFault,
@@ -246,7 +248,8 @@ impl TenureAnnotation {
     }
 }
 
-/// Returns how many servers store a client's key after all events simultaneous with `index`.
+/// Returns how many servers store a client's lock key once the event at `index`, and all other
+/// events at the same time, have been applied.
 fn key_count(cursor: &TraceCursor, index: usize, me: ClientId) -> usize {
     cursor.simultaneous_events(index).fold(cursor.client_state(me).key_count, |keys, event| {
         match event.kind {

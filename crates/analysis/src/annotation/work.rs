@@ -29,7 +29,7 @@ pub enum WorkAnnotation {
         /// Whether storage accepted the write.
         accepted: bool,
     },
-    /// The client aborts without an acknowledged write.
+    /// The client aborts its work before storage has acknowledged a write.
     Aborted {
         /// Why the client aborted.
         reason: AbortReason,
@@ -42,7 +42,7 @@ pub enum WorkAnnotation {
     Retrying,
     /// The client skips a scheduled job.
     JobSkipped {
-        /// The period of the skipped job.
+        /// The job period that the client skips.
         period: Period,
         /// Why the client skipped the job.
         reason: SkipReason,
@@ -57,9 +57,11 @@ pub enum WorkAnnotation {
 pub enum ReadRole {
     /// The read carries a fencing token that later causes storage to reject a write.
     Fences(Token),
-    /// Another client wrote while the reply was in flight.
+    /// The data is already stale when it arrives, because another client wrote while the reply was
+    /// in flight.
     StaleOnArrival,
-    /// The read returns these clients' lines, but another client writes before the reader does.
+    /// The data becomes stale later, because another client writes before the reader does. Contains
+    /// the clients whose data the read returned.
     Stale(Vec<ClientId>),
 }
 

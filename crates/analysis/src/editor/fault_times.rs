@@ -5,7 +5,7 @@ use locksim_model::{
 };
 use locksim_params::{Resolved, ranges};
 
-/// A run with the start times of its faults, and the faults that can be added to it.
+/// The start time of each fault in a run, together with the faults that the user can add.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct FaultTimes {
     run: Resolved,
@@ -109,8 +109,8 @@ fn possible_faults(run: &Resolved) -> Vec<Fault> {
             }));
         }
     }
-    // Clients sort first. Clicking a server's lane adds its first fault, so instantaneous faults,
-    // which need no duration, sort first for each node.
+    // List client faults before server faults. For each node, list instantaneous faults first: a
+    // click on a server's lane adds that server's first fault, and these need no duration.
     faults.sort_by_key(|fault| {
         let node = fault.target.affected_node();
         (matches!(node, Node::Server(_)), node, fault.extent != Extent::Instant)

@@ -15,10 +15,11 @@ pub struct FaultFields {
     pub target: Node,
     /// The kind of fault, as an index into [`available_faults`].
     pub kind_index: usize,
-    /// The start time, or `None` if the fault is anchored to a point that the client never reaches.
+    /// The start time, or `None` if the fault is triggered by a point in a client's job that the
+    /// client never reaches.
     pub start: Option<Time>,
-    /// The point in a client's job at which the fault starts, if it is anchored there with no
-    /// offset.
+    /// The point in a client's job that triggers the fault, such as its write. `None` if the fault
+    /// starts at a fixed time or some time after such a point.
     pub anchor: Option<Anchor>,
     /// The duration or magnitude of the fault.
     pub extent: Extent,
@@ -40,8 +41,8 @@ pub enum FaultEdit {
     Kind(usize),
     /// Sets an absolute start time.
     Start(Time),
-    /// Anchors the start to a point in a client's job. `None` removes the anchor and keeps the
-    /// time.
+    /// Sets the point in a client's job that triggers the fault. `None` makes the fault start at a
+    /// fixed time instead, which is its current start time.
     Anchor(Option<Anchor>),
     /// Sets the duration or magnitude.
     Amount(Duration),
@@ -55,19 +56,19 @@ pub fn fault_targets(times: &FaultTimes) -> Vec<Node> {
     targets
 }
 
-/// Returns the start options for the fault at `index`: an absolute time (`None`), or an anchor in a
-/// client's job.
+/// Returns the choices for when the fault at `index` starts: at a fixed time (`None`), or at a
+/// point in a client's job.
 pub fn start_options(times: &FaultTimes, index: usize) -> Vec<Option<(ClientId, Anchor)>> {
     let client = times.faults().nth(index).map_or(ClientId::A, anchor_client);
-    // The lease check coincides with the write, so offer it only if the fault is already anchored
-    // to it.
+    // The lease check happens at the same time as the write, so offer it only if the fault already
+    // starts there.
     let is_at_check = |it: &Fault| matches!(it.start, Start::After { anchor: Anchor::Checked, .. });
     let has_check = times.faults().nth(index).is_some_and(is_at_check);
     let anchors = Anchor::ALL.iter().filter(|&&anchor| has_check || anchor != Anchor::Checked);
     [None].into_iter().chain(anchors.map(|&anchor| Some((client, anchor)))).collect()
 }
 
-/// Returns the client whose job a fault can be anchored to.
+/// Returns the client whose progress can trigger `fault`.
 fn anchor_client(fault: &Fault) -> ClientId {
     match (fault.start, fault.target.affected_node()) {
         (Start::After { client, .. }, _) | (Start::At(_), Node::Client(client)) => client,
@@ -96,8 +97,8 @@ pub fn fault_fields(times: &FaultTimes, index: usize) -> Option<FaultFields> {
     })
 }
 
-/// Returns the run with `edit` applied to the fault at `index`. An anchored fault stays anchored
-/// unless the edit changes its start or its target.
+/// Returns the run with `edit` applied to the fault at `index`. A fault that is triggered by a
+/// point in a client's job keeps that trigger, unless the edit changes its start or its target.
 pub fn apply_edit(times: &FaultTimes, index: usize, edit: FaultEdit) -> Resolved {
     let (run, fields) = (times.run(), fault_fields(times, index));
     let Some((&(fault, _), fields)) = times.faults_with_start_times().nth(index).zip(fields) else {
@@ -139,9 +140,9 @@ pub fn fault_for_click(times: &FaultTimes, target: Node, at: Time) -> Option<Fau
     times.with_fault(fault).map(|_| fault)
 }
 
-/// Returns the fault to add when the user has not chosen one: first a pause of client A, then
-/// pauses of client B at 1 s intervals. If pauses are not available, the first available kind is
-/// used.
+/// Returns the fault to add when the user has not chosen one. The first such fault pauses client A,
+/// and later faults pause client B, each starting 1 s after the previous one. If pauses are not
+/// available, the first available kind of fault is used.
 pub fn next_default_fault(times: &FaultTimes) -> Fault {
     let pause = |client, millis, duration| {
         let start = Start::At(Time::ZERO + Duration::from_millis(millis));

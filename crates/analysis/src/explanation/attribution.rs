@@ -9,13 +9,14 @@ use locksim_params::{Key, schema};
 use crate::diagnosis::{Cause, is_violated, without_causes};
 use crate::run::{DelayedMessage, Run, Tenure};
 
-/// A set of causes, in the order in which they are reported.
+/// The causes of a violation, split by whether they took effect. Each list is in the order in which
+/// the verdict reports it.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Attribution {
     /// The causes that took effect in this run.
     pub observed: Vec<ObservedCause>,
-    /// Faults that take effect only if the others are removed, and would then cause the same
-    /// violation.
+    /// The faults that had no effect in this run, but would cause the same violation if the other
+    /// causes were removed.
     pub masked: Vec<Fault>,
 }
 
@@ -33,7 +34,7 @@ pub enum ObservedCause {
         /// The next client to acquire the lock, if any.
         next: Option<ClientId>,
     },
-    /// A client renewed a key that it no longer owned.
+    /// A client renewed a lock key that it no longer owned.
     UncheckedRenewal(UncheckedRenewal),
     /// Any other setting with a non-default value.
     Setting(&'static Key),
@@ -44,23 +45,23 @@ pub enum ObservedCause {
 pub struct FaultEffect {
     /// Whether the target client's lock was revoked.
     pub was_revoked: bool,
-    /// The first client whose lock the service lost.
+    /// The first client that lost its lock because the service lost its state.
     pub forgotten_holder: Option<ClientId>,
     /// The message that the fault delayed or dropped.
     pub message: Option<DelayedMessage>,
 }
 
-/// The way in which a client renewed a key that it no longer owned.
+/// The way in which a client renewed a lock key that it no longer owned.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum UncheckedRenewal {
-    /// The client extended another client's key.
+    /// The client extended the lease on another client's lock key.
     RenewedOtherKey {
         /// The renewing client.
         by: ClientId,
-        /// The owner of the key.
+        /// The client that owns the lock key.
         holder: ClientId,
     },
-    /// This client recreated its key after it had expired.
+    /// The given client recreated its lock key after the key had expired.
     RecreatedKey(ClientId),
 }
 
@@ -86,7 +87,7 @@ impl Attribution {
                 Cause::Setting(key) => attribution.observed.push(attribute_setting(run, key)),
             }
         }
-        // Faults that all mask each other are equally responsible.
+        // If every fault is masked by another, report them all as causes.
         if attribution.observed.is_empty() {
             attribution
                 .observed
@@ -96,7 +97,8 @@ impl Attribution {
     }
 }
 
-/// Returns the milder fault that `fault` implies if it causes the same violation, or else `fault`.
+/// Returns a milder version of `fault` if that is enough to cause the same violation, and otherwise
+/// `fault` itself. For example, a split brain may be reduced to a plain failover.
 fn minimal_fault(run: &Run, property: Property, fault: Fault, budget: &StepBudget) -> Fault {
     let is_sufficient = |milder: &Fault| {
         let faults =
@@ -136,7 +138,7 @@ fn attribute_setting(run: &Run, key: &'static Key) -> ObservedCause {
     observed.unwrap_or(ObservedCause::Setting(key))
 }
 
-/// Returns the first renewal of a key that the renewing client no longer owned.
+/// Returns the first renewal of a lock key that the renewing client no longer owned.
 pub fn find_unchecked_renewal(run: &Run) -> Option<UncheckedRenewal> {
     run.trace.events.iter().find_map(|event| match event.kind {
         EventKind::RenewedByOther { client, by } => {

@@ -1,4 +1,4 @@
-//! Measures downtime and finds its causes by counterfactual reruns.
+//! Measures downtime, and finds its causes by rerunning the simulation without each possible cause.
 
 use locksim_model::{ClientId, Duration, Fault, LockEndReason, StepBudget, WhatIf, World};
 
@@ -19,12 +19,12 @@ pub struct Downtime {
     pub predecessor: Option<ClientId>,
     /// The client that took over when the downtime ended, or `None` if the predecessor resumed.
     pub successor: Option<ClientId>,
-    /// Why the holder's lock ended, if the next client had to wait for that.
+    /// Why the holder's lock ended, if the next client had to wait for it to end.
     pub awaited_lock_end: Option<LockEndReason>,
-    /// The mechanisms that each prolonged the downtime, in the order in which they take effect.
+    /// The mechanisms that prolonged the downtime, in the order in which they took effect.
     pub causes: Vec<DowntimeCause>,
-    /// Whether the downtime exceeds one lease period and `causes`, apart from polling, account for
-    /// most of it.
+    /// Whether `causes` explain most of the downtime, not counting polling. Always false unless the
+    /// downtime is longer than the lease.
     pub is_mostly_explained: bool,
 }
 
@@ -41,11 +41,11 @@ pub enum DowntimeCause {
     Keepalive,
     /// The service withholds the lock after its holder fails.
     LockDelay,
-    /// Waiters only poll periodically.
+    /// Waiters notice that the lock is free only when they next poll.
     Polling,
 }
 
-/// Each cause, paired with the counterfactual that disables it.
+/// Each cause of downtime, paired with the hypothetical change to the model that removes it.
 const CAUSE_COUNTERFACTUALS: [(DowntimeCause, WhatIf); 6] = [
     (DowntimeCause::NoRelease, WhatIf::ReleaseOnShutdown),
     (DowntimeCause::MinimumHold, WhatIf::NoMinHold),
@@ -74,8 +74,8 @@ impl Downtime {
             .find(|tenure| tenure.span.to > span.from && tenure.span.from < span.to);
         let end_reason =
             tenure.filter(|tenure| tenure.span.to <= span.to).and_then(|tenure| tenure.end_reason);
-        // A counterfactual can end a lock that never ended in this run, so consider only the
-        // mechanisms that actually took effect.
+        // Consider only the mechanisms that took effect in this run. Disabling any other mechanism
+        // could free a lock that was never freed here, which would look like a saving.
         let took_effect = |(cause, _): &(DowntimeCause, WhatIf)| match cause {
             DowntimeCause::NoRelease | DowntimeCause::SessionGrace => {
                 end_reason == Some(LockEndReason::Expired)
@@ -94,7 +94,8 @@ impl Downtime {
             let onset = span.from + duration.min(MIN_REPORTED_DELAY);
             let triggers_downtime =
                 world.clone().downtime_between(span.from, onset, budget).is_zero();
-            // Any fault can change a waiter's random backoff, so a small saving proves nothing.
+            // Removing any fault can change a waiter's random backoff, so blame the fault only if
+            // the downtime gets much shorter.
             triggers_downtime || time_saved(world) * 4 > duration
         };
         let cost = |(cause, what_if): (DowntimeCause, WhatIf)| {
@@ -103,7 +104,8 @@ impl Downtime {
         };
         let costs: Vec<(DowntimeCause, Duration)> =
             CAUSE_COUNTERFACTUALS.into_iter().filter(took_effect).filter_map(cost).collect();
-        // The polling delay is random, so it never becomes the headline of a verdict.
+        // Leave out the polling delay, because it is random and should not be the headline of a
+        // verdict.
         let total = costs
             .iter()
             .filter(|(it, _)| *it != DowntimeCause::Polling)

@@ -14,9 +14,9 @@ use crate::run::{AcceptedWrite, NEVER, Overlap, Run, Tenure};
 pub enum Evidence {
     /// Evidence for [`Property::LostUpdate`].
     LostUpdate {
-        /// The clients whose lines are permanently lost.
+        /// The clients whose data is permanently lost.
         lost: Vec<ClientId>,
-        /// The clients whose lines a later write restored.
+        /// The clients whose data was overwritten but then restored by a later write.
         restored: Vec<ClientId>,
         /// How the last lost update occurred.
         overwrite: Option<OverwriteCause>,
@@ -29,20 +29,21 @@ pub enum Evidence {
     LateWrite(NearMissReason),
     /// Evidence for [`Property::Duplicate`].
     Duplicate {
-        /// The highest number of deliveries of any one period's email.
+        /// The number of times that the most duplicated email was delivered.
         deliveries: usize,
-        /// How the second sender of the first duplicate acquired the lock.
+        /// How the client that sent the first duplicate email acquired the lock.
         reacquisition: Option<DuplicateAcquisition>,
     },
     /// Evidence for [`Property::MissedJob`].
     MissedJob {
-        /// The highest number of consecutive missed periods.
+        /// The largest number of job periods that were missed in a row.
         consecutive: usize,
-        /// The tenure that blocked those periods, if it ever ended.
+        /// The tenure that kept the lock unavailable during those job periods, or `None` if it
+        /// never ended.
         blocking_tenure: Option<Tenure>,
         /// Whether jobs are missed even without a fault, so the problem recurs forever.
         recurs: bool,
-        /// Whether the blocking tenure's own job was completed.
+        /// Whether the client that blocked the lock completed its own job.
         blocking_job_done: bool,
         /// Whether a pooled connection still holds the lock when the run ends.
         stays_in_pool: bool,
@@ -70,8 +71,8 @@ pub enum OverwriteCause {
         /// The sender and token of the write that replaced it.
         replacing: (ClientId, Token),
     },
-    /// A client-go leader kept working for this long after a pause, although another client held
-    /// the lock.
+    /// After a pause, the given client-go leader kept working for the given duration, although
+    /// another client held the lock.
     StaleLeader(ClientId, Duration),
     /// The writer had read stale data.
     StaleRead {
@@ -79,7 +80,8 @@ pub enum OverwriteCause {
         writer: ClientId,
         /// The client whose write was replaced, which may be the writer itself.
         replaced: ClientId,
-        /// An unchecked renewal that contributed but is not among the causes.
+        /// A renewal without an ownership check that contributed to the lost update. `None` if
+        /// there was none or if it is already reported as a cause.
         renewal: Option<UncheckedRenewal>,
     },
 }
@@ -93,12 +95,13 @@ pub enum NearMissReason {
     ReadLatestData,
 }
 
-/// How the second sender of a duplicate email acquired the lock.
+/// The details of how a client acquired the lock and then sent an email that had already been sent.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct DuplicateAcquisition {
     /// The first sender's tenure.
     pub first_tenure: Tenure,
-    /// Whether the first tenure only appeared expired, by the second sender's clock.
+    /// Whether the first sender's lease was still valid but had expired according to the second
+    /// sender's clock.
     pub expired_by_clock_skew: bool,
     /// Whether the first tenure ended before its holder had finished.
     pub was_working: bool,
@@ -106,7 +109,7 @@ pub struct DuplicateAcquisition {
     pub second_sender: ClientId,
 }
 
-/// What a leader achieved by stepping down.
+/// The effect of a leader stepping down.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StepdownEffect {
     /// The run would also have been safe if the leader had continued.
@@ -124,11 +127,11 @@ pub enum StepdownEffect {
 pub enum StuckReason {
     /// A pooled connection holds the lock.
     HeldByPool,
-    /// This client's lock never expires.
+    /// The given client's lock never expires.
     NoExpiry(ClientId),
-    /// This client's release failed, and its library keeps the lock alive.
+    /// The given client's release failed, and its library keeps the lock alive.
     Leaked(ClientId),
-    /// This client hangs while its library keeps renewing the lease.
+    /// The given client hangs while its library keeps renewing the lease.
     RenewedWhileHung(ClientId),
 }
 
@@ -186,10 +189,11 @@ impl Evidence {
     }
 }
 
-/// Splits the affected clients into those whose lines stay lost and those whose lines a later write
-/// restored by overwriting the others.
+/// Splits the affected clients into two lists: clients whose data stays lost, and clients whose
+/// data was restored by a later write.
 fn split_lost_and_restored(run: &Run, affected: &[ClientId]) -> (Vec<ClientId>, Vec<ClientId>) {
-    // A leader writes many lines, so `authors` cannot show that a lost line was restored.
+    // A leader writes many times, so finding it in `authors` does not prove that its lost write was
+    // restored.
     let last = run.accepted_writes.last().filter(|_| !run.is_recurring());
     let (lost, restored): (Vec<ClientId>, Vec<ClientId>) =
         affected.iter().partition(|it| last.is_none_or(|last| !last.authors.contains(it)));

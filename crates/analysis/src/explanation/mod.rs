@@ -39,12 +39,13 @@ pub enum Conclusion {
     Violation {
         /// The violation and its causes.
         report: Box<ViolationReport>,
-        /// Other necessary conditions, if omitting them would mislead the user.
+        /// Other faults and settings that the violation depends on, if omitting them would mislead
+        /// the user.
         conditions: Option<Attribution>,
     },
-    /// The run was truncated before any violation that determines its class.
+    /// The simulation stopped early, before the outcome was decided.
     Unknown,
-    /// No violation occurred, for this reason.
+    /// No violation occurred. Contains the reason why the run was safe.
     Safe(SafeOutcome),
 }
 
@@ -57,7 +58,8 @@ pub struct ViolationReport {
     pub evidence: Evidence,
     /// The evidence for the causes.
     pub attribution: Attribution,
-    /// Whether every cause is a duration that exceeded the lease.
+    /// Whether every cause is something that lasted longer than the lease, such as a pause or slow
+    /// work.
     pub outlasts_lease: bool,
 }
 
@@ -79,8 +81,8 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
     let conclusion = match worst {
         Some(finding) => {
             let (mut conditions, causes) = (finding.conditions.clone(), diagnosis.causes());
-            // A fault at a fixed time only hits work that lasts until then, but that does not make
-            // the work duration a cause of a liveness violation.
+            // Do not blame the work duration for a liveness violation. Shorter work would only help
+            // by finishing before the fault starts.
             conditions.retain(|it| {
                 !finding.property.is_liveness() || *it != Cause::Setting(&schema::WORK)
             });

@@ -22,9 +22,10 @@ pub enum SafeOutcome {
     SingleLeader(Leadership),
     /// Storage rejected a write.
     WriteRejected {
-        /// The first rejection of a legitimate holder, or else the first rejection.
+        /// The first rejected write whose sender held the lock or, if there is none, the first
+        /// rejected write.
         rejection: RejectedWrite,
-        /// The client whose fenced read recorded the higher token.
+        /// The client whose read made storage record the higher fencing token.
         reader: Option<ClientId>,
         /// The result of the sender's retries.
         retry: RetryOutcome,
@@ -67,7 +68,7 @@ pub enum SafeOutcome {
     Completed {
         /// Whether storage accepted a write from every client.
         all_written: bool,
-        /// The hazard that the run survived.
+        /// Why the run was safe.
         reason: SafetyReason,
     },
 }
@@ -79,7 +80,7 @@ pub enum RetryOutcome {
     NotRetried,
     /// The client retries, and its write is accepted.
     Succeeded,
-    /// The client makes this many attempts without an accepted write.
+    /// None of the client's writes is accepted. Holds the number of attempts.
     Failed(usize),
 }
 
@@ -94,12 +95,13 @@ pub enum Termination {
     ShutDown,
 }
 
-/// The reason why a completed run was safe despite a hazard.
+/// The reason why a run in which all clients completed their work was safe.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SafetyReason {
     /// The pool happened to hand out the right connections.
     PoolReusedConnection,
-    /// A client lost the lock before releasing it, but no write was late.
+    /// A client lost the lock before releasing it, but no write reached storage after its sender
+    /// had lost the lock.
     NoLateWrite {
         /// The first client that lost the lock.
         client: ClientId,
@@ -115,7 +117,7 @@ pub enum SafetyReason {
     SlowWrite,
     /// Client A's lease expired, but no other client acquired the lock.
     NoTakeover,
-    /// Client A worked for longer than one lease period and renewed its lease.
+    /// Client A's work took longer than the lease, but A renewed the lease.
     Renewed,
     /// Client A was partitioned but kept the lock.
     Partitioned,
@@ -139,14 +141,14 @@ pub struct Leadership {
 /// The outcome of the first leader's term.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum TermOutcome {
-    /// Another term followed.
+    /// The term ended, and a new term began.
     Ended {
         /// Why the first leader stopped, or `None` if it only lost the lock.
         termination: Option<Termination>,
         /// The next leader.
         successor: ClientId,
     },
-    /// The leader made no progress for a while but kept its term.
+    /// The leader made no progress for a while but remained the leader.
     Paused,
     /// The leader kept working through an outage.
     Outage {
@@ -243,8 +245,8 @@ fn explain_abort(run: &Run, attempt: &ClientAttempt) -> Option<SafeOutcome> {
     })
 }
 
-/// Returns the next holder's wait, but only if that client was waiting for the crashed client's
-/// lock.
+/// Returns how long the next holder waited for the lock of a crashed client, or `None` if no client
+/// was waiting for it.
 fn explain_crash_wait(run: &Run, dead: &ClientAttempt) -> Option<SafeOutcome> {
     let crashed = dead.crashed_at?;
     let index = run.tenures.iter().position(|tenure| {

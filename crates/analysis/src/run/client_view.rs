@@ -100,7 +100,8 @@ impl Run {
         })
     }
 
-    /// Converts `at` to the time that A perceives. `readings` are the times when A reads its clock.
+    /// Converts `at` to the time that client A believes it is. A does not notice a pause until it
+    /// next reads its clock, and `readings` lists the times at which it does so.
     fn perceived_time(&self, at: Time, readings: &[Time]) -> Time {
         let reading = readings[..readings.partition_point(|&it| it <= at)].last();
         let attempts = self.attempts().filter(|it| it.id == ClientId::A);

@@ -1,4 +1,4 @@
-//! Extracts attempts, tenures, keys and service faults from a trace.
+//! Extracts attempts, tenures, lock keys and service faults from a trace.
 
 use locksim_model::{
     ClientId, Event, EventKind, LockEndReason, Node, RunEndReason, SkipReason, Span, SpanKind,
@@ -12,7 +12,7 @@ use super::types::{
     ServiceFaultKind, Tenure,
 };
 
-/// The minimum time span that a diagram shows.
+/// The earliest time at which a diagram's timeline may end.
 pub const MIN_DISPLAY_END: Time = Time::from_micros(200_000);
 
 /// Returns a client's first attempt and its later attempts, based only on the client's own events.
@@ -165,11 +165,11 @@ pub fn tenures(trace: &Trace) -> Vec<Tenure> {
     tenures
 }
 
-/// Returns the lifetime of every key on every server.
+/// Returns the lifetime of every lock key on every server.
 pub fn server_keys(trace: &Trace) -> Vec<ServerKey> {
     let key = |span: Span| match span.kind {
         SpanKind::Key(server) => {
-            // A key that still exists when the run ends is treated as never removed.
+            // A lock key that still exists when the run ends is treated as never removed.
             let to = if span.to == trace.end { NEVER } else { span.to };
             Some(ServerKey { server, client: span.client, span: Interval { from: span.from, to } })
         }
@@ -234,7 +234,8 @@ pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
         _ => None,
     });
     let end = heal_times.chain([last, MIN_DISPLAY_END]).max().unwrap_or(MIN_DISPLAY_END);
-    // If an idle holder keeps the lock forever, show more than one lease period.
+    // If a client keeps the lock forever without working, extend the timeline past the lease to
+    // show that the lock is not freed.
     let is_stranded = !trace.setup.profile().expires()
         || trace
             .events

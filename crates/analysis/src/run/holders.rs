@@ -8,15 +8,15 @@ use super::types::ClientAttempt;
 /// A client's main activity while it holds the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum HolderActivity {
-    /// Running the scheduled job for this period.
+    /// The client runs the scheduled job for the given job period.
     Job(Period),
-    /// Writing repeatedly as the leader.
+    /// The client is the leader and writes repeatedly.
     Leading,
-    /// Working while partitioned from the lock service.
+    /// The client works while it is partitioned from the lock service.
     Partitioned,
-    /// Waiting for the reply to a slow write.
+    /// The client waits for the reply to a slow write.
     AwaitingReply,
-    /// Working. The duration is present only if it is long enough to report.
+    /// The client works. Contains the duration of the work if it is long enough to mention.
     Working(Option<Duration>),
 }
 
@@ -31,7 +31,7 @@ pub enum StaleHolderReason {
     IgnoresLoss,
     /// The client's lease is valid, but the service has lost the lock's state.
     ServiceLostLock,
-    /// The client has not been notified.
+    /// The client does not know that it has lost the lock.
     Unaware,
 }
 
@@ -78,7 +78,8 @@ impl Run {
         self.tenures[client.tenure?].end_reason
     }
 
-    /// Returns whether a client's lease overlaps another lease solely because of the service.
+    /// Returns whether the service alone is to blame for a client's lease overlapping another
+    /// client's lease.
     fn service_lost_lock(&self, client: &ClientAttempt) -> bool {
         let overlaps =
             self.lease_overlap.as_ref().is_some_and(|it| it.clients.contains(&client.id));

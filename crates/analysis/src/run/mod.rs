@@ -35,11 +35,11 @@ pub struct Run {
     pub trace: Trace,
     /// The first attempt of each client, indexed by client.
     pub first_attempts: Vec<ClientAttempt>,
-    /// All subsequent attempts: retries, and later periods of a scheduled job.
+    /// All attempts after each client's first: retries, and later runs of a scheduled job.
     pub later_attempts: Vec<ClientAttempt>,
-    /// The tenures in chronological order.
+    /// The intervals during which a client held the lock, in chronological order.
     pub tenures: Vec<Tenure>,
-    /// The per-server keys of a multi-server lock.
+    /// The lock keys that each server stored, for a multi-server lock.
     pub keys: Vec<ServerKey>,
     /// The lock-delay intervals, during which nobody can acquire the lock after its holder has
     /// failed.
@@ -48,7 +48,7 @@ pub struct Run {
     pub service_faults: Vec<ServiceFault>,
     /// The storage reads. Empty for recurring workloads.
     pub reads: Vec<StorageRead>,
-    /// The periods of a scheduled job.
+    /// One entry for each time that the scheduled job was due.
     pub jobs: Vec<ScheduledJob>,
     /// The intervals after the first grant in which a live client wanted to work but no client did.
     pub idle_intervals: Vec<Interval>,
@@ -168,7 +168,8 @@ impl Run {
         later.unwrap_or(self.first_attempt(id))
     }
 
-    /// Returns the attempt that owns the tenure at `index`, or else the holder's first attempt.
+    /// Returns the attempt during which the tenure at `index` occurred. Falls back to the holder's
+    /// first attempt if the tenure belongs to no attempt.
     pub fn attempt_for_tenure(&self, index: usize) -> &ClientAttempt {
         let owner = self.attempts().find(|client| client.tenure == Some(index));
         owner.unwrap_or(self.first_attempt(self.tenures[index].client))
@@ -211,8 +212,7 @@ impl Run {
         self.multi_server_count().is_some() && (is_partitioned || !self.service_faults.is_empty())
     }
 
-    /// Returns a tenure's token if storage checks fencing tokens. Otherwise the token is
-    /// irrelevant.
+    /// Returns a tenure's fencing token, or `None` if storage does not check fencing tokens.
     pub fn checked_token(&self, tenure: &Tenure) -> Option<Token> {
         tenure.token.filter(|_| self.setup().check.kind() == StorageCheckKind::Fencing)
     }
@@ -239,8 +239,8 @@ impl Run {
         all
     }
 
-    /// Returns the writes that the diagram features. For a leader workload, these are only the slow
-    /// writes, the first rejection and the last lost update.
+    /// Returns the writes that the diagram shows. A leader writes too often to show every write, so
+    /// only its slow writes, the first rejected write and the last lost update are included.
     pub fn featured_arrivals(&self) -> Vec<WriteArrival> {
         let decisive = [
             self.rejected_writes.first().map(|it| it.write),
@@ -317,8 +317,8 @@ impl Run {
         })
     }
 
-    /// Returns the first tenure and its lease deadline if the lock ended before that deadline.
-    /// Applies only to a single update on a single server.
+    /// Returns the first tenure and its lease deadline if the lock ended with time left on the
+    /// lease. Returns `None` for recurring workloads and multi-server locks.
     pub fn unused_lease(&self) -> Option<(&Tenure, Time)> {
         let tenure = self
             .tenures
@@ -380,8 +380,8 @@ impl Run {
             .filter(|_| self.multi_server_count().is_none())
     }
 
-    /// Returns whether a tenure expired by another client's clock while the holder's lease was
-    /// valid.
+    /// Returns whether a tenure ended because another client's clock said that the lease had
+    /// expired, although it was still valid.
     pub(crate) fn expired_by_clock_skew(&self, tenure: &Tenure) -> bool {
         tenure.end_reason == Some(LockEndReason::Expired)
             && self.setup().profile().uses_client_clocks()
@@ -413,8 +413,8 @@ impl Run {
                         // An email does not overwrite anything.
                         Vec::new()
                     } else if self.is_recurring() {
-                        // A leader writes many lines, so `authors` cannot show that none of them
-                        // was lost.
+                        // A leader writes many times, so it can appear in `authors` even though one
+                        // of its writes was lost.
                         sorted_unique(unread.iter().map(|it| it.write.client))
                     } else {
                         sorted_unique(
@@ -472,7 +472,8 @@ fn sorted_unique(clients: impl Iterator<Item = ClientId>) -> Vec<ClientId> {
     all
 }
 
-/// Returns whether `key` belonged to the holder and existed when the tenure started.
+/// Returns whether the lock key belonged to the tenure's holder and existed when the tenure
+/// started.
 fn is_held_at_grant(key: &ServerKey, tenure: &Tenure) -> bool {
     key.client == tenure.client
         && key.span.from <= tenure.span.from

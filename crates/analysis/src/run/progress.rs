@@ -1,4 +1,4 @@
-//! Tracks progress: the periods of a scheduled job, downtime, and overlapping work.
+//! Tracks whether work gets done: scheduled jobs, downtime, and overlapping work.
 
 use locksim_model::{
     Event, EventKind, Observer as _, OutcomeClass, OutcomeTracker, Period, RunEndReason, Time,
@@ -9,13 +9,14 @@ use super::types::{Interval, Overlap};
 use super::{NEVER, Run, sorted_unique};
 use crate::repetition::RepetitionIndex;
 
-/// The number of leading periods that the diagram features, besides the last two distinct ones.
-const FEATURED_LEADING_PERIODS: usize = 3;
+/// The number of distinct job periods that the diagram shows from the start of a run. It also shows
+/// the last two.
+const FEATURED_INITIAL_PERIODS: usize = 3;
 
-/// One period of a scheduled job.
+/// One occurrence of a scheduled job, and its result.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ScheduledJob {
-    /// The number of the period.
+    /// The number of the job period.
     pub period: Period,
     /// When the job was due.
     pub due: Time,
@@ -23,11 +24,12 @@ pub struct ScheduledJob {
     pub deliveries: usize,
     /// Whether the job was definitely missed, as opposed to still pending when the run ended.
     pub is_missed: bool,
-    /// Whether the diagram features this period. The other periods repeat a featured one.
+    /// Whether the diagram shows this job period in detail. Periods that only repeat an earlier
+    /// period are usually left out.
     pub is_featured: bool,
 }
 
-/// Returns the periods of a scheduled job in chronological order.
+/// Returns each occurrence of the scheduled job in chronological order.
 pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> {
     let (repetitions, mut jobs) = (RepetitionIndex::of(trace), Vec::new());
     for (index, event) in trace.events.iter().enumerate() {
@@ -46,7 +48,8 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
             job.deliveries += 1;
         }
     }
-    // In a truncated run, the last periods are still undecided.
+    // If the simulation stopped early, the last jobs may still be pending, so they do not count as
+    // missed.
     jobs.iter_mut()
         .filter(|job| job.deliveries == 0)
         .take(trace.outcome.missed as usize)
@@ -56,17 +59,18 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
         .iter_mut()
         .filter(|job| job.is_featured)
         .take(featured.saturating_sub(2))
-        .skip(FEATURED_LEADING_PERIODS);
+        .skip(FEATURED_INITIAL_PERIODS);
     middle.for_each(|job| job.is_featured = false);
     if let Some(overlap) =
         longest_overlap(overlaps).filter(|_| trace.outcome.class() == OutcomeClass::Concurrent)
     {
-        // Feature the two overlapping jobs, from the start of the first to the email of the second.
+        // Show the two overlapping jobs, from when the first job starts until the second job sends
+        // its email.
         let is_later_email = |it: &&Event| {
             it.at > overlap.span.to && matches!(it.kind, EventKind::WriteAccepted { .. })
         };
         let email_at = trace.events.iter().find(is_later_email).map(|it| it.at);
-        let key_times = [
+        let featured_times = [
             Some(trace.setup.first_start()),
             Some(overlap.span.from),
             Some(overlap.span.to),
@@ -75,7 +79,7 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
         let period = trace.setup.workload.period().unwrap_or_default();
         for job in &mut jobs {
             job.is_featured =
-                key_times.iter().flatten().any(|at| (job.due..job.due + period).contains(at));
+                featured_times.iter().flatten().any(|at| (job.due..job.due + period).contains(at));
         }
     }
     if let Some(last) = jobs.last_mut() {
@@ -133,7 +137,8 @@ fn longest_overlap(overlaps: &[Overlap]) -> Option<&Overlap> {
 }
 
 impl Run {
-    /// Returns the longest work overlap. Among overlaps within 10% of the longest, the first wins.
+    /// Returns the longest interval in which several clients work at the same time. If an earlier
+    /// overlap is at least 90% as long, returns the earliest such overlap instead.
     pub fn longest_work_overlap(&self) -> Option<&Overlap> {
         longest_overlap(&self.work_overlaps)
     }
@@ -143,13 +148,13 @@ impl Run {
         self.idle_intervals.iter().copied().max_by_key(Interval::duration)
     }
 
-    /// Returns the longest sequence of consecutive missed periods.
+    /// Returns the longest sequence of scheduled jobs that were missed in a row.
     pub fn longest_missed_streak(&self) -> &[ScheduledJob] {
         self.jobs.rsplit(|job| !job.is_missed).max_by_key(|jobs| jobs.len()).unwrap_or_default()
     }
 
-    /// Returns whether the diagram features the period that contains `at`. Always true without
-    /// periods.
+    /// Returns whether the diagram shows the job period that contains `at` in detail. Always
+    /// returns true if the workload is not a scheduled job.
     pub fn is_featured(&self, at: Time) -> bool {
         self.jobs[..self.jobs.partition_point(|job| job.due <= at)]
             .last()

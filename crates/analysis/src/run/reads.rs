@@ -9,12 +9,12 @@ use super::{NEVER, Run};
 pub struct StorageRead {
     /// The reader.
     pub client: ClientId,
-    /// The estimated time at which storage served the read. It is ordered correctly relative to
-    /// every accepted write.
+    /// The estimated time at which storage served the read. The estimate always falls on the
+    /// correct side of every accepted write.
     pub served_at: Time,
     /// When the client received the reply.
     pub received_at: Time,
-    /// The clients that had a line in the file.
+    /// The clients whose data was in the file when it was read.
     pub authors: Vec<ClientId>,
     /// The fencing token sent with the read, if storage fences reads.
     pub token: Option<Token>,
@@ -39,8 +39,8 @@ impl Run {
             let served = (event.at - setup.latency)
                 .min(next.map_or(NEVER, |next| next.at - Duration::from_micros(1)))
                 .max(last.map_or(Time::ZERO, |last| last.at));
-            // If the reply waited for a paused client, the read was served right after the
-            // acquisition.
+            // If the client was paused when the reply arrived, storage actually served the read
+            // right after the client acquired the lock.
             let has_waited = next.is_some_and(|next| next.at + setup.latency < event.at);
             let earliest =
                 (client.acquired_at? + setup.latency).max(last.map_or(Time::ZERO, |it| it.at));
@@ -68,8 +68,8 @@ impl Run {
             .is_some_and(|accepted| !accepted.overwritten.is_empty())
     }
 
-    /// Returns the shortest time between a read and the next write, if that write is another
-    /// client's.
+    /// Returns the shortest time between one client's read and another client's write that directly
+    /// follows it.
     pub fn closest_race(&self) -> Option<Duration> {
         let arrivals = self.arrivals();
         let race = |read: &StorageRead| {

@@ -29,7 +29,8 @@ impl Interval {
     }
 }
 
-/// One attempt by a client to acquire the lock and do its work, including the faults it suffers.
+/// One attempt by a client to acquire the lock and do its work, including the faults that affect
+/// it.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct ClientAttempt {
     /// The client that makes the attempt.
@@ -54,13 +55,14 @@ pub struct ClientAttempt {
     pub pauses: Vec<Interval>,
     /// The intervals during which the client's work hung.
     pub hangs: Vec<Interval>,
-    /// The period, if this is an attempt at a scheduled job.
+    /// The job period, if this is an attempt to run a scheduled job.
     pub period: Option<Period>,
     /// When the client skipped the scheduled job because it could not acquire the lock.
     pub skipped_at: Option<Time>,
     /// When the client was shut down.
     pub shut_down_at: Option<Time>,
-    /// When the client released the lock, or deferred the release for the minimum hold.
+    /// When the client released the lock, or decided to keep it until the minimum hold time had
+    /// passed.
     pub released_at: Option<Time>,
     /// When the release failed, if the client's library then kept the lock alive.
     pub leaked_at: Option<Time>,
@@ -137,7 +139,8 @@ pub struct Tenure {
     pub lease_expired_at: Time,
     /// Why the tenure ended, or `None` if it never did.
     pub end_reason: Option<LockEndReason>,
-    /// The number of servers that stored the client's key at the grant, for a multi-server lock.
+    /// The number of servers that stored the client's lock key when the lock was granted, for a
+    /// multi-server lock.
     pub server_count: usize,
 }
 
@@ -159,7 +162,7 @@ pub struct ServiceFault {
     pub kind: ServiceFaultKind,
     /// The affected server.
     pub server: ServerId,
-    /// The interval that the fault lasts. Empty for an instantaneous fault.
+    /// The interval during which the fault is active. Empty for an instantaneous fault.
     pub span: Interval,
 }
 
@@ -172,9 +175,9 @@ pub enum ServiceFaultKind {
     ReplicaPromoted,
     /// A server's clock jumped forward.
     ClockJumped,
-    /// A server's clock ran fast at this rate.
+    /// A server's clock ran fast at the given rate.
     ClockSlewed(Ppm),
-    /// A server restarted and lost its keys.
+    /// A server restarted and lost its lock keys.
     Restarted,
     /// The service was unavailable.
     Outage,
@@ -195,10 +198,10 @@ pub struct AcceptedWrite {
     pub version: Version,
     /// Whether the sender had lost the lock when the write arrived.
     pub is_late: bool,
-    /// The clients with a line in the file after this write: the sender and those whose lines it
-    /// read.
+    /// The clients whose data is in the file after this write: the sender, and every client whose
+    /// data the sender had read.
     pub authors: Vec<ClientId>,
-    /// The clients whose lines this write erased.
+    /// The clients whose data this write erased.
     pub overwritten: Vec<ClientId>,
     /// Whether the write is an email that had already been delivered.
     pub is_duplicate: bool,
@@ -265,8 +268,8 @@ impl ClientAttempt {
         self.partitions.iter().find(|partition| partition.server.is_none())
     }
 
-    /// Returns whether the client wrote, or acted as the holder for over 100 ms, after losing the
-    /// lock.
+    /// Returns whether the client carried on after losing the lock, either by sending a write or by
+    /// acting as the holder for more than 100 ms.
     pub(crate) fn continues_without_lock(&self) -> bool {
         self.lock_lost_at.is_some_and(|lost| {
             self.write_sent_at.is_some_and(|sent| sent > lost)
@@ -299,6 +302,6 @@ impl ClientAttempt {
 pub struct DisplacedHolder {
     /// The former holder.
     pub client: ClientId,
-    /// The number of servers that still store the client's key, for a multi-server lock.
+    /// The number of servers that still store the client's lock key, for a multi-server lock.
     pub servers_left: usize,
 }

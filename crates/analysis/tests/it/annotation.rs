@@ -1,4 +1,4 @@
-//! Event annotation.
+//! Tests of event annotations.
 
 use std::mem::discriminant;
 
@@ -20,7 +20,7 @@ fn runs_with(kind: FaultKind) -> Vec<Run> {
 }
 
 #[test]
-fn every_event_kind_in_fault_runs_is_annotated() {
+fn annotates_every_event_kind_in_runs_with_faults() {
     for kind in FaultKind::ALL {
         let runs = runs_with(*kind);
         let annotated: Vec<_> = runs

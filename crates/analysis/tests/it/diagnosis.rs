@@ -1,4 +1,4 @@
-//! Counterfactual diagnosis: the causes of each violation.
+//! Tests that the diagnosis finds the causes of each violation.
 
 use locksim_analysis::diagnose;
 use locksim_analysis::diagnosis::{candidate_causes, without_causes};
@@ -87,7 +87,7 @@ fn protected_run_has_no_lost_update_duplicate_or_work_overlap() {
 }
 
 #[test]
-fn reports_both_independently_sufficient_faults() {
+fn blames_both_faults_if_either_alone_causes_violation() {
     let query = "service=redis&scenario=custom&faults=pause:A:work:8,delay:A-storage:write:8";
     assert_eq!(find_causes(query), ["delay:A-storage:write:8", "pause:A:work:8"]);
 }
@@ -119,7 +119,7 @@ fn removing_all_candidate_causes_makes_run_safe() {
 }
 
 #[test]
-fn fault_is_not_blamed_for_only_extending_run() {
+fn does_not_blame_fault_that_only_makes_run_longer() {
     let mut diagnosed = 0;
     for seed in 0..10 {
         let query = format!(

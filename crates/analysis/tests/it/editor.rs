@@ -1,4 +1,4 @@
-//! Fault editing. Every edit must produce a valid run.
+//! Tests of fault editing. Every edit must produce a valid run.
 
 use locksim_analysis::editor::{
     FaultEdit, FaultTimes, apply_edit, fault_fields, next_default_fault,
@@ -21,7 +21,7 @@ fn untriggered_fault_has_no_start_time_and_can_be_removed() {
 }
 
 #[test]
-fn full_list_rejects_new_fault() {
+fn rejects_new_fault_when_list_is_full() {
     let full = vec!["crash:A:1"; 16].join(",");
     let times = times(&["scenario=custom&faults=", &full].concat());
     assert_eq!(times.with_fault(next_default_fault(&times)), None);
@@ -32,7 +32,7 @@ fn print_faults(run: &Resolved) -> String {
 }
 
 #[test]
-fn retargeting_keeps_fault_kind_if_supported() {
+fn changing_target_keeps_fault_kind_if_supported() {
     let times = times("scenario=custom&faults=crash:A:2");
     let retarget = |node| print_faults(&apply_edit(&times, 0, FaultEdit::Target(node)));
     assert_eq!(retarget(Node::Client(ClientId::B)), "crash:B:2");

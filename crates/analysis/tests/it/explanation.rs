@@ -1,11 +1,11 @@
-//! Explanations under a step budget.
+//! Tests of explaining a run with a limit on the number of simulation steps.
 
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::StepBudget;
 use locksim_test_support::{any_setups, query_string, sample, sweep};
 
 #[test]
-fn budgeted_explanation_is_complete_or_absent() {
+fn step_budget_never_produces_partial_explanation() {
     let mut exhausted = 0;
     for run in sample(any_setups())
         .take(sweep::input_count(1_000))

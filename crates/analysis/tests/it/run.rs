@@ -1,4 +1,4 @@
-//! Events grouped by client.
+//! Tests of how `Run` groups events by client.
 
 use locksim_analysis::Run;
 use locksim_model::ServiceKind;
@@ -6,7 +6,7 @@ use locksim_params::Keyword;
 use locksim_test_support::{A, at_millis, run_query};
 
 #[test]
-fn job_is_skipped_immediately_on_refusal_and_after_timeout_on_hang() {
+fn job_is_skipped_immediately_if_refused_but_after_timeout_if_service_hangs() {
     for service in ServiceKind::KEYWORDS {
         let skipped = |kind| {
             let query = format!(

@@ -13,10 +13,11 @@ use crate::query::{CheckQuery, RequirementKey};
 pub struct Conflict {
     /// The requirement that cannot be met.
     pub requirement: Requirement,
-    /// The requirement that prevents it. `None` if no settings meet `requirement` even on its own.
+    /// The other requirement in the conflict. `None` if no settings meet `requirement` even on its
+    /// own.
     pub conflicts_with: Option<Requirement>,
-    /// Relaxed requirements that can be met: first a longer failover time or period, then lower
-    /// tolerances.
+    /// The ways to resolve the conflict. Accepting a slower failover or running the job less often
+    /// is listed first, followed by lowering the other requirements.
     pub relaxations: Vec<Relaxation>,
 }
 
@@ -91,7 +92,8 @@ impl Conflict {
     }
 }
 
-/// Returns the settings within the failover time that minimize the largest relative shortfall.
+/// Returns the settings that come closest to the requirements without exceeding the failover time.
+/// Each candidate is scored by the requirement that it misses by the largest percentage.
 fn closest_settings(lock: Resolved, required: RequiredValues) -> Option<Resolved> {
     let shortfall = |it: &Resolved| {
         let pairs =
@@ -130,7 +132,7 @@ fn relax_tolerances(mut query: CheckQuery, lock: &Resolved) -> Option<Relaxation
         let required = RequiredValues::of(&query);
         let Some(unmet) = required.first_unmet(lock) else { break };
         let limit = required.measure(unmet, lock).limit.duration.unwrap_or_default();
-        // Reserve part of the work or skew limit for the pause, up to half of it.
+        // A pause adds to the work or the skew, so leave room for it (at most half the limit).
         let reserved = if matches!(unmet, Requirement::Work | Requirement::Skew) {
             required.pause.min(limit / 2)
         } else {

@@ -1,5 +1,5 @@
-//! The runs shown in a report: one fault with the current and the proposed settings, and the
-//! residual risks.
+//! Builds the example runs for a report. They show the same fault with the current and the proposed
+//! settings, and the risks that remain afterward.
 
 use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, leader_overlap, with_skew};
 use locksim_model::{
@@ -19,9 +19,9 @@ const OVERLAP_SEED_COUNT: u32 = 24;
 #[derive(Clone, Copy, PartialEq, Debug)]
 #[expect(clippy::large_enum_variant, reason = "a report has only a few, and most have a URL")]
 pub enum Evidence {
-    /// A run that a URL can express.
+    /// A run that can be expressed as a URL.
     WithUrl(Resolved),
-    /// A run with a value outside the range of its URL key.
+    /// A run that has no URL, because one of its values is out of range for a URL parameter.
     WithoutUrl(Setup),
 }
 
@@ -59,7 +59,7 @@ pub fn worst_case_run(
     let witness = || required.measure(requirement, lock).limit.witness;
     let disrupted = |disruption, duration| {
         let worst = ToleranceSearch::new(&run, disruption).worst_injection().to_setup(duration);
-        // The limit search makes a leader write rarely to save steps, so restore its clients.
+        // To run faster, the search makes leaders write less often. Restore the original clients.
         match workload.kind().is_leader() {
             true => worst.map_clients(|id, it| ClientSetup { start: it.start, ..run.clients[id] }),
             false => worst,
@@ -68,7 +68,8 @@ pub fn worst_case_run(
     let crash = || base.edit(|params| params.scenario = Scenario::Crash);
     let setup = match requirement {
         Requirement::Work if run.profile().is_pooled() => witness().with_work(work),
-        // A timer that fires during the work finds the lock free if the lease has already expired.
+        // If B's timer fires after A's lease expires but while A is still working, B finds the lock
+        // free.
         Requirement::Work if let Some(period) = workload.period() => {
             let skew = (run.profile().finite_lease() + work) / 2;
             let default_skew = run.clients[ClientId::B].start.since(run.clients[ClientId::A].start);
@@ -115,9 +116,9 @@ pub fn replay_with_settings(run: &Resolved, query: &CheckQuery) -> Resolved {
     Params { clients, latency, jitter, tries, ..with_scenario_of(*lock.params(), run) }.resolve()
 }
 
-/// Returns the fault-free run in which to demonstrate the storage check. It is usually an update,
-/// because no other workload reads data.
-fn protection_base_run(query: &CheckQuery) -> Resolved {
+/// Returns the fault-free run that is used to demonstrate the storage check. The run usually has
+/// the update workload, because no other workload reads data.
+fn storage_check_baseline_run(query: &CheckQuery) -> Resolved {
     let sends_effect = query.protected_resource() == Resource::Effect
         && query.lock.workload.is_scheduled()
         && !query.lock.once;
@@ -131,10 +132,10 @@ fn protection_base_run(query: &CheckQuery) -> Resolved {
     }
 }
 
-/// Checks whether the resource is protected. The witness has a single fault that would cause a
-/// violation without a storage check.
+/// Checks whether the resource is protected. The result includes an example run with a single fault
+/// that would cause a violation without a storage check.
 pub fn measure_protection(query: &CheckQuery) -> Finding {
-    let (run, is_met) = (protection_base_run(query), query.is_protected());
+    let (run, is_met) = (storage_check_baseline_run(query), query.is_protected());
     let setup = *run.setup();
     let unchecked = if is_met { Setup { check: StorageCheck::Unchecked, ..setup } } else { setup };
     let loss = DataLoss::of(&unchecked).witness();
@@ -144,7 +145,7 @@ pub fn measure_protection(query: &CheckQuery) -> Finding {
 /// A failure that remains possible even though all requirements are met.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Risk {
-    /// Hung work holds the lock forever.
+    /// The work hangs, so the lock is never released.
     Hang,
     /// A partitioned holder keeps working after it has lost the lock.
     WorkAfterLeaseLoss,
@@ -154,7 +155,7 @@ pub enum Risk {
     StepDownOnDisconnect,
     /// The service loses the lock when it restarts.
     LockLostOnRestart,
-    /// A job is skipped because the previous one is still running.
+    /// A scheduled run is skipped because the previous run has not finished.
     SkippedJobs,
 }
 

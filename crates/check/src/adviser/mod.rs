@@ -1,9 +1,9 @@
 //! Checks a lock against the user's requirements and proposes settings.
 //!
 //! Settings *meet* the requirements if they pass each [`Requirement`] with worst-case timing. They
-//! *have a margin* if they also pass with 1.5 times the work, pause, skew and outage. The checker
-//! page, `locksim check`, the symptoms page and the next-step button all take their numbers from
-//! this module.
+//! *have a safety margin* if they still pass when the work, pause, skew and outage last 50% longer.
+//! The checker page, `locksim check`, the symptoms page and the next-step button all take their
+//! numbers from this module.
 //!
 //! ```
 //! use locksim_check::adviser::{Verdict, advise};
@@ -60,12 +60,12 @@ pub struct Advice {
     pub reason: Reason,
     /// One assessment for each requirement that applies to this lock.
     pub assessments: Vec<Assessment>,
-    /// Whether the proposed settings have the full margin.
+    /// Whether the proposed settings have the full 50% safety margin.
     pub has_margin: bool,
     /// A run that demonstrates `reason`.
     pub evidence: Evidence,
-    /// The evidence replayed with the proposed settings. `None` if no change is proposed or the
-    /// evidence has no URL.
+    /// The `evidence` run, repeated with the proposed settings. `None` if no change is proposed or
+    /// that run cannot be expressed as a URL.
     pub proposed_run: Option<Resolved>,
     /// Whether a storage check protects the resource. `None` if the lock only prevents duplicate
     /// work.
@@ -81,34 +81,36 @@ pub enum Reason {
     Unmet(Requirement),
     /// All requirements are met, but no storage check protects the resource.
     Unprotected,
-    /// All requirements are met, but other settings give this requirement more margin.
+    /// All requirements are met, but other settings would give this requirement a larger safety
+    /// margin.
     LowMargin(Requirement),
     /// All requirements are met, and no better settings were found.
     AllMet,
 }
 
-/// The findings for one requirement, with the current and the proposed settings.
+/// The results of checking the current and the proposed settings against one requirement.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Assessment {
     /// The requirement being assessed.
     pub requirement: Requirement,
-    /// The finding for the current settings.
+    /// The result for the current settings.
     pub current: Finding,
-    /// The finding for the proposed settings, or `None` if the requirements conflict.
+    /// The result for the proposed settings, or `None` if the requirements conflict.
     pub proposed: Option<Finding>,
 }
 
-/// Whether the protected resource is safe from a single fault. Each finding's witness injects such
-/// a fault.
+/// The results of checking whether a single fault can harm the resource that the lock protects.
+/// Each result includes an example run.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ProtectionAssessment {
-    /// The finding for the current settings.
+    /// The result for the current settings.
     pub current: Finding,
-    /// The finding for the proposed settings, or `None` if the requirements conflict.
+    /// The result for the proposed settings, or `None` if the requirements conflict.
     pub proposed: Option<Finding>,
 }
 
-/// Checks a lock. A missing work duration counts as zero; see [`CheckQuery::is_work_missing`].
+/// Checks the lock in `query` against its requirements and proposes settings. A missing work
+/// duration counts as zero; see [`CheckQuery::is_work_missing`].
 pub fn advise(query: &CheckQuery) -> Advice {
     let (run, required, protected) =
         (&query.run(), RequiredValues::of(query), with_storage_check(query));
@@ -169,8 +171,8 @@ pub fn advise(query: &CheckQuery) -> Advice {
     }
 }
 
-/// Adds the margin to `duration` and rounds the result up, for example to derive a timeout from a
-/// work duration.
+/// Adds the 50% safety margin to `duration` and rounds the result up, for example to derive a
+/// timeout from a work duration.
 pub fn round_up_with_margin(duration: Duration) -> Duration {
     rounding::round_up(requirement::with_margin(duration))
 }
@@ -179,7 +181,8 @@ pub fn round_up_with_margin(duration: Duration) -> Duration {
 /// unchanged.
 pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     let query = CheckQuery::of_run(run);
-    // On a conflict, relax the failover time, so that the lock still tolerates the run's faults.
+    // If the requirements conflict, accept a slower failover so that the lock still tolerates the
+    // run's faults.
     let lock = propose(&query.run(), RequiredValues::of(&query))
         .or_else(|| Some(conflict::relax_failover_time(&query)?.lock))?;
     let settings = changed_settings(query.run().params(), lock.params());
@@ -217,15 +220,16 @@ fn with_storage_check(query: &CheckQuery) -> CheckQuery {
         .unwrap_or(*query)
 }
 
-/// Returns `query` with the lock settings of `run`, keeping its own storage check and work.
+/// Returns `query` with the lock settings of `run`. The storage check and the work duration are
+/// left unchanged.
 fn with_settings_from(query: CheckQuery, run: &Params) -> CheckQuery {
     let Params { storage, work, .. } = query.lock;
     CheckQuery { lock: Params { storage, work, ..*run }, ..query }
 }
 
 fn primary_reason(query: &CheckQuery, assessments: &[Assessment], is_changed: bool) -> Reason {
-    // Report explicit requirements first. Default estimates rank lower, and so does a pause or
-    // outage requirement that fails even without the fault.
+    // Prefer to report a requirement that the user entered over one that uses our default estimate.
+    // A pause or outage is also reported last if the lock fails even without it.
     let is_minor = |assessment: &&Assessment| {
         let is_default =
             assessment.requirement.key().is_some_and(|it| query.requirements.get(it).is_none());
@@ -253,7 +257,8 @@ fn primary_reason(query: &CheckQuery, assessments: &[Assessment], is_changed: bo
     }
 }
 
-/// Returns the settings that differ between two locks, named as they are in `to`.
+/// Returns the settings that differ between two locks. Each setting has the name that the library
+/// uses for it in `to`.
 pub fn changed_settings(from: &Params, to: &Params) -> Vec<Setting> {
     let settings = relevant_settings(to);
     let lock_keys = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
@@ -277,8 +282,9 @@ impl Advice {
         self.proposed.map(|it| changed_settings(&self.query.lock, &it.lock)).unwrap_or_default()
     }
 
-    /// Returns the lock with all cost-free remedies applied, and the settings that they change. A
-    /// proposal that changes the lock settings already includes these remedies.
+    /// Applies every fix that has no downside, such as using the database's clock. Returns the
+    /// resulting lock and the settings that changed. If the proposal changes the lock settings, it
+    /// already includes these fixes.
     pub fn free_remedies(&self) -> (Resolved, Vec<Setting>) {
         let lock = self.proposed.unwrap_or(self.query).run();
         let safest = remedies::with_free_remedies(&lock);
@@ -307,8 +313,8 @@ pub struct LeaseTradeoff {
     pub failover_time_ms: u64,
 }
 
-/// Returns the trade-offs for leases up to twice the current one. A renewal deadline is scaled
-/// along with the lease.
+/// Returns the pause tolerance and failover time for a range of leases, up to twice the current
+/// lease. The renewal deadline, if any, is scaled in proportion to the lease.
 pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
     const POINT_COUNT: u64 = 8;
     let (lock, required) = (query.run(), RequiredValues::of(query));

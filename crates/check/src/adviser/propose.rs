@@ -1,10 +1,10 @@
 //! Searches for settings that meet the requirements. Candidates are evaluated by running the model,
 //! not by a formula.
 //!
-//! Settings that have a margin are kept. Otherwise, the search applies the lease-independent
-//! remedies and then, for each renewal mode, looks for the shortest round durations that have a
-//! margin. If the required failover time rules those out, it uses the longest durations that the
-//! failover time allows.
+//! Settings that already have the 50% safety margin are kept. Otherwise, the search first applies
+//! the fixes that do not depend on the lease. It then looks for the shortest durations that provide
+//! the safety margin, with and without renewal. If those durations make failover too slow, it uses
+//! the longest durations that the required failover time allows.
 
 use locksim_model::Duration;
 use locksim_params::{Resolved, schema};
@@ -21,8 +21,8 @@ use crate::query::is_configurable;
 /// meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let mut best = *lock;
-    // Each iteration gains margin, so the result is a fixed point: checking it again changes
-    // nothing.
+    // Each iteration increases the safety margin. Repeat until nothing improves, so that checking
+    // the proposal again does not produce a different proposal.
     while !has_margin(&best, required) {
         let mut modes = renewal_candidates(with_basic_remedies(&best, required));
         if let Some(sufficient) = modes.find_map(|it| shortest_with_margin(&it, required)) {
@@ -39,13 +39,13 @@ pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     Some(best)
 }
 
-/// Returns whether `lock` meets the requirements both as given and with the 50% margin.
+/// Returns whether `lock` meets the requirements both as given and with the 50% safety margin.
 pub fn has_margin(lock: &Resolved, required: RequiredValues) -> bool {
     required.with_margin().is_met_by(lock) && required.is_met_by(lock)
 }
 
-/// Returns `lock` with the shortest round durations that have a margin. Durations shrink only if
-/// the failover time requires it.
+/// Returns `lock` with the shortest durations that provide the safety margin. A duration is reduced
+/// below its current value only if failover would otherwise be too slow.
 fn shortest_with_margin(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     let fit = |policy| {
         shortest_tolerant_settings(*lock, required.with_margin(), DurationGrid::coarse, policy)
@@ -58,16 +58,17 @@ fn shortest_with_margin(lock: &Resolved, required: RequiredValues) -> Option<Res
         .or_else(|| fit(ResizePolicy::AllowShrink))
 }
 
-/// Returns, for each renewal mode, the most tolerant settings within the required failover time.
-/// With `include_last_resorts`, candidates that use less desirable remedies follow.
+/// Returns the settings that tolerate the longest faults while still failing over in time, with one
+/// candidate per renewal mode. If `include_last_resorts` is set, also returns less desirable
+/// candidates, such as a shorter renewal interval.
 pub fn candidates_within_failover_time(
     current: Resolved,
     required: RequiredValues,
     include_last_resorts: bool,
 ) -> impl Iterator<Item = Resolved> {
     let lock = with_basic_remedies(&current, required);
-    // A leader that aborts on its local clock may step down at the first disruption. A renewal
-    // deadline tolerates more.
+    // A leader that aborts based on its local clock may step down at the first disruption. With a
+    // renewal deadline instead, it can tolerate longer disruptions.
     let with_deadline = (current.params().abort_on_lease_loss != lock.params().abort_on_lease_loss
         && is_configurable(lock.params(), &schema::DEADLINE))
     .then(|| lock.edit(|it| (it.abort_on_lease_loss, it.deadline) = (false, Some(SECOND))));
@@ -81,8 +82,8 @@ pub fn candidates_within_failover_time(
         .filter_map(move |it| longest_within_failover_time(&it, required))
 }
 
-/// Returns the shortest failover time that allows the full margin, or failing that, the failover
-/// time of any settings that meet the other requirements.
+/// Returns the shortest failover time that is possible with the full safety margin. If no settings
+/// have that margin, returns the failover time of any settings that meet the other requirements.
 pub fn min_failover_time(lock: &Resolved, required: RequiredValues) -> Option<Duration> {
     let relaxed = RequiredValues { failover_time: None, ..required };
     let shortest = |it| {

@@ -1,6 +1,6 @@
-//! Remedies other than resizing the lease or the renewal deadline.
+//! Fixes other than changing the duration of the lease or the renewal deadline.
 
-use locksim_model::limits::{hold_ends_in_period, runs_once};
+use locksim_model::limits::{min_hold_ends_before_next_run, runs_once};
 use locksim_model::{Duration, ReleaseMode, ReleaseTiming, RenewMode};
 use locksim_params::{Params, PoolMode, RenewalChoice, Resolved, schema};
 
@@ -8,7 +8,8 @@ use super::requirement::{RequiredValues, Requirement};
 use super::rounding::{DurationGrid, SECOND};
 use crate::query::{Setting, default_lock, is_configurable};
 
-/// Returns `lock` with every lease-independent remedy applied.
+/// Returns `lock` with the fixes that do not depend on the lease duration, such as a minimum hold
+/// time for a scheduled job.
 pub fn with_basic_remedies(lock: &Resolved, required: RequiredValues) -> Resolved {
     let lock = with_free_remedies(lock);
     let setup = lock.setup();
@@ -22,7 +23,8 @@ pub fn with_basic_remedies(lock: &Resolved, required: RequiredValues) -> Resolve
     lock.edit(|it| it.abort_on_lease_loss |= must_abort)
 }
 
-/// Returns `lock` with every cost-free remedy that the user can configure.
+/// Returns `lock` with every fix that has no downside and that the user can configure, such as
+/// using the database's clock.
 pub fn with_free_remedies(lock: &Resolved) -> Resolved {
     let current = lock.params();
     let safest = Params {
@@ -38,15 +40,16 @@ pub fn with_free_remedies(lock: &Resolved) -> Resolved {
     lock.edit(|params| keys.for_each(|key| params.set(key, safest.get(key))))
 }
 
-/// Adds a minimum hold or a once-per-period lock to a job, if scheduler skew requires it.
+/// Prevents scheduler skew from running a job twice, if necessary. Either sets a minimum hold time
+/// or allows the lock to be acquired only once per scheduled run.
 fn with_skew_protection(lock: &Resolved, period: Duration, required: RequiredValues) -> Resolved {
     let margin = required.with_margin();
-    // A hold that ends exactly when the next job is due would race with that job.
+    // Release the lock well before the next scheduled run, to avoid racing with it.
     let longest = period * 9 / 10;
     let with =
         |hold: Duration| *lock.edit(|it| (it.hold, it.lease) = (hold, it.lease.max(hold))).setup();
     let covers_all = |hold| runs_once(&with(hold), margin.skew + margin.pause);
-    let fits = |hold| hold_ends_in_period(&with(hold));
+    let fits = |hold| min_hold_ends_before_next_run(&with(hold));
     let current = Some(lock.setup().workload.min_hold())
         .filter(|&it| it < period && fits(it))
         .unwrap_or_default();
@@ -75,8 +78,8 @@ fn with_skew_protection(lock: &Resolved, period: Duration, required: RequiredVal
     }
 }
 
-/// Returns `lock` unchanged and, if the user can enable renewal, with renewal. The mode that the
-/// library's documentation prefers comes first.
+/// Returns the renewal modes to try: `lock` as it is, and `lock` with renewal if the user can
+/// enable it. The mode that the library's documentation recommends comes first.
 pub fn renewal_candidates(lock: Resolved) -> impl Iterator<Item = Resolved> {
     let (current, profile) = (lock.params(), lock.setup().profile());
     let expiring = Params { lease: profile.finite_lease(), ..*current };
@@ -87,8 +90,8 @@ pub fn renewal_candidates(lock: Resolved) -> impl Iterator<Item = Resolved> {
         renew: if renews_by_default { defaults.renew } else { RenewalChoice::On },
         ..*current
     };
-    // With renewal, a different library setting may control the lease. Start at no less than its
-    // default.
+    // With renewal enabled, a different library setting may control the lease. In that case, use at
+    // least that setting's default.
     if Setting::of(&schema::LEASE, &renewing) != Setting::of(&schema::LEASE, current) {
         renewing.lease = current.lease.max(defaults.lease);
     }
@@ -104,8 +107,8 @@ pub fn renewal_candidates(lock: Resolved) -> impl Iterator<Item = Resolved> {
     modes.into_iter().flatten()
 }
 
-/// Returns variants of `lock` with a shorter renewal interval (on Kubernetes, also the waiters'
-/// retry period) or without a lock-delay.
+/// Returns variants of `lock` that may fail over faster, because they renew more often or have no
+/// lock-delay. On Kubernetes, the renewal interval also determines how often waiters retry.
 pub fn faster_failover_candidates(lock: Resolved) -> impl Iterator<Item = Resolved> {
     let shorter = [5, 2, 1]
         .map(Duration::from_secs)

@@ -1,10 +1,11 @@
-//! The requirements, their required values, and the measurements that decide whether a lock meets
+//! The requirements, their thresholds, and the measurements that decide whether a lock meets
 //! them.
 
 use locksim_model::limits::{
     Disruption, Limit, NoLimit, ToleranceSearch, acquire_timeout, covers, failover_time,
-    has_too_many_renewals, hold_ends_in_period, leader_overlap, max_work, outage_tolerance,
-    pause_tolerance, skew_tolerance, steps_down_in_time, unavoidable_overlap, with_skew,
+    has_too_many_renewals, leader_overlap, max_work, min_hold_ends_before_next_run,
+    outage_tolerance, pause_tolerance, skew_tolerance, steps_down_in_time, unavoidable_overlap,
+    with_skew,
 };
 use locksim_model::{ClientId, Duration, Fault, OutageMode, Protocol, Setup, Start, Time};
 use locksim_params::{Resolved, keyword_enum, ranges};
@@ -12,7 +13,8 @@ use locksim_params::{Resolved, keyword_enum, ranges};
 use crate::query::{CheckQuery, RequirementKey};
 
 keyword_enum! {
-    /// A condition that the settings must satisfy. Its keyword is its JSON key.
+    /// A condition that the settings must satisfy. Each variant's string identifies it in the JSON
+    /// output.
     Requirement {
         /// The library accepts the settings.
         LibraryRules = "rules",
@@ -20,11 +22,11 @@ keyword_enum! {
         Work = "work",
         /// A waiter has enough attempts to acquire the lock eventually.
         Attempts = "tries",
-        /// A job's minimum hold ends within its period.
+        /// A job's minimum hold time ends before the next scheduled run.
         Period = "period",
         /// Scheduler skew does not make a job run twice.
         Skew = "skew",
-        /// A pause neither loses the lock nor delays a timer enough to repeat a job.
+        /// A process pause does not cost the holder its lock or make a job run twice.
         Pause = "pause",
         /// The holder keeps the lock through an outage.
         Outage = "outage",
@@ -36,7 +38,7 @@ keyword_enum! {
 }
 
 impl Requirement {
-    /// Returns the URL key that sets the required value, if there is one.
+    /// Returns the URL parameter that sets the required value, if there is one.
     pub fn key(self) -> Option<RequirementKey> {
         match self {
             Requirement::Work => Some(RequirementKey::Work),
@@ -80,10 +82,10 @@ pub struct Finding {
     pub required: Option<Duration>,
     /// Whether the settings meet the requirement.
     pub is_met: bool,
-    /// The limit that the settings achieve. A pass/fail requirement has `Unbounded` if it is met
-    /// and `Impossible` otherwise.
+    /// The worst-case duration that the settings achieve, such as their pause tolerance. For a
+    /// pass/fail requirement, this is `Unbounded` if it is met and `Impossible` otherwise.
     pub limit: Limit,
-    /// The run from which the limit's witness is derived.
+    /// The fault-free run on which the example run in `limit` is based.
     base: Resolved,
 }
 
@@ -93,7 +95,8 @@ impl Finding {
         Finding { required: None, is_met, limit: pass_fail_limit(is_met, witness), base }
     }
 
-    /// Returns the URL parameters of the limit's witness, or `None` if no URL can express it.
+    /// Returns the URL parameters of the example run that demonstrates the limit, or `None` if that
+    /// run cannot be expressed as a URL.
     pub fn witness(&self) -> Option<Resolved> {
         self.base.reproduce(&self.limit.witness)
     }
@@ -114,13 +117,15 @@ pub struct RequiredValues {
     pub failover_time: Option<Duration>,
 }
 
-/// Adds the 50% margin, capped at the longest supported fault.
+/// Adds the 50% safety margin to `duration`, without exceeding the longest supported fault
+/// duration.
 pub fn with_margin(duration: Duration) -> Duration {
     (duration * 3 / 2).min(*ranges::FAULT.end())
 }
 
-/// Returns the outage modes in which settings make a difference. A server that restarts without its
-/// state loses every lock, and some clients give up the lock when requests are refused.
+/// Returns the kinds of outage that better settings can help the lock survive. No setting helps if
+/// the server restarts without its state, or if the client gives up the lock when requests are
+/// refused.
 fn relevant_outage_modes(lock: &Resolved) -> &'static [OutageMode] {
     match loses_lock_when_refused(lock) {
         true => &[OutageMode::Hang],
@@ -153,7 +158,7 @@ impl RequiredValues {
         }
     }
 
-    /// Adds the 50% margin to every value except the failover time.
+    /// Adds the 50% safety margin to every value except the failover time.
     pub fn with_margin(self) -> RequiredValues {
         RequiredValues {
             work: with_margin(self.work),
@@ -164,8 +169,8 @@ impl RequiredValues {
         }
     }
 
-    /// Returns the first requirement that `lock` fails when the margin is added to that requirement
-    /// alone, or else the first that fails with all margins added.
+    /// Returns the first requirement for which `lock` lacks the safety margin. Tries adding the
+    /// margin to one requirement at a time, and then to all of them together.
     pub fn first_without_margin(self, lock: &Resolved) -> Option<Requirement> {
         let padded = self.with_margin();
         let one_at_a_time = [
@@ -183,8 +188,8 @@ impl RequiredValues {
     fn value_for(self, requirement: Requirement, lock: &Setup) -> Option<Duration> {
         match requirement {
             Requirement::Work => Some(self.work),
-            // After a crash, or an outage that drops the release, the lock stays held for a full
-            // lease.
+            // If the holder crashes or its release is lost in an outage, the lock stays held until
+            // the lease expires.
             Requirement::Attempts => {
                 let fault = self.pause.max(lock.profile().finite_lease() + self.outage);
                 Some(self.work * u64::from(lock.clients.count() - 1) + fault)
@@ -218,7 +223,7 @@ impl RequiredValues {
             Requirement::Work => max_work(run),
             Requirement::Attempts => acquire_timeout(run),
             Requirement::Period => {
-                pass_fail_limit(hold_ends_in_period(run), with_skew(run, Duration::ZERO))
+                pass_fail_limit(min_hold_ends_before_next_run(run), with_skew(run, Duration::ZERO))
             }
             Requirement::Skew => skew_tolerance(run),
             Requirement::Pause => self.pause_limit(run),
@@ -241,7 +246,8 @@ impl RequiredValues {
         Finding { required, is_met, limit, base }
     }
 
-    /// Returns the pause tolerance. For a job, a pause when the timer is due also adds to the skew.
+    /// Returns the pause tolerance. For a scheduled job, a pause can also delay the start, so the
+    /// pause plus the required skew must fit within the skew tolerance.
     fn pause_limit(self, run: &Setup) -> Limit {
         let holder_limit = pause_tolerance(run);
         let Some(Ok(max_skew)) =
@@ -259,7 +265,8 @@ impl RequiredValues {
         std::cmp::min_by_key(holder_limit, timer_limit, Limit::rank)
     }
 
-    /// Returns `run` with B's timer late by the required skew, and B paused when the timer is due.
+    /// Returns `run` with a late start for client B. Its timer fires late by the required skew, and
+    /// at that instant B pauses for `duration`.
     pub fn with_paused_timer(self, run: &Setup, duration: Duration) -> Setup {
         let pause =
             Fault::pause(ClientId::B, duration).with_start(Start::At(Time::ZERO + self.skew));
@@ -285,8 +292,8 @@ impl RequiredValues {
     }
 
     /// Quickly tests whether the holder keeps the lock through the required pause and outage. The
-    /// test skips shorter faults, although a shorter fault can be worse if it ends during a
-    /// reconnect.
+    /// result is approximate because shorter faults are not tested, and a shorter fault can be
+    /// worse if it ends during a reconnect.
     pub fn is_tolerated_by(self, lock: &Resolved) -> bool {
         let run = *self.base_run(lock).setup();
         let survives =
@@ -302,7 +309,8 @@ impl RequiredValues {
         self.measure(Requirement::FailoverTime, lock).is_met
     }
 
-    /// Returns these values, each capped at what `lock` achieves with the work and skew of `base`.
+    /// Returns these values, each lowered to what `lock` tolerates if that is less. The tolerances
+    /// are measured with the work duration and skew in `base`.
     pub fn achieved_by(self, lock: &Resolved, base: RequiredValues) -> RequiredValues {
         let achieved = |requirement: Requirement, target: Duration| {
             let applies = requirement.applies_to(lock.setup()) && !target.is_zero();

@@ -1,4 +1,4 @@
-//! The round durations that a proposal may use.
+//! Restricts proposed durations to round numbers, such as 25 s rather than 21.3 s.
 
 use locksim_model::Duration;
 use locksim_model::limits::last_passing;
@@ -7,7 +7,8 @@ pub const SECOND: Duration = Duration::from_secs(1);
 
 const SECS_PER_HOUR: u64 = 3_600;
 
-/// Pairs of (upper bound, step), both in seconds.
+/// A list of (upper bound, step) pairs in seconds. For example, `(120, 5)` means steps of 5 s up to
+/// 120 s.
 type Scale = &'static [(u64, u64)];
 
 /// Durations that people typically write in a configuration file.
@@ -21,7 +22,7 @@ const COARSE_SCALE: Scale = &[
     (48 * SECS_PER_HOUR, SECS_PER_HOUR),
 ];
 
-/// A finer scale, for when the requirements leave little room.
+/// A scale with smaller steps, used when only a narrow range of durations meets the requirements.
 const FINE_SCALE: Scale = &[(300, 1), (SECS_PER_HOUR, 10), (48 * SECS_PER_HOUR, 60)];
 
 /// Candidate durations in ascending order.
@@ -60,18 +61,20 @@ impl DurationGrid {
         DurationGrid(self.0.iter().copied().filter(|it| *it <= max).collect())
     }
 
-    /// Returns the shortest passing duration and all longer ones, which are assumed to pass too.
+    /// Returns the shortest duration for which `passes` is true, followed by all longer durations.
+    /// The longer durations are assumed to pass too.
     pub fn passing_suffix(&self, passes: impl Fn(Duration) -> bool) -> &[Duration] {
         &self.0[self.partition_point(|it| !passes(it))..]
     }
 
-    /// Returns the longest passing duration. All shorter ones are assumed to pass too.
+    /// Returns the longest duration for which `passes` is true. All shorter durations are assumed
+    /// to pass too.
     pub fn longest_passing(&self, passes: impl Fn(Duration) -> bool) -> Option<Duration> {
         self.0[..self.partition_point(passes)].last().copied()
     }
 
-    /// Returns the number of leading durations that satisfy `predicate`. Uses exponential search
-    /// from the short end, because long durations are slow to simulate.
+    /// Returns the index of the first duration that does not satisfy `predicate`. Uses exponential
+    /// search, starting with the shortest duration, because long durations are slow to simulate.
     fn partition_point(&self, predicate: impl Fn(Duration) -> bool) -> usize {
         let predicate =
             |count: u64| self.0.get(count as usize - 1).is_some_and(|it| predicate(*it));
@@ -83,13 +86,14 @@ impl DurationGrid {
     }
 }
 
-/// Rounds up to the coarse scale. Durations beyond the scale are returned unchanged.
+/// Rounds `duration` up to the next value in `COARSE_SCALE`. Durations beyond the end of the scale
+/// are returned unchanged.
 pub fn round_up(duration: Duration) -> Duration {
     let round = DurationGrid::coarse(SECOND);
     round.passing_suffix(|it| it >= duration).first().copied().unwrap_or(duration)
 }
 
-/// Rounds down to the fine scale. Durations under one second become zero.
+/// Rounds `duration` down to a value in `FINE_SCALE`. Durations under one second become zero.
 pub fn round_down(duration: Duration) -> Duration {
     DurationGrid::fine(SECOND).longest_passing(|it| it <= duration).unwrap_or_default()
 }
@@ -105,7 +109,7 @@ mod tests {
     }
 
     #[test]
-    fn search_finds_first_last_or_no_duration() {
+    fn search_handles_all_or_no_durations_passing() {
         let minutes = DurationGrid::coarse(Duration::from_secs(60));
         assert_eq!(minutes.passing_suffix(|_| true)[0], Duration::from_secs(60));
         assert_eq!(

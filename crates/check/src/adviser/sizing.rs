@@ -1,4 +1,5 @@
-//! Sizes the lease, the renewal deadline and the number of attempts for one renewal mode.
+//! Chooses the lease, the renewal deadline and the number of attempts, once the renewal mode has
+//! been decided.
 
 use locksim_model::{Duration, Setup};
 use locksim_params::library::Unit;
@@ -8,7 +9,8 @@ use super::requirement::{RequiredValues, Requirement, is_valid_config};
 use super::rounding::{DurationGrid, SECOND};
 use crate::query::{Setting, is_configurable};
 
-/// The maximum number of candidates that get the exact test after passing the quick one.
+/// The maximum number of candidates to check against all requirements. The full check is slow, so a
+/// quick test filters the candidates first.
 const MAX_EXACT_CHECKS: usize = 6;
 
 /// How the search may change a lock's current durations.
@@ -20,7 +22,8 @@ pub enum ResizePolicy {
     AllowShrink,
 }
 
-/// Returns the first few settings that pass the quick tolerance test, shortest first.
+/// Returns a few candidate settings, shortest lease first, with which the holder keeps the lock
+/// through the required pause and outage. See [`RequiredValues::is_tolerated_by`].
 pub fn shortest_tolerant_settings(
     lock: Resolved,
     required: RequiredValues,
@@ -32,7 +35,7 @@ pub fn shortest_tolerant_settings(
         let step = Setting::of(key, lock.params()).step();
         scale(step).starting_at(min).up_to(max_useful_lease(lock.setup(), required))
     };
-    // Size the deadline first, with a lease long enough not to constrain it.
+    // Choose the renewal deadline first. Use a generous lease so that it does not limit the choice.
     let deadline = configurable_deadline(&lock).and_then(|current| {
         let passes = |it| {
             let lease = (it + lock.setup().nominal_interval(it)) * 2 + SECOND * 20;
@@ -47,13 +50,14 @@ pub fn shortest_tolerant_settings(
         true => {
             grid(&schema::LEASE, profile.granted_lease.min(requested).finite().unwrap_or_default())
         }
-        // A short keepalive has no drawback in the model, so only the failover time may shorten it.
+        // The model sees no downside in a short keepalive, so this search never proposes a shorter
+        // keepalive than the current value.
         false => scale(SECOND)
             .starting_at(profile.keepalive())
             .up_to(profile.keepalive().max(max_useful_lease(lock.setup(), required))),
     };
-    // A session that the server caps can grow without changing the timeout that the client
-    // requests.
+    // If the server caps the session timeout, raising the cap may be enough. Avoid lowering the
+    // timeout that the client requests.
     let with_lease = move |duration| {
         let next = with_lease(&lock, duration);
         if policy == ResizePolicy::GrowOnly {
@@ -108,7 +112,8 @@ pub fn longest_within_failover_time(lock: &Resolved, required: RequiredValues) -
         widest = with_deadline(&widest, DurationGrid::fine(SECOND).longest_passing(is_allowed)?);
     }
     let widest = with_enough_attempts(&widest, required.with_margin());
-    // The longest durations may exceed what is useful, so try to trim them.
+    // The longest durations may be longer than necessary, so look for shorter durations that are
+    // just as good.
     let achieved = required.with_margin().achieved_by(&widest, required);
     let policy = if required.meets_failover_time(lock) {
         ResizePolicy::GrowOnly
@@ -123,8 +128,8 @@ pub fn longest_within_failover_time(lock: &Resolved, required: RequiredValues) -
     Some(trimmed.filter(is_as_good).unwrap_or(widest)).filter(is_valid_config)
 }
 
-/// Returns whether `left` beats `right` in at least one tolerance and is worse in none. Tolerances
-/// are capped at the full margin.
+/// Returns whether `left` has a larger safety margin than `right` for at least one requirement and
+/// a smaller margin for none. Any margin above 50% is ignored.
 pub fn has_more_margin(left: &Resolved, right: &Resolved, required: RequiredValues) -> bool {
     let [left, right] =
         [left, right].map(|it| required.with_margin().achieved_by(it, required).durations());
@@ -178,7 +183,8 @@ pub fn with_lease(lock: &Resolved, duration: Duration) -> Resolved {
     }
 }
 
-/// Returns `lock` with the smallest round number of attempts that a waiter needs.
+/// Returns `lock` with enough attempts for a waiter to acquire the lock. If the current limit is
+/// too low, raises it to a round number such as 50 or 100, or removes it.
 fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
     let is_enough = |it: &Resolved| {
         !Requirement::Attempts.applies_to(it.setup())

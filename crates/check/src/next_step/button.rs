@@ -3,7 +3,7 @@
 use locksim_model::StorageCheckKind;
 use locksim_params::{Key, Params, Resolved, schema};
 use locksim_view::text::{
-    format_duration, join_with_and, policy_name, scenario_clause, workload_name,
+    format_duration, join_with_and, scenario_clause, storage_check_name, workload_name,
 };
 use serde::{Deserialize, Serialize};
 
@@ -13,7 +13,7 @@ use crate::text::{describe_change, duration_name};
 /// The label of the next-step button.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct ButtonLabel {
-    /// The expected result, or a question.
+    /// The main text: either the expected result or a question.
     pub title: String,
     /// The change that the step makes. May be empty.
     pub subtitle: String,
@@ -83,7 +83,8 @@ fn describe_remedy(kind: RemedyKind, run: &Resolved) -> String {
         RemedyKind::StorageCheck(StorageCheckKind::IdempotencyKey) => {
             "use an idempotency key".into()
         }
-        // A database lock with a lease is a row, which the application must check itself.
+        // If a database lock has a lease, it is just a row in a table, so the application must
+        // check it explicitly.
         RemedyKind::StorageCheck(StorageCheckKind::Transaction)
             if run.setup().profile().has_lease() =>
         {
@@ -92,7 +93,7 @@ fn describe_remedy(kind: RemedyKind, run: &Resolved) -> String {
         RemedyKind::StorageCheck(StorageCheckKind::Transaction) => {
             "write in the lock’s transaction".into()
         }
-        RemedyKind::StorageCheck(policy) => format!("check {}", policy_name(policy)),
+        RemedyKind::StorageCheck(policy) => format!("check {}", storage_check_name(policy)),
         RemedyKind::FenceReads { was_fenced: true } => "send the token with reads too".into(),
         RemedyKind::FenceReads { was_fenced: false } => {
             "send a fencing token with writes and reads".into()
@@ -111,7 +112,8 @@ fn describe_remedy(kind: RemedyKind, run: &Resolved) -> String {
     }
 }
 
-/// Describes all changed durations in one clause, and every other change in its own clause.
+/// Describes the changed settings. Durations are combined into one phrase, such as "use a lease of
+/// 30 s and a minimum hold of 5 s", and other changes follow after semicolons.
 fn describe_settings(changed: ChangedKeys, params: &Params) -> String {
     let describe_duration = |key: &Key| {
         Some(format!(

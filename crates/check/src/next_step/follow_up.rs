@@ -1,5 +1,5 @@
-//! What the page offers after a run. Computing it takes many more runs, so it happens after the
-//! diagram is drawn.
+//! The suggestions that the page shows after a run. They take many more simulations to compute, so
+//! they are computed after the diagram is drawn.
 
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, data_loss_ranges};
@@ -30,7 +30,8 @@ pub enum FollowUpAction {
 }
 
 impl FollowUp {
-    /// Tries remedies and other fault durations, which can take many seconds for a long run.
+    /// Computes the follow-up for `run` by simulating possible fixes and other fault durations.
+    /// This can take many seconds for a long run.
     pub fn of(run: &Run) -> FollowUp {
         let loss_intervals =
             if can_compute_losses(run) { data_loss_ranges(&run.resolved) } else { Vec::new() };
@@ -49,8 +50,8 @@ impl FollowUp {
     }
 }
 
-/// Returns whether `run` is short enough to recompute the loss intervals while a handle is dragged.
-/// Each computation takes about a hundred runs of up to three leases.
+/// Returns whether `run` is short enough to recompute `loss_intervals` while the user drags a
+/// timeline handle. Each computation simulates about a hundred runs, each up to three leases long.
 fn can_compute_losses(run: &Run) -> bool {
     !run.trace.is_long()
         && !run.is_recurring()
@@ -77,7 +78,7 @@ mod tests {
     }
 
     #[test]
-    fn safe_pause_offers_extension_to_just_below_lease() {
+    fn offers_to_extend_safe_pause_until_write_is_lost() {
         let FollowUp { action, loss_intervals, .. } = follow_up("pause=3");
         let first = loss_intervals[0].from.since(Time::ZERO).round_up(Duration::from_millis(100));
         assert_eq!((action, first), (FollowUpAction::ExtendFault, Duration::from_secs(5)));

@@ -1,4 +1,5 @@
-//! Chooses what to suggest after a run: a verified remedy or a related run.
+//! Chooses what to suggest after a run: either a fix that was verified by simulation or a related
+//! run.
 
 mod button;
 mod follow_up;
@@ -16,7 +17,8 @@ pub use remedies::{Benefit, ChangedKeys, RemedyKind};
 pub enum NextStep {
     /// A different run, played from the start.
     NewRun(Variation, Resolved),
-    /// The same run with a remedy that is verified to help, played from the decisive tenure.
+    /// The same run with a fix that is verified to help. Playback starts where the two runs first
+    /// differ.
     Remedy(Benefit, RemedyKind, Resolved),
     /// The same run, with the pause extended until a write is lost.
     ExtendFault,
@@ -31,7 +33,7 @@ pub enum Variation {
     NextScenario,
     /// Client A resumes after B acquires the lock but before B writes.
     ResumeInFencingGap,
-    /// etcd replaces a service that lost the lock.
+    /// The run uses etcd instead of a service that lost the lock.
     SwitchToEtcd,
     /// Client A's session is revoked.
     RevokeSession,
@@ -48,7 +50,7 @@ impl NextStep {
     }
 }
 
-/// Returns the next step after `run`. Every remedy is simulated before it is offered.
+/// Returns the next step to suggest after `run`. Every fix is simulated before it is offered.
 pub fn next_step(run: &Run) -> NextStep {
     if let Some(remedy) = remedies::find_client_remedy(run) {
         NextStep::Remedy(remedy.benefit, remedy.kind, remedy.run)
@@ -66,7 +68,8 @@ pub fn next_step(run: &Run) -> NextStep {
     }
 }
 
-/// Suggests the fencing gap: if only writes carry tokens, safety depends on the pause duration.
+/// Suggests a pause that causes a lost write despite fencing. This is possible if clients send the
+/// fencing token with writes but not with reads.
 fn fencing_gap_step(run: &Run) -> Option<NextStep> {
     let params = run.params();
     if params.scenario != Scenario::Pause
@@ -78,7 +81,7 @@ fn fencing_gap_step(run: &Run) -> Option<NextStep> {
     fencing_gap_run(run).map(|gap| NextStep::NewRun(Variation::ResumeInFencingGap, gap))
 }
 
-/// Returns the step after a single-update run that lost no writes.
+/// Returns the next step after a run of the update workload in which no write was lost.
 fn step_after_update(run: &Run) -> NextStep {
     let (params, a) = (run.params(), run.first_attempt(ClientId::A));
     let (default, is_checked) =

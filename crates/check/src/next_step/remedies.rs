@@ -1,7 +1,7 @@
-//! Chooses the remedy that the next-step button offers. Each candidate is simulated first.
+//! Chooses the fix that the next-step button offers. Each candidate is simulated first.
 //!
-//! All lock settings come from the [adviser](crate::adviser). The other remedies are application
-//! changes, for violations that the checker's requirements do not cover.
+//! Changes to the lock settings come from the [adviser](crate::adviser). The other fixes change the
+//! application, and address violations that the checker does not look for.
 
 use locksim_analysis::run::{NEVER, Run, ServiceFaultKind};
 use locksim_model::{
@@ -12,7 +12,7 @@ use locksim_params::{KEYS, Key, Params, RenewalChoice, Resolved, ShutdownMode};
 
 use crate::adviser::{changed_settings, round_up_with_margin, with_proposed_settings};
 
-/// What a remedy achieves.
+/// The improvement that a suggested fix brings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Benefit {
     /// The lock is not released before the commit.
@@ -25,30 +25,32 @@ pub enum Benefit {
     NoDuplicates,
     /// The work makes progress again.
     RestoreProgress,
-    /// Fewer jobs are missed.
+    /// Fewer scheduled runs are missed.
     FewerMissedJobs,
     /// The leader keeps its leadership through an outage.
     TolerateOutage,
-    /// The leader keeps its leadership through another kind of fault.
+    /// The leader keeps its leadership through a fault other than an outage.
     KeepLeadership,
     /// The next client acquires the lock sooner.
     FasterFailover,
     /// Fencing tokens protect the data at all times.
     CloseFencingGap,
-    /// The lost write is preserved. The client is `None` if several clients lost writes.
+    /// The given client's write is no longer lost. The client is `None` if several clients lost
+    /// writes.
     PreventLostUpdate(Option<ClientId>),
     /// A write is rejected instead of being lost silently.
     NoSilentLoss,
 }
 
-/// The change that a remedy makes. The new values are in the remedy's run.
+/// The kind of change that a suggested fix makes. The new values are in the run that accompanies
+/// it.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RemedyKind {
     /// Storage uses a different check.
     StorageCheck(StorageCheckKind),
     /// Reads carry the fencing token too.
     FenceReads {
-        /// Whether storage already checked the tokens on writes.
+        /// Whether storage already checked the fencing token of each write.
         was_fenced: bool,
     },
     /// The lock uses the settings that the checker proposes.
@@ -71,7 +73,7 @@ pub enum RemedyKind {
     HealthCheck(ClientId, Duration),
 }
 
-/// The keys that a remedy changes.
+/// The set of URL parameters that a fix changes, as a bit mask over `KEYS`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ChangedKeys(u64);
 
@@ -84,7 +86,7 @@ impl ChangedKeys {
         ChangedKeys(KEYS.iter().rev().fold(0, |bits, key| bits << 1 | u64::from(is_changed(key))))
     }
 
-    /// Returns the keys in URL order.
+    /// Returns the changed parameters in the order in which they appear in a URL.
     pub fn keys(self) -> impl Iterator<Item = &'static Key> {
         KEYS.iter()
             .enumerate()
@@ -93,18 +95,18 @@ impl ChangedKeys {
     }
 }
 
-/// A change that helps, and the run that results from it.
+/// A fix that improves the outcome, and the run with that fix applied.
 pub struct Remedy {
     pub benefit: Benefit,
     pub kind: RemedyKind,
     pub run: Resolved,
 }
 
-/// An untested change, and the parameters that result from it.
+/// A possible fix that has not been simulated yet, and the parameters with that fix applied.
 type Candidate = (RemedyKind, Params);
 
-/// Returns the first client or service change that removes all violations, or else the first that
-/// improves the outcome.
+/// Looks for a fix in the clients or the lock service. Returns the first fix that removes all
+/// violations, or else the first that improves the outcome.
 pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
     let (params, before) = (*run.params(), &run.trace.outcome);
     let has_outage = run.service_faults.iter().any(|fault| fault.kind == ServiceFaultKind::Outage);
@@ -123,7 +125,8 @@ pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
                 Params { shutdown: ShutdownMode::Release, ..params },
             )],
         ),
-        // No lease can replace a storage check, so defer to that unless the lock is misused.
+        // No lease can replace a storage check, so leave this case to `find_storage_remedy` unless
+        // the lock is misused.
         OutcomeClass::Corrupted | OutcomeClass::AtRisk if !is_misused(run.setup()) => return None,
         OutcomeClass::Corrupted | OutcomeClass::AtRisk
             if params.unlock == ReleaseTiming::AfterWriteSent =>
@@ -160,7 +163,8 @@ pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
             it.params().rule_violation().is_none() || params.rule_violation().is_some()
         })
         .map(|(kind, it)| (kind, it, Outcome::of(*it.setup())));
-    // A longer period misses fewer jobs but can lengthen the gap between completed jobs.
+    // If the job runs less often, fewer runs are missed, but the time between completed runs can
+    // grow.
     let gap = |setup: &Setup, outcome: &Outcome| {
         setup.workload.period().unwrap_or_default() * u64::from(outcome.missed)
     };
@@ -183,7 +187,7 @@ pub fn find_storage_remedy(run: &Run) -> Option<Remedy> {
         (RemedyKind::StorageCheck(storage), Params { storage, fence_reads: false, ..params })
     };
     let fenced_reads = Params { storage: StorageCheckKind::Fencing, fence_reads: true, ..params };
-    let candidates = if params.supports_policy(StorageCheckKind::Transaction) {
+    let candidates = if params.supports_storage_check(StorageCheckKind::Transaction) {
         vec![(
             RemedyKind::StorageCheck(StorageCheckKind::Transaction),
             Params { storage: StorageCheckKind::Transaction, ..params },
@@ -206,7 +210,7 @@ pub fn find_storage_remedy(run: &Run) -> Option<Remedy> {
             .last()
             .is_some_and(|last| overwritten.iter().all(|it| last.authors.contains(it)))
     };
-    // If a write was lost despite fencing, present the remedy as closing the fencing gap.
+    // If a write was lost despite fencing, describe the fix as closing that gap in the protection.
     let closing = safe.iter().find(|(_, run)| {
         was_fenced && matches!(run.setup().check, StorageCheck::Fencing { on_reads: true, .. })
     });
@@ -221,8 +225,8 @@ pub fn find_storage_remedy(run: &Run) -> Option<Remedy> {
     Some(Remedy { benefit, kind: *kind, run: run.resolved })
 }
 
-/// Returns whether `after` improves on `before`. A missed job may remain, because no lock can
-/// recover the job of a crashed client.
+/// Returns whether `after` improves on `before`. A scheduled run may still be missed, because no
+/// lock can finish the work of a crashed client.
 fn is_better(benefit: Benefit, after: &Outcome, before: &Outcome) -> bool {
     let is_quicker = benefit == Benefit::FasterFailover
         && after.class() >= before.class()
@@ -261,7 +265,8 @@ fn liveness_candidates(run: &Run) -> Vec<Candidate> {
         (RemedyKind::NoRenewal, Params { renew: RenewalChoice::Off, ..params }),
         (RemedyKind::Retry, Params { retry_work: true, ..params }),
     ];
-    // Offer a longer period only for overruns, because it would also mask a stuck lock.
+    // Suggest running the job less often only if the work lasts until the next scheduled run. In
+    // other cases, this would only hide a stuck lock.
     if work >= params.every {
         candidates
             .push((RemedyKind::LongerPeriod, Params { every: time_limit + params.hold, ..params }));

@@ -19,17 +19,17 @@ use locksim_view::Resource;
 pub use requirements::{RequirementKey, Requirements};
 pub use setting::{Setting, differs_from_default, is_configurable, relevant_settings};
 
-/// The URL key for [`Requirements::protects`].
+/// The name of the URL parameter for [`Requirements::protects`].
 pub const PROTECTS_KEY: &str = "protects";
 
-/// The URL key for [`CheckQuery::symptom`].
+/// The name of the URL parameter for [`CheckQuery::symptom`].
 const SYMPTOM_KEY: &str = "symptom";
 
-/// The failover time that [`CheckQuery::of_run`] requires when no lease bounds it.
+/// The maximum failover time that [`CheckQuery::of_run`] assumes for a lock without a lease.
 const DEFAULT_FAILOVER_TIME: Duration = Duration::from_secs(60);
 
-/// The run keys that describe the scenario rather than the lock. The checker reads `work` and
-/// `pause` as requirements.
+/// The simulator's URL parameters that describe the scenario rather than the lock. The checker
+/// interprets `work` and `pause` as requirements instead.
 static SCENARIO_KEYS: &[&Key] = &[
     &schema::SCENARIO,
     &schema::PAUSE,
@@ -46,7 +46,7 @@ static SCENARIO_KEYS: &[&Key] = &[
     &schema::RESTART,
 ];
 
-/// Returns the run keys that describe the lock.
+/// Returns the simulator's URL parameters that describe the lock.
 fn lock_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.affects_run() && !SCENARIO_KEYS.contains(key))
 }
@@ -65,7 +65,7 @@ pub struct CheckQuery {
     pub theme: ThemeChoice,
 }
 
-/// Returns the default settings of a library or a bare service.
+/// Returns the default settings of `library`, or those of `service` if no library is used.
 pub fn default_lock(library: Option<LibraryId>, service: ServiceKind) -> Params {
     let library = library.filter(|it| it.spec().service == service);
     let defaults =
@@ -84,15 +84,16 @@ pub fn with_scenario_of(mut lock: Params, run: &Params) -> Params {
 }
 
 impl CheckQuery {
-    /// Parses a query string. A key with an invalid value keeps its default and produces a notice.
+    /// Parses a query string. A parameter with an invalid value keeps its default and produces a
+    /// notice.
     pub fn parse(text: &str) -> (CheckQuery, Vec<Notice>) {
         let text = text.strip_prefix('?').unwrap_or(text);
         if text.len() > MAX_QUERY_LEN {
             return (CheckQuery::parse("").0, vec![Notice::TooLong]);
         }
         let pairs = || form_urlencoded::parse(text.as_bytes());
-        // Find the library and service first, because other keys override their defaults regardless
-        // of order.
+        // Find the library and service first. They determine the defaults, which the other
+        // parameters override regardless of their order.
         let last = |key: &Key| pairs().filter(|(name, _)| name == key.name).last().map(|it| it.1);
         let library = last(&schema::LIBRARY).and_then(|keyword| LibraryId::from_keyword(&keyword));
         let service = (last(&schema::SERVICE)
@@ -151,11 +152,10 @@ impl CheckQuery {
             symptom,
             theme: query.view.theme,
         };
-        match check.supports_policy(storage) {
+        match check.supports_storage_check(storage) {
             true => check.lock.storage = storage,
-            false => {
-                notices.push(Notice::UnsupportedPolicy { storage, service: check.lock.service })
-            }
+            false => notices
+                .push(Notice::UnsupportedStorageCheck { storage, service: check.lock.service }),
         }
         (check, notices)
     }
@@ -205,7 +205,7 @@ impl CheckQuery {
         }
     }
 
-    /// Returns a query for the lock in `run`, which is required to tolerate that run's faults.
+    /// Returns a query that checks whether the lock in `run` tolerates the faults in that run.
     pub fn of_run(run: &Resolved) -> CheckQuery {
         let (params, setup) = (run.params(), run.setup());
         let workload = setup.workload.kind();
@@ -228,7 +228,8 @@ impl CheckQuery {
             outage: longest(|kind| {
                 OutageMode::from_kind(kind).is_some() || kind == FaultKind::Partition
             }),
-            // Without a lease, failover from a vanished host needs an explicit bound.
+            // If a host disappears, a lock without a lease stays held until TCP keepalive notices,
+            // so require a maximum failover time.
             failover_time: (has_vanished && !setup.profile().has_lease())
                 .then_some(DEFAULT_FAILOVER_TIME),
         };
@@ -241,8 +242,8 @@ impl CheckQuery {
     pub fn with_lock(self, lock: Params) -> CheckQuery {
         let old_defaults = default_lock(self.lock.library, self.lock.service);
         let mut next = CheckQuery { lock, ..self };
-        // A single update is the default workload, so only other workloads count as a user's
-        // choice.
+        // Keep the workload only if the user chose it, that is, if it is not the default single
+        // update.
         if self.lock.workload.repeats() && next.supported_workloads().contains(&self.lock.workload)
         {
             next.lock.workload = self.lock.workload;
@@ -266,14 +267,15 @@ impl CheckQuery {
         next.with_settings(Params { storage: self.lock.storage, ..query.params })
     }
 
-    /// Replaces the lock settings, resetting those that do not apply to their defaults.
+    /// Replaces the lock settings. Settings that do not apply to the new lock are reset to their
+    /// defaults.
     #[must_use]
     pub fn with_settings(self, lock: Params) -> CheckQuery {
         let mut next = CheckQuery {
             lock: *Params { storage: StorageCheckKind::Unchecked, ..lock }.resolve().params(),
             ..self
         };
-        if next.supports_policy(lock.storage) {
+        if next.supports_storage_check(lock.storage) {
             next.lock.storage = lock.storage;
         }
         next
@@ -296,9 +298,9 @@ impl CheckQuery {
     }
 
     /// Returns whether the service provides what the storage check `policy` needs.
-    pub fn supports_policy(&self, policy: StorageCheckKind) -> bool {
+    pub fn supports_storage_check(&self, policy: StorageCheckKind) -> bool {
         policy == StorageCheckKind::IdempotencyKey
-            || Params { workload: WorkloadKind::Update, ..self.lock }.supports_policy(policy)
+            || Params { workload: WorkloadKind::Update, ..self.lock }.supports_storage_check(policy)
     }
 
     /// Returns the resource that the lock protects, or the workload's default if none was given.
@@ -322,8 +324,8 @@ impl CheckQuery {
     /// Returns the fault-free run of this lock.
     ///
     /// The model supports idempotency keys only for jobs. Other workloads use a conditional write,
-    /// which has the same effect: a client pays the invoice after the last one it read, and storage
-    /// rejects the duplicate payment.
+    /// which has the same effect. For example, if two clients try to pay the same invoice, storage
+    /// rejects the second payment.
     pub fn run(&self) -> Resolved {
         let storage = match (self.protected_resource(), self.lock.storage) {
             (Resource::Effect, StorageCheckKind::IdempotencyKey)
@@ -344,7 +346,8 @@ impl CheckQuery {
         Params { storage, work, ..self.lock }.resolve()
     }
 
-    /// Returns the fault-free run as a single data update, regardless of the workload.
+    /// Returns the fault-free run of this lock with the update workload, even if the query
+    /// specifies another workload.
     pub fn update_run(&self) -> Resolved {
         let lock =
             Params { workload: WorkloadKind::Update, renew: self.lock.renewal(), ..self.lock };

@@ -5,7 +5,8 @@ use locksim_params::{ValueKind, keyword_enum, ranges};
 use locksim_view::Resource;
 
 keyword_enum! {
-    /// A requirement that the user enters as a duration. Its keyword is its URL key.
+    /// A requirement that the user enters as a duration. Each variant's string is the name of its
+    /// URL parameter.
     RequirementKey {
         /// The longest time spent working under the lock.
         Work = "work",
@@ -21,10 +22,10 @@ keyword_enum! {
 }
 
 impl RequirementKey {
-    /// The values that every requirement key accepts.
+    /// The type and range of the value that each of these URL parameters accepts.
     pub const KIND: ValueKind = ValueKind::Seconds(ranges::FAULT);
 
-    /// The default estimate for the pause and the skew.
+    /// The pause duration and scheduler skew to assume if the user enters none.
     pub const DEFAULT_ESTIMATE: Duration = Duration::from_secs(5);
 }
 
@@ -34,15 +35,15 @@ impl RequirementKey {
 pub struct Requirements {
     /// The resource that the lock protects.
     pub protects: Option<Resource>,
-    /// See [`RequirementKey::Work`].
+    /// The longest time spent working while holding the lock.
     pub work: Option<Duration>,
-    /// See [`RequirementKey::Pause`].
+    /// The longest process pause.
     pub pause: Option<Duration>,
-    /// See [`RequirementKey::Skew`].
+    /// The largest scheduler skew between the instances of a job.
     pub skew: Option<Duration>,
-    /// See [`RequirementKey::Outage`].
+    /// The longest outage of the lock service.
     pub outage: Option<Duration>,
-    /// See [`RequirementKey::FailoverTime`].
+    /// The longest acceptable failover time after a crash.
     pub failover_time: Option<Duration>,
 }
 

@@ -7,13 +7,13 @@ use locksim_params::{Key, Params, Value};
 
 use super::{default_lock, lock_keys};
 
-/// A URL key and the library setting that corresponds to it.
+/// A lock setting: a URL parameter and the corresponding option in the user's library.
 #[derive(Clone, Copy, Debug)]
 pub struct Setting {
-    /// The URL key.
+    /// The URL parameter.
     pub key: &'static Key,
-    /// The library's setting. `None` for a bare service, or if the behavior has to be implemented
-    /// in application code.
+    /// The library's option. `None` if no library is selected, or if the behavior has to be
+    /// implemented in application code.
     pub field: Option<&'static Field>,
 }
 
@@ -29,7 +29,7 @@ impl Setting {
         Setting { key, field: lock.library_field(key) }
     }
 
-    /// Returns the library's name for the setting, or else the key's UI label.
+    /// Returns the library's name for the setting, or else the URL parameter's label in the UI.
     pub fn name(&self) -> &'static str {
         self.field.map(|it| it.name).or(self.key.label).unwrap_or(self.key.name)
     }
@@ -39,15 +39,15 @@ impl Setting {
         lock.get(self.key)
     }
 
-    /// Returns the granularity that the library accepts, for a setting that is a duration.
+    /// Returns the smallest increment that the library accepts for this duration setting.
     pub fn step(&self) -> Duration {
         self.field.map_or(Duration::from_secs(1), |it| it.unit.step())
     }
 }
 
-/// Returns the settings that affect `lock`, starting with the library's own.
+/// Returns the settings that affect `lock`. The library's own options come first.
 pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
-    // The form has dedicated fields for these keys.
+    // The form has dedicated fields for these parameters.
     let excluded = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::FENCE_READS];
     let keys = lock_keys().filter(|key| (key.is_relevant)(lock) && !excluded.contains(&key.name));
     let mut all: Vec<Setting> = keys.map(|key| Setting::of(key, lock)).collect();
@@ -56,13 +56,13 @@ pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
     all
 }
 
-/// Returns whether `key` differs from the library's or service's default.
+/// Returns whether the parameter `key` differs from the library's or service's default.
 pub fn differs_from_default(lock: &Params, key: &Key) -> bool {
     default_lock(lock.library, lock.service).get(key) != lock.get(key)
 }
 
-/// Returns whether the user can configure `key`. The form shows such keys first, and the adviser
-/// changes no others.
+/// Returns whether the user can configure the parameter `key` for this lock. The form shows these
+/// parameters first, and the adviser proposes changes only to them.
 pub fn is_configurable(lock: &Params, key: &Key) -> bool {
     let is_bare = lock.library().is_none();
     let is_standard = match key.name {

@@ -68,7 +68,8 @@ pub fn describe_tradeoffs(advice: &Advice) -> Vec<String> {
             _ => return None,
         })
     });
-    // Renewal depends on the service being available, unlike a lease that covers the work.
+    // Enabling renewal can lower the outage tolerance, because renewals need the service to be
+    // available. A lease that outlasts the work does not.
     let outage = limits(Requirement::Outage)
         .filter(|(current, proposed)| covers(*current, *proposed + Duration::from_secs(1)))
         .map(|(_, it)| match it.is_zero() {
@@ -114,7 +115,7 @@ pub fn describe_risk(risk: Risk, lock: &Setup) -> String {
         Risk::StepDownOnDisconnect => "The leader steps down within seconds if the service refuses its requests. Have it campaign again afterward.".into(),
         Risk::LockLostOnRestart => format!("The lock can be lost when {service} restarts or fails over. Only a check in storage or at the receiver makes that safe."),
 
-        Risk::SkippedJobs => "Your work takes longer than its period, so some jobs are skipped.".into(),
+        Risk::SkippedJobs => "Your job takes longer than the interval between runs, so some runs are skipped.".into(),
     }
 }
 

@@ -15,14 +15,14 @@ use crate::query::{
     is_configurable, relevant_settings,
 };
 
-/// The prefix of a bare service's value in the lock list. It is needed because `shedlock` names
-/// both a service and a library.
+/// The prefix that distinguishes services from libraries in the "Library" drop-down list. It is
+/// needed because `shedlock` names both a service and a library.
 const SERVICE_PREFIX: &str = "service:";
 
 /// A form field.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum FormField {
-    /// The library or bare service.
+    /// The lock library, or the lock service if no library is used.
     Lock,
     /// The workload: a single update, a scheduled job or a leader.
     Workload,
@@ -30,7 +30,7 @@ pub enum FormField {
     Setting(Setting),
     /// The resource that the lock protects.
     Resource,
-    /// The check that storage or the receiver performs.
+    /// The check that storage (or the receiver of a payment or message) applies to each request.
     Storage,
     /// A requirement.
     Requirement(RequirementKey),
@@ -95,7 +95,7 @@ impl CheckForm {
         }
     }
 
-    /// Returns the field for a URL key, if there is one.
+    /// Returns the field for the URL parameter named `key`, if there is one.
     pub fn find(&self, key: &str) -> Option<FormField> {
         let mut all = [&self.lock, &self.advanced, &self.protection, &self.requirements]
             .into_iter()
@@ -129,7 +129,8 @@ pub(super) fn format_setting(setting: &Setting, lock: &Params) -> String {
     [input.value(&query), input.unit(&query, None).into()].join(" ").trim_end().into()
 }
 
-/// Formats a setting's value for a sentence, where ISO 8601 and milliseconds are hard to read.
+/// Formats a setting's value for use in a sentence. ISO 8601 durations and milliseconds are
+/// converted to a more readable form.
 pub(super) fn format_setting_for_prose(setting: &Setting, lock: &Params) -> String {
     match (setting.field.map(|it| it.unit), setting.value(lock).duration()) {
         (None | Some(Unit::Iso8601 | Unit::Millis), Some(duration)) => {
@@ -140,7 +141,7 @@ pub(super) fn format_setting_for_prose(setting: &Setting, lock: &Params) -> Stri
 }
 
 impl FormField {
-    /// Returns the field's URL key.
+    /// Returns the name of the field's URL parameter.
     pub fn key(self) -> &'static str {
         match self {
             FormField::Lock => schema::LIBRARY.name,
@@ -190,7 +191,7 @@ impl FormField {
             (RequirementKey::Skew, Some(_)) => "between your servers",
             (RequirementKey::Outage, _) => "if the lock must survive one",
             (RequirementKey::FailoverTime, None) if query.lock.workload.is_scheduled() => {
-                "defaults to two periods"
+                "default: 2 job periods"
             }
             (RequirementKey::FailoverTime, _) => query
                 .lock
@@ -405,7 +406,7 @@ fn applicable_policies(query: &CheckQuery) -> impl Iterator<Item = StorageCheckK
             (Resource::Data, StorageCheckKind::IdempotencyKey) => {
                 query.lock.workload.is_scheduled()
             }
-            (Resource::Data, _) => query.supports_policy(policy),
+            (Resource::Data, _) => query.supports_storage_check(policy),
             (Resource::Effect | Resource::Work, _) => false,
         }
     })
@@ -448,8 +449,8 @@ pub struct PlotLabels {
     pub requirement: &'static str,
 }
 
-/// Returns the plot labels: those for failover time if `key` is that requirement, and otherwise
-/// those for pause tolerance.
+/// Returns the labels for the failover time plot if `key` is `FailoverTime`, and the labels for the
+/// pause tolerance plot otherwise.
 pub fn plot_labels(key: RequirementKey) -> PlotLabels {
     let (title, requirement) = match key == RequirementKey::FailoverTime {
         true => ("Failover time", "your limit:"),

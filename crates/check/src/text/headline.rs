@@ -27,7 +27,10 @@ pub fn headline(advice: &Advice) -> Headline {
         Reason::Unprotected => unprotected_headline(&advice.query),
         Reason::LowMargin(requirement) => (
             "Your settings work, but the margin is too small.".into(),
-            format!("They cover {}, but not 50% more.", describe_requirement(advice, requirement)),
+            format!(
+                "They tolerate {}, with less than a 50% margin.",
+                describe_requirement(advice, requirement)
+            ),
         ),
         Reason::AllMet if advice.has_margin => (
             "Your settings work.".into(),
@@ -40,7 +43,7 @@ pub fn headline(advice: &Advice) -> Headline {
     }
 }
 
-/// Describes a requirement and its required value as a noun phrase.
+/// Describes a requirement and its value for use in a sentence, for example "a pause of 5 s".
 pub fn describe_requirement(advice: &Advice, requirement: Requirement) -> String {
     let duration = format_exact_nowrap(
         advice.assessment(requirement).and_then(|it| it.current.required).unwrap_or_default(),
@@ -72,9 +75,9 @@ fn conflict_headline(advice: &Advice, conflict: &Conflict) -> Headline {
             .into(),
         ),
         None if conflict.requirement == Requirement::FailoverTime => {
-            (format!("We found no settings that achieve {requirement}."), "Failover takes longer even with the shortest lease that meets your other requirements.".into())
+            (format!("We found no settings that achieve {requirement}."), "Failover is too slow even with the shortest lease that meets your other requirements.".into())
         }
-        None => (format!("We found no settings that cover {requirement}."), "Neither a longer lease nor any other option of this lock helps.".into()),
+        None => (format!("No settings we tried can handle {requirement}."), "Neither a longer lease nor any other option of this lock helps.".into()),
     }
 }
 
@@ -198,7 +201,8 @@ fn work_headline(query: &CheckQuery, lock: &Setup) -> Headline {
         };
         (title, format!("The {} lease is never renewed.", format_exact_nowrap(lease)))
     };
-    // A job's next attempt may be a full period away, so the violation is not certain.
+    // The next scheduled run may start after the work has finished, so the violation is not
+    // certain.
     match lock.workload.period().is_some_and(|period| lock.max_work_duration() < period)
         && !lock.profile().is_pooled()
     {

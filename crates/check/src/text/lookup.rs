@@ -11,7 +11,7 @@ use super::symptoms::symptom_info;
 use crate::adviser::Requirement;
 use crate::query::{CheckQuery, default_lock};
 
-/// Tools that have no library spec, and the lock service that each one uses.
+/// Tools that the simulator does not model, and the lock service that each tool uses.
 const OTHER_TOOLS: [(&str, ServiceKind); 12] = [
     ("kazoo", ServiceKind::ZooKeeper),
     ("jetcd", ServiceKind::Etcd),
@@ -33,7 +33,7 @@ const MAX_FUZZY_MATCHES: usize = 3;
 /// The result of looking up the user's text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct LookupResult {
-    /// A message about the quality of the matches.
+    /// A message that tells the user how reliable the matches are.
     pub message: String,
     /// The matches, best first.
     pub matches: Vec<Match>,
@@ -56,7 +56,7 @@ impl Match {
             lock.library().map_or_else(|| generic_client_name(lock.service), |it| it.name.into());
         let label =
             symptom.map_or(name.clone(), |it| format!("{name}: {}", symptom_info(it).title));
-        // Start the form with settings that allow the most common cause.
+        // Prefill the form with settings under which the symptom's most common cause can occur.
         let is_overrun = symptom
             .is_some_and(|it| symptom_info(it).primary_requirement() == Some(Requirement::Work));
         let renew = if is_overrun && lock.renewal() != RenewalChoice::Off {
@@ -73,7 +73,8 @@ impl Match {
         let is_same =
             (query.lock.library, query.lock.service) == (self.lock.library, self.lock.service);
         let mut next = if is_same { *query } else { query.with_lock(self.lock) };
-        // When work has stopped, focus the report on that rather than on protecting data.
+        // If the symptom is that work has stopped, focus the report on that rather than on data
+        // loss.
         let is_liveness_symptom = matches!(
             self.symptom,
             Some(
@@ -100,7 +101,7 @@ fn parse_lock(query: &str) -> Params {
     CheckQuery::parse(query).0.lock
 }
 
-/// Returns each known log message with its match.
+/// Returns each known log message, paired with the lock and symptom that it indicates.
 fn known_messages() -> impl Iterator<Item = (&'static str, Match)> {
     let library_messages = LibrarySpec::all().flat_map(|library| {
         let lock = default_lock(Some(library.id), library.service);
@@ -181,7 +182,8 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
         }))
 }
 
-/// Returns the symptoms and messages that share the most significant words with `typed`.
+/// Returns the matches whose symptom title or log message has the most words in common with
+/// `typed`. Very short and very common words are ignored.
 fn fuzzy_matches(typed: &str) -> Vec<Match> {
     let titles = SymptomId::ALL.iter().map(|&id| {
         (symptom_info(id).title, Match::new(parse_lock(symptom_info(id).lock_query), Some(id)))

@@ -21,7 +21,7 @@ pub use table::{Cell, Row};
 
 use crate::adviser::{Advice, Reason, Verdict};
 
-/// The checker's full report, with fields in page order.
+/// The checker's full report. The fields are in the order in which the page shows them.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Report {
     /// The main finding: the first unmet requirement, or that the settings are sufficient.
@@ -34,19 +34,22 @@ pub struct Report {
     pub causes: Vec<symptoms::Likelihood>,
     /// The caption of the timelines. Empty if there are none.
     pub caption: String,
-    /// The title and run of each timeline. A run that no URL can express is omitted.
+    /// The title and query string of each timeline. Runs that cannot be expressed as a URL are
+    /// omitted.
     pub figures: Vec<LinkedText>,
-    /// The ways to relax conflicting requirements, each with its checker query.
+    /// The ways to relax conflicting requirements, each with a link that checks the relaxed
+    /// requirements.
     pub relaxations: Vec<LinkedText>,
     /// The recommended changes.
     pub recommendations: Vec<Recommendation>,
-    /// The checker query with the recommended changes applied, if there are any.
+    /// The checker's query string with the recommended changes applied, or `None` if there are no
+    /// changes.
     pub proposed: Option<String>,
     /// The rows of the requirements table.
     pub rows: Vec<Row>,
     /// The trade-offs of the recommended changes.
     pub tradeoffs: Vec<String>,
-    /// The residual risks, each with its run if the model can demonstrate it.
+    /// The risks that remain after the changes, each with a link to an example run if there is one.
     pub risks: Vec<LinkedText>,
     /// The complete example code with the proposed settings.
     pub example_code: Option<LibraryConfig>,

@@ -108,12 +108,13 @@ fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
     }
 }
 
-/// Returns the row lock recipe, with a timeout that covers the user's work and pause.
+/// Returns the SQL snippet for a row lock, with a timeout that is long enough for the user's work
+/// plus a pause.
 fn row_lock_recipe(query: &CheckQuery) -> CodeSnippet {
     let idle_time = query.run().setup().clients[ClientId::B].work
         + query.required_value(RequirementKey::Pause).unwrap_or_default();
     let mut code = recipe!(
-        "A row lock, with a timeout that covers your work and pause and aborts anything longer",
+        "A row lock whose timeout allows for your work plus a pause and aborts anything longer",
         "row-lock.sql"
     );
     code.new.iter_mut().for_each(|line| {
@@ -155,7 +156,7 @@ fn settings_recommendation(advice: &Advice, group: &[Setting], lock: &Params) ->
     };
     let defaults = group.iter().filter(is_number).filter(is_default).map(|it| {
         format!(
-            "{} then applies, with a default of {}.",
+            "{} then applies, and defaults to {}.",
             it.name(),
             format_setting_for_prose(it, lock)
         )
@@ -184,7 +185,8 @@ fn setting_name(setting: &Setting) -> String {
     generic.map_or(setting.name().into(), |it| format!("the {it}"))
 }
 
-/// Returns the generic name of a duration that the adviser can change.
+/// Returns the library-independent name of a duration setting, such as "lease". Returns `None` for
+/// parameters that are not durations that the adviser can change.
 pub fn duration_name(key: &Key) -> Option<&'static str> {
     Some(match key.name {
         name::LEASE => "lease",
@@ -198,7 +200,8 @@ pub fn duration_name(key: &Key) -> Option<&'static str> {
     })
 }
 
-/// Describes a non-numeric change, preferring the library's own name for the remedy.
+/// Returns the title for a change to a non-numeric setting. Uses the library's own wording for the
+/// fix if there is any.
 fn remedy_title(key: &Key, lock: &Params) -> String {
     let value = key.kind.print((key.get)(&(*lock).into()));
     let change = [(key, value.as_str())];
@@ -206,7 +209,7 @@ fn remedy_title(key: &Key, lock: &Params) -> String {
     remedy.map_or_else(|| capitalize(&describe_change(key, lock)), |it| it.name.into())
 }
 
-/// Returns an imperative clause for setting `key` to its value in `lock`.
+/// Returns an instruction to set `key` to its value in `lock`, such as "use the database’s clock".
 pub fn describe_change(key: &Key, lock: &Params) -> String {
     match key.name {
         name::RENEW => "renew the lease while working",
@@ -246,14 +249,14 @@ fn describe_effect(advice: &Advice, setting: &Setting, lock: &Params) -> Option<
             Some(outage) => format!("The lock then survives an outage of {outage}."),
             None => "The lock then outlasts the work even if every renewal fails.".into(),
         },
-        name::LEASE if let Some(work) = achieved(Requirement::Work) => format!("The lock then covers {work} of work and pauses combined."),
+        name::LEASE if let Some(work) = achieved(Requirement::Work) => format!("The lock then lasts through {work} of work and pauses combined."),
         name::LEASE => format!("The lock then survives a pause of {}.", achieved(Requirement::Pause)?),
         name::RENEW if achieved(Requirement::Work).is_none() => "Renewal keeps the lock for as long as the work takes.".into(),
         name::HOLD if setting.field.is_none() => "After a short job, wait that long before releasing the lock. An instance whose timer fires late then finds the lock held.".into(),
         name::HOLD => "An instance whose timer fires late then finds the lock held, even after a short job.".into(),
         name::ONCE => "An instance whose timer fires late then skips the job.".into(),
-        name::TRIES => "A waiter then keeps trying long enough to outlast the holder’s work, or its lease after a crash.".into(),
-        name::DB_TIME => "A host whose clock is wrong can then no longer expire the lock early.".into(),
+        name::TRIES => "A waiter then keeps trying long enough for the holder to do its work and, after a crash, for its lease to expire.".into(),
+        name::DB_TIME => "This prevents a host with an incorrect clock from expiring the lock early.".into(),
         name::ABORT => "The library notifies a partitioned leader too late.".into(),
         name::POOL => "Connect directly, or run PgBouncer in session pooling mode.".into(),
         name::MAX_SESSION if setting.field.is_none() => "Set maxSessionTimeout on every server.".into(),
@@ -263,8 +266,8 @@ fn describe_effect(advice: &Advice, setting: &Setting, lock: &Params) -> Option<
     })
 }
 
-/// Returns the changed lines of the library's example client, or a list of settings by name if the
-/// example does not cover them all.
+/// Returns the lines of the library's example client that need to change. If a setting does not
+/// appear in the example, returns a list of setting names and values instead.
 fn code_diff(group: &[Setting], current: &Params, lock: &Params) -> Option<CodeSnippet> {
     let library = lock.library().filter(|_| group.iter().any(|it| it.field.is_some()))?;
     let keys: Vec<&Key> = group.iter().map(|it| it.key).collect();
@@ -298,8 +301,8 @@ fn code_diff(group: &[Setting], current: &Params, lock: &Params) -> Option<CodeS
     Some(CodeSnippet { label, old: by_name(current), new: by_name(lock) })
 }
 
-/// Returns the library's outage remedy, which the model cannot simulate, if the outage requirement
-/// is unmet.
+/// Returns the library's own way to survive outages, such as Patroni's `failsafe_mode`, if the
+/// outage requirement is not met. The model cannot simulate these features.
 fn outage_recommendation(advice: &Advice) -> Option<Recommendation> {
     advice.assessment(Requirement::Outage).filter(|it| !it.current.is_met)?;
     let remedy = advice.query.lock.library()?.outage_remedy.as_ref()?;

@@ -11,7 +11,8 @@ pub struct SymptomInfo {
     pub title: &'static str,
     /// The query string of the lock that most often shows the symptom.
     pub lock_query: &'static str,
-    /// Log messages from tools that have no library spec, each with the query string of its lock.
+    /// Log messages from tools that the simulator does not model. Each message is paired with the
+    /// query string of the lock that the tool uses.
     pub other_messages: &'static [(&'static str, &'static str)],
     /// The possible causes, most common first.
     pub causes: &'static [Cause],
@@ -26,7 +27,7 @@ impl SymptomInfo {
 
 /// A possible cause of a symptom.
 pub struct Cause {
-    /// The requirement that this cause violates, or `None` if the form does not cover it.
+    /// The requirement that this cause violates, or `None` if the form has no such requirement.
     pub requirement: Option<Requirement>,
     /// A one-sentence description.
     pub text: &'static str,
@@ -161,14 +162,14 @@ pub fn symptom_info(id: SymptomId) -> SymptomInfo {
     }
 }
 
-/// How well a cause matches the user's values.
+/// How likely a cause is, given the values that the user entered.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub enum Likelihood {
-    /// The values can produce this cause.
+    /// The user's values can lead to this cause.
     Likely,
-    /// The values do not produce this cause.
+    /// The user's values do not lead to this cause.
     Unlikely,
-    /// The user has not entered the deciding value.
+    /// The answer depends on a value that the user has not entered.
     MissingInput,
     /// The values in the form cannot confirm or rule out this cause.
     Unknown,

@@ -28,14 +28,15 @@ pub struct Row {
     pub note: String,
 }
 
-/// The result for one requirement and one set of settings.
+/// A table cell, which shows how one set of settings performs against one requirement.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Cell {
     /// A conservatively rounded duration, or a short phrase.
     pub text: String,
     /// Whether the result meets the requirement.
     pub is_met: bool,
-    /// The query string of the witness run, or `None` if no URL can express it.
+    /// The query string of a run that demonstrates the result, or `None` if that run cannot be
+    /// expressed as a URL.
     pub run: Option<String>,
 }
 
@@ -147,7 +148,7 @@ fn note(advice: &Advice, assessment: &Assessment) -> String {
             restart.into_iter().chain(refused).chain(lock.notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
-            vec!["This includes waiting up to one period for the next scheduled run."]
+            vec!["This includes waiting up to one job period for the next scheduled run."]
         }
         Requirement::FailoverTime => lock.notes_on(NoteTopic::Failover).collect(),
         Requirement::Pause

@@ -41,7 +41,7 @@ fn assert_report_contains(input: &str, parts: &[&str]) {
 }
 
 #[test]
-fn payment_outlasting_lease_gets_idempotency_key_then_watchdog() {
+fn recommends_idempotency_key_and_watchdog_when_payment_outlasts_lease() {
     let input = "library=redisson&renew=off&lease=10&work=25&protects=effect";
     assert_eq!(changes(input), "storage=idempotent&lease=30&renew=on");
     let trace = Trace::of(*advice(input).evidence.setup());
@@ -68,7 +68,7 @@ fn redisson_watchdog_tolerates_12_second_pause() {
 }
 
 #[test]
-fn stuck_laravel_task_gets_manual_unlock_shorter_lease_and_one_server() {
+fn recommends_manual_unlock_and_shorter_lease_for_stuck_laravel_task() {
     let input = "library=laravel&every=5m&work=40&protects=work";
     assert_eq!(changes(input), "lease=120&once=on");
     assert_report_contains(
@@ -84,14 +84,14 @@ fn stuck_laravel_task_gets_manual_unlock_shorter_lease_and_one_server() {
 }
 
 #[test]
-fn long_shedlock_job_gets_longer_lease_minimum_hold_and_database_clock() {
+fn recommends_longer_lease_and_minimum_hold_for_long_shedlock_job() {
     let input = "library=shedlock&every=24h&work=20m&protects=work";
     assert_eq!(changes(input), "lease=35m&hold=20&db-time=on");
     assert_report_contains(input, &["PT10M", "PT35M", "PT20S", ".usingDbTime()"]);
 }
 
 #[test]
-fn redis_py_lock_without_expiry_gets_timeout() {
+fn recommends_timeout_when_redis_py_lock_never_expires() {
     let input = "library=redis-py&work=40&protects=work";
     assert_eq!(
         (advice(input).reason, changes(input).as_str()),
@@ -115,9 +115,9 @@ fn long_pause_requires_raising_zookeeper_session_cap() {
 }
 
 #[test]
-fn client_go_proposal_tolerates_90_second_outage_at_any_time_in_either_mode() {
+fn proposed_client_go_settings_survive_any_90_second_outage() {
     let input = "library=client-go&outage=60&protects=work";
-    // A hanging request uses up half of the deadline.
+    // A request that hangs uses up half of the renewal deadline.
     assert_eq!(changes(input), "lease=190&deadline=180");
     assert_report_contains(
         input,
@@ -174,7 +174,7 @@ fn tight_deadline_causes_split_brain_on_partition() {
 }
 
 #[test]
-fn patroni_report_notes_reduced_margin_and_failsafe_mode() {
+fn patroni_report_mentions_failsafe_mode_and_small_safety_margin() {
     let input = "library=patroni&outage=15&wait=60&protects=work";
     assert_eq!(changes(input), "lease=56&deadline=23");
     assert_report_contains(
@@ -191,7 +191,7 @@ fn patroni_report_notes_reduced_margin_and_failsafe_mode() {
 }
 
 #[test]
-fn data_in_lock_database_gets_row_lock() {
+fn recommends_row_lock_when_data_and_lock_share_database() {
     assert_eq!(proposed("service=postgres&work=1").params().storage, StorageCheckKind::Transaction);
     assert_report_contains(
         "service=postgres&work=1",
@@ -200,7 +200,7 @@ fn data_in_lock_database_gets_row_lock() {
 }
 
 #[test]
-fn storage_check_comes_first_and_extends_existing_check() {
+fn recommends_adding_or_strengthening_storage_check_when_unprotected() {
     for (input, change) in [
         ("service=etcd&lease=30&work=1", "storage=conditional"),
         ("service=etcd&lease=30&work=1&storage=fencing", "fence-reads=on"),
@@ -284,7 +284,7 @@ fn proposal_prevents_split_brain_on_partition() {
 }
 
 #[test]
-fn waiter_gets_enough_attempts_to_outlast_other_clients() {
+fn proposes_enough_attempts_for_every_waiter_to_acquire_lock() {
     for input in [
         "library=node-redlock&work=3",
         "library=redsync&work=7&clients=4",
@@ -307,7 +307,7 @@ fn proposes_renewal_if_library_prefers_it_or_failover_time_requires_it() {
 }
 
 #[test]
-fn minimum_hold_fits_within_lease_and_period() {
+fn minimum_hold_fits_within_lease_and_job_period() {
     for input in [
         "service=redis&workload=cron&hold=30&work=1",
         "library=redis-py&workload=cron&work=1&skew=20",
@@ -339,7 +339,7 @@ fn settings_with_too_many_renewals_are_not_approved() {
 }
 
 #[test]
-fn next_step_remedy_matches_checker_proposal() {
+fn next_step_button_and_checker_propose_same_settings() {
     for (input, check) in [
         ("library=client-go&scenario=outage&pause=60", "library=client-go&outage=60"),
         ("library=laravel&scenario=crash&every=5m&work=40", "library=laravel&every=5m&work=40"),
@@ -394,7 +394,7 @@ fn longer_lease_increases_pause_tolerance_and_failover_time() {
 }
 
 #[test]
-fn rechecked_proposal_has_no_recommendations_and_same_code() {
+fn checking_proposed_settings_again_recommends_no_changes() {
     let first = advice("library=redisson&renew=off&lease=10&work=25&protects=effect");
     let second = Report::of(&advise(&first.proposed.expect("should have a proposal")));
     assert_eq!(
@@ -440,7 +440,7 @@ fn sufficient_durations_are_kept_when_other_settings_change() {
 }
 
 #[test]
-fn waiting_can_consume_third_of_session_before_outage() {
+fn outage_tolerance_accounts_for_session_time_spent_waiting() {
     let limit = advice("library=etcd&work=45&outage=10m&protects=work")
         .assessment(Requirement::Outage)
         .expect("outage requirement should apply")
@@ -449,7 +449,7 @@ fn waiting_can_consume_third_of_session_before_outage() {
 }
 
 #[test]
-fn proposed_attempts_outlast_crash_and_dropped_release() {
+fn proposed_attempts_suffice_after_crash_or_lost_release() {
     let lock = *proposed("library=redsync&lease=100&work=10&outage=5&protects=work").params();
     for fault in ["crash:A:9", "refuse:service:9:5"] {
         let Params { scenario, faults, .. } =
@@ -459,7 +459,7 @@ fn proposed_attempts_outlast_crash_and_dropped_release() {
 }
 
 #[test]
-fn report_warns_about_fragile_renewal_and_kept_unsafe_setting() {
+fn report_warns_about_fragile_renewal_and_unsafe_release() {
     assert_report_contains(
         "library=shedlock&work=5m&every=60&protects=work",
         &["KeepAliveLockProvider", "Any outage during a renewal"],

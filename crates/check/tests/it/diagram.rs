@@ -5,12 +5,12 @@ use locksim_check::diagram::draw_timelines;
 use locksim_view::Resource;
 use locksim_view::diagram::Shape;
 
-use crate::layout::flaw;
+use crate::layout::find_layout_defect;
 use crate::properties::ADVICE;
 
 #[test]
-fn timelines_have_no_overlapping_labels_and_name_payments() {
-    let mut flaws = Vec::new();
+fn timelines_label_payments_and_have_no_overlapping_labels() {
+    let mut defects = Vec::new();
     for advice in ADVICE.iter() {
         let runs: Vec<Run> = advice
             .evidence
@@ -38,11 +38,11 @@ fn timelines_have_no_overlapping_labels_and_name_payments() {
                 "{}",
                 advice.query.print()
             );
-            flaws.extend(
-                flaw(&diagram, true)
+            defects.extend(
+                find_layout_defect(&diagram, true)
                     .map(|it| format!("{}, {} px: {it}", advice.query.print(), diagram.width)),
             );
         }
     }
-    assert!(flaws.is_empty(), "{flaws:#?}");
+    assert!(defects.is_empty(), "{defects:#?}");
 }

@@ -1,5 +1,5 @@
-//! Tests the remedy for each failure mode. The `locksim-model` tests check the outcomes of the same
-//! runs.
+//! Tests the fix that the next-step button suggests for each failure mode. The `locksim-model`
+//! tests check the outcomes of the same runs.
 
 use locksim_analysis::Run;
 use locksim_check::next_step::{NextStep, next_step};
@@ -21,14 +21,14 @@ fn remedy(trace: &SimulatedRun) -> Params {
 }
 
 #[test]
-fn remedy_prevents_overlapping_jobs_and_split_brain() {
+fn suggested_fix_prevents_overlapping_jobs_and_split_brain() {
     for query in [OVERRUN_QUERY, SPLIT_BRAIN_QUERY] {
         assert!(run(remedy(&run_query(query))).outcome.work_overlap.is_zero(), "{query}");
     }
 }
 
 #[test]
-fn kubernetes_leader_gets_fencing_for_pause_and_longer_deadline_for_outage() {
+fn suggests_fencing_for_leader_pause_and_longer_deadline_for_outage() {
     let remedy_for =
         |rest| remedy(&run_query(&format!("service=kubernetes&workload=leader&lease=15&{rest}")));
     assert_eq!(remedy_for("pause=30").storage, StorageCheckKind::Fencing);
@@ -37,14 +37,14 @@ fn kubernetes_leader_gets_fencing_for_pause_and_longer_deadline_for_outage() {
 }
 
 #[test]
-fn dead_host_gets_shorter_keepalive() {
+fn suggests_shorter_keepalive_when_host_dies() {
     let trace =
         run_query("service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3");
     assert_eq!(remedy(&trace).keepalive, seconds(55));
 }
 
 #[test]
-fn lost_postgres_session_gets_transaction() {
+fn suggests_transaction_when_postgres_session_is_lost() {
     for scenario in ["revoke", "failover"] {
         let trace = run_query(&format!("service=postgres&scenario={scenario}"));
         assert_eq!(remedy(&trace).storage, StorageCheckKind::Transaction, "{scenario}");
@@ -52,14 +52,14 @@ fn lost_postgres_session_gets_transaction() {
 }
 
 #[test]
-fn transaction_pool_gets_session_pool() {
+fn suggests_session_pooling_instead_of_transaction_pooling() {
     for class in [Corrupted, Stuck] {
         assert_eq!(remedy(&pooled_run(class)).pool, PoolMode::Session);
     }
 }
 
 #[test]
-fn shedlock_clock_skew_gets_database_clock() {
+fn suggests_database_clock_when_shedlock_clocks_differ() {
     let query =
         "service=shedlock&workload=cron&every=10m&scenario=custom&lease=2m&faults=jump:B:0:3m";
     assert!(remedy(&run_query(query)).db_time);
@@ -74,13 +74,13 @@ fn leaked_lock_expires_once_renewal_is_off() {
 }
 
 #[test]
-fn duplicated_job_gets_minimum_hold() {
+fn suggests_minimum_hold_when_job_runs_twice() {
     let trace = run_query("service=redis&workload=cron&scenario=normal&starts=0,2&lease=30");
     assert_eq!(remedy(&trace).hold, seconds(15));
 }
 
 #[test]
-fn day_of_missed_jobs_gets_shorter_lease() {
+fn suggests_shorter_lease_when_crash_blocks_job_for_24_hours() {
     let trace = run_query(
         "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2",
     );
@@ -88,7 +88,7 @@ fn day_of_missed_jobs_gets_shorter_lease() {
 }
 
 #[test]
-fn remedy_frees_stuck_lock_after_hang_or_crash() {
+fn suggested_fix_frees_stuck_lock_after_hang_or_crash() {
     for query in [
         "service=redis&lease=30&renew=on&scenario=custom&faults=hang:A:0.2",
         "service=redis&lease=none&scenario=crash",
@@ -98,7 +98,7 @@ fn remedy_frees_stuck_lock_after_hang_or_crash() {
 }
 
 #[test]
-fn step_down_during_outage_gets_longer_deadline() {
+fn suggests_longer_deadline_when_leader_steps_down_during_outage() {
     let with = |deadline| {
         run_query(&format!(
             "workload=leader&lease=30&interval=10&deadline={deadline}&scenario=custom&faults=outage:service:8:7"
@@ -108,13 +108,13 @@ fn step_down_during_outage_gets_longer_deadline() {
 }
 
 #[test]
-fn early_unlock_remedy_changes_nothing_else() {
+fn fix_for_early_unlock_changes_no_other_setting() {
     let query = "lease=30&scenario=custom&faults=delay:A-storage:write:1";
     assert_eq!(remedy(&run_query(&format!("{query}&unlock=early"))), *run_query(query).params());
 }
 
 #[test]
-fn job_and_leader_scenarios_terminate_and_violations_have_remedies() {
+fn job_and_leader_scenarios_terminate_and_violations_have_fixes() {
     for &service in ServiceKind::ALL {
         let first = with_service_defaults(&Params::default(), service);
         let scenarios =

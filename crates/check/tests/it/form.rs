@@ -17,7 +17,7 @@ fn inputs(query: &CheckQuery) -> Vec<FormField> {
 }
 
 #[test]
-fn query_rejects_scenario_keys_and_reports_errors_by_key() {
+fn query_rejects_scenario_parameters_and_invalid_values() {
     for text in ["scenario=crash", "seed=3", "faults=crash:A:1", "ask=lease"] {
         assert!(CheckQuery::parse(text).1[0].to_string().starts_with("Unknown key"), "{text}");
     }
@@ -45,7 +45,7 @@ fn query_rejects_scenario_keys_and_reports_errors_by_key() {
 }
 
 #[test]
-fn every_relevant_setting_has_field() {
+fn form_has_field_for_every_relevant_setting() {
     for check in checks().take(sweep::input_count(200)) {
         let (defaults, current) = (
             query(check.print().split('&').next().expect("query should start with the lock")),
@@ -66,7 +66,7 @@ fn every_relevant_setting_has_field() {
 }
 
 #[test]
-fn every_field_accepts_own_value_and_choices_and_explains_invalid_input() {
+fn every_field_accepts_valid_input_and_explains_invalid_input() {
     for check in checks().take(sweep::input_count(100)) {
         for input in inputs(&check) {
             let (value, choices) = (input.value(&check), input.choices(&check));
@@ -111,7 +111,7 @@ fn switching_library_keeps_requirements_and_system_settings() {
 }
 
 #[test]
-fn work_is_optional_for_leader_and_job_failover_defaults_to_two_periods() {
+fn requirement_defaults_depend_on_workload() {
     assert!(
         query("library=redisson").is_work_missing() && !query("library=patroni").is_work_missing()
     );
@@ -121,7 +121,7 @@ fn work_is_optional_for_leader_and_job_failover_defaults_to_two_periods() {
     );
 }
 
-fn found(text: &str) -> (String, Vec<String>) {
+fn lookup_queries(text: &str) -> (String, Vec<String>) {
     let found = look_up(text).expect(text);
     (found.message, found.matches.iter().map(|it| it.apply_to(&query("work=3")).print()).collect())
 }
@@ -142,7 +142,7 @@ fn known_message_in_log_line_matches_library_and_symptom() {
         }
     }
     assert_eq!(
-        found("error: leader election lost").1,
+        lookup_queries("error: leader election lost").1,
         ["library=client-go&work=3&protects=work&symptom=leader-election-lost"]
     );
 }
@@ -156,7 +156,7 @@ fn lookup_matches_names_and_flags_fuzzy_or_unknown_input() {
         ("invoices were sent twice", "only share some words", Some("library=shedlock")),
         ("Hazelcast", "this message or tool", None),
     ] {
-        let (message, queries) = found(text);
+        let (message, queries) = lookup_queries(text);
         assert!(
             message.contains(expected)
                 && queries.first().and_then(|it| it.split('&').next()) == first,
@@ -183,10 +183,10 @@ fn user_values_identify_likely_cause() {
 }
 
 #[test]
-fn symptom_presets_most_common_cause_and_requires_its_duration() {
-    let lease_time = found("attempt to unlock lock, not locked by current thread").1;
+fn symptom_prefills_form_and_prompts_for_missing_duration() {
+    let lease_time = lookup_queries("attempt to unlock lock, not locked by current thread").1;
     assert_eq!(lease_time, ["library=redisson&renew=off&work=3&symptom=lock-not-owned"]);
-    let described = found("My Laravel task has not run since the deployment").1;
+    let described = lookup_queries("My Laravel task has not run since the deployment").1;
     assert_eq!(described[0], "library=laravel&work=3&protects=work&symptom=job-stopped");
     let missing = |text| MissingInput::of(&query(text)).map(|it| it.key);
     assert_eq!(missing("library=patroni&symptom=primary-demoted"), Some(RequirementKey::Outage));
@@ -197,7 +197,7 @@ fn symptom_presets_most_common_cause_and_requires_its_duration() {
 }
 
 #[test]
-fn old_spelling_parses_like_current_spelling() {
+fn query_accepts_parameter_aliases() {
     let (query, notices) = CheckQuery::parse("library=shedlock&dbtime=on&freeze=9&guards=work");
     assert_eq!(notices, []);
     assert_eq!(query.print(), "library=shedlock&db-time=on&pause=9&protects=work");

@@ -18,7 +18,7 @@ fn client_go_proposal_allows_for_hanging_release() {
 }
 
 #[test]
-fn invalid_library_settings_are_kept_reported_and_fixed_by_proposal() {
+fn invalid_library_settings_are_reported_and_proposal_fixes_them() {
     for (query, rule) in [
         ("library=client-go&deadline=15", "less than LeaseDuration (15 s)"),
         ("service=kubernetes&workload=leader&deadline=9", "less than LeaseDuration (5 s)"),

@@ -12,7 +12,7 @@ use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 #[test]
-fn offered_remedy_improves_outcome() {
+fn suggested_fix_improves_outcome() {
     let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
     let mut runner = TestRunner::new_with_rng(Config::default(), rng);
     let strategy = mixed_setups();
@@ -90,7 +90,7 @@ fn fencing_is_recommended_only_where_it_helps() {
 }
 
 #[test]
-fn write_only_fencing_is_not_offered_if_late_write_is_accepted() {
+fn fencing_is_not_suggested_if_storage_would_still_accept_late_write() {
     for query in [
         "latency=5000",
         "storage=fencing&pause=5.2",
@@ -106,7 +106,7 @@ fn write_only_fencing_is_not_offered_if_late_write_is_accepted() {
 }
 
 #[test]
-fn verdicts_and_remedies_mention_service_specific_behavior() {
+fn verdicts_and_fixes_mention_service_specific_behavior() {
     for (query, expected) in [
         (
             "service=consul&workload=leader&scenario=outage&lease=15&pause=200",

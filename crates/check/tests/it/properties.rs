@@ -18,11 +18,11 @@ use locksim_view::Resource;
 
 use crate::support::checks;
 
-/// The advice for 16 random queries per library and bare service, or for a sample of them.
+/// The advice for 16 random queries per library and per service, or for a sample of those queries.
 pub static ADVICE: LazyLock<Vec<Advice>> =
     LazyLock::new(|| checks().take(sweep::input_count(19 * 16)).map(|it| advise(&it)).collect());
 
-/// Returns each advice that has a proposal, paired with that proposal.
+/// Returns the entries of `ADVICE` that propose settings, each paired with its proposed query.
 fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
     ADVICE.iter().filter_map(|it| Some((it, it.proposed?)))
 }
@@ -58,7 +58,7 @@ fn query_and_proposal_round_trip() {
 }
 
 #[test]
-fn rechecked_proposal_is_kept_with_same_limits() {
+fn checking_proposal_again_keeps_settings_and_limits() {
     assert_all(proposals(), |advice, proposed| {
         let again = advise(&proposed);
         let same = |requirement| {
@@ -78,8 +78,9 @@ fn acquisition(trace: &Trace, since: Time) -> Option<(ClientId, Time)> {
     trace.events.iter().find(is_acquisition).and_then(|it| Some((it.client()?, it.at)))
 }
 
-/// Returns the requirements that a run of the model violates, without consulting the adviser or the
-/// limits. Each fault is injected at several points while the first client holds the lock.
+/// Returns the requirements that `query` violates, determined by simulating it directly instead of
+/// asking the adviser. Each fault is injected at several points while the first client holds the
+/// lock.
 fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     let required = |key| query.required_value(key).filter(|it| !it.is_zero());
     let mut protected = *query.run().to_custom().params();
@@ -161,7 +162,7 @@ fn listed_changes_are_complete_and_reason_matches_verdict() {
 }
 
 #[test]
-fn lease_is_shortened_only_for_failover_time() {
+fn lease_is_shortened_only_to_meet_failover_time() {
     let shortened = proposals().filter(|(advice, it)| {
         it.lock.lease < advice.query.lock.lease && it.run().setup().profile().has_lease()
     });
@@ -181,7 +182,7 @@ fn lease_is_shortened_only_for_failover_time() {
 }
 
 #[test]
-fn work_outlasting_unrenewed_lease_always_fails() {
+fn check_fails_when_work_outlasts_lease_without_renewal() {
     let outlasts = |it: &&Advice| {
         let lock = *it.query.run().setup();
         !lock.has_renewals()
@@ -215,7 +216,8 @@ fn stricter_requirement_never_gives_milder_verdict() {
             requirements: advice.query.requirements.with(key, Some(value)),
             ..advice.query
         });
-        // Settings that meet all requirements get more margin only if the failover time allows it.
+        // If the settings already meet all requirements, a larger safety margin is proposed only if
+        // the failover time allows it.
         let has_lost_margin = key == RequirementKey::FailoverTime
             && matches!(advice.reason, Reason::LowMargin(_))
             && !after.has_margin;
@@ -241,7 +243,7 @@ fn every_conflict_has_satisfiable_relaxations() {
 }
 
 #[test]
-fn recommendations_code_and_table_match_proposal() {
+fn report_shows_proposed_values_consistently() {
     assert_all(proposals(), |advice, proposed| {
         let report = Report::of(advice);
         let lines = report.recommendations.iter().flat_map(|it| {
@@ -355,8 +357,9 @@ fn search_finds_no_violation_within_reported_tolerances() {
     };
     let searched = std::cell::Cell::new(0);
     assert_all(proposals().filter(|(_, it)| is_short(it)), |advice, proposed| {
-        // Remove the storage check so that a lost lock is visible. A transaction also gives the
-        // lock a dedicated connection, so session pooling replaces it.
+        // Remove the storage check so that a lost lock is visible. That check may be a transaction,
+        // which gives the lock a dedicated connection, so use session pooling to keep the
+        // connection dedicated.
         let lock = Params {
             storage: StorageCheckKind::Unchecked,
             pool: PoolMode::Session,

@@ -1,4 +1,4 @@
-//! Tests that the next-step button delivers its remedy without making anything else worse.
+//! Tests that the fix offered by the next-step button works and makes nothing else worse.
 
 use locksim_analysis::Run;
 use locksim_check::next_step::{NextStep, next_step};
@@ -13,7 +13,7 @@ pub fn remedy(query: &str) -> Option<Params> {
 }
 
 #[test]
-fn minimum_hold_comes_with_covering_lease() {
+fn suggested_lease_is_long_enough_for_minimum_hold() {
     let held = remedy("service=redis&workload=cron&scenario=late&pause=3")
         .expect("run should have a remedy");
     assert_eq!(held.hold, seconds(15));
@@ -21,13 +21,14 @@ fn minimum_hold_comes_with_covering_lease() {
 }
 
 #[test]
-fn longer_period_is_not_offered_if_downtime_grows() {
-    // Without faults, a longer period is the remedy for a job that outlasts its period.
+fn longer_job_period_is_not_offered_if_downtime_grows() {
+    // Without faults, the fix for a job that lasts past its next scheduled run is to run it less
+    // often.
     let overrun = "workload=cron&scenario=custom&work=100";
     let longer = remedy(overrun).expect("run should have a remedy").every;
     assert!(longer > seconds(100), "{longer}");
 
-    // With these faults, that period would miss fewer jobs but cause more downtime.
+    // With these faults, running the job less often would miss fewer runs but cause more downtime.
     let query = format!("{overrun}&faults=hang:A:work~0.25,crash:A:155.29");
     let before = run_query(&query);
     let after = run(Params { every: longer, ..*before.params() });
@@ -43,7 +44,7 @@ fn lease_of_killed_job_expires_before_next_job() {
 }
 
 #[test]
-fn minimum_hold_stays_below_period() {
+fn minimum_hold_stays_below_job_period() {
     for skew in [55, 70] {
         let query = format!("service=redis&workload=cron&scenario=late&pause={skew}");
         assert!(remedy(&query).is_some_and(|it| it.hold < it.every), "{query}");
@@ -51,7 +52,7 @@ fn minimum_hold_stays_below_period() {
 }
 
 #[test]
-fn remedy_fixes_writes_rejected_after_early_unlock() {
+fn suggested_fix_prevents_rejected_writes_after_early_unlock() {
     let query = "service=chubby&scenario=normal&storage=fencing&sequencer=checked&unlock=early";
     assert_eq!(run(remedy(query).expect("run should have a remedy")).outcome.accepted, 2);
 }

@@ -38,7 +38,8 @@ fn durations(all: &'static [u64]) -> impl Strategy<Value = Duration> {
     select(all).prop_map(millis)
 }
 
-/// Returns random checker queries, cycling through every library and bare service.
+/// Returns random checker queries, cycling through every library and then every service without a
+/// library.
 pub fn checks() -> impl Iterator<Item = CheckQuery> {
     let libraries = LibraryId::ALL.iter().map(|&it| default_lock(Some(it), it.spec().service));
     let locks = libraries.chain(ServiceKind::ALL.iter().map(|&it| default_lock(None, it)));

@@ -10,7 +10,7 @@ fn run_check(query: &str) -> (Option<i32>, Value) {
 }
 
 #[test]
-fn exit_code_reflects_verdict_and_printed_queries_are_usable() {
+fn exit_code_reflects_verdict_and_printed_queries_can_be_run() {
     let (code, change) =
         run_check("https://example.org/check.html?library=redis-py&lease=30&work=40&protects=work");
     assert_eq!((code, &change["verdict"]), (Some(1), &json!("change")));

@@ -20,27 +20,27 @@ fn text(bytes: &[u8]) -> &str {
 }
 
 /// Runs a command and returns its stdout. Asserts that it succeeds with an empty stderr.
-fn printed(command: &str, arguments: &[&str]) -> String {
+fn stdout_of(command: &str, arguments: &[&str]) -> String {
     let output = locksim(command, arguments);
     assert_eq!((output.status.code(), text(&output.stderr)), (Some(0), ""));
     text(&output.stdout).into()
 }
 
 fn json(command: &str, arguments: &[&str]) -> Value {
-    let stdout = printed(command, &[arguments, &["--format", "json"]].concat());
+    let stdout = stdout_of(command, &[arguments, &["--format", "json"]].concat());
     serde_json::from_str(&stdout).expect("stdout is JSON")
 }
 
 #[test]
 fn help_examples_succeed() {
-    let help = printed("--help", &[]).replace('\'', "");
+    let help = stdout_of("--help", &[]).replace('\'', "");
     let examples: Vec<&str> =
         help.lines().filter_map(|line| line.strip_prefix("  locksim ")).collect();
     assert!(examples.len() >= 4, "{help}");
     for example in examples {
         let arguments: Vec<&str> =
             example.split(' ').take_while(|argument| *argument != ">").collect();
-        assert_ne!(printed(arguments[0], &arguments[1..]), "");
+        assert_ne!(stdout_of(arguments[0], &arguments[1..]), "");
     }
 }
 
@@ -53,7 +53,7 @@ fn closed_pipe_is_not_an_error() {
 }
 
 #[test]
-fn limits_report_witness_and_duration_or_reason() {
+fn each_limit_has_duration_and_example_run_or_says_why_not() {
     let limits = json("limits", &[]);
     assert!(
         limits["lease"].is_null() && limits["settings"].is_null(),
@@ -97,7 +97,7 @@ fn grade_prints_row_per_student_and_explains_rejections() {
     );
 
     std::fs::write(file, solved).expect("the file is writable");
-    assert!(printed("grade", &[file, "--exercises", "1"]).ends_with("1 of 1  1       none\n"));
+    assert!(stdout_of("grade", &[file, "--exercises", "1"]).ends_with("1 of 1  1       none\n"));
     assert!(text(&locksim("grade", &[file, "--exercises", "1,14"]).stderr).contains("1 to 13"));
     assert!(text(&locksim("grade", &["nowhere"]).stderr).contains("cannot read nowhere"));
 }

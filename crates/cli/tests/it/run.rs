@@ -1,6 +1,6 @@
 //! Tests of `locksim run`.
 
-use super::{json, locksim, printed, text};
+use super::{json, locksim, stdout_of, text};
 
 #[test]
 fn json_output_contains_query_outcome_and_events() {
@@ -59,7 +59,7 @@ fn times_are_exact_in_json_and_rounded_to_milliseconds_in_text() {
 }
 
 #[test]
-fn missing_query_gives_default_run() {
+fn uses_default_settings_without_query() {
     let run = json("run", &[]);
     assert_eq!(run["query"], "");
     let outcome = &run["outcome"];
@@ -77,7 +77,7 @@ fn headline_is_single_keyword() {
 
 #[test]
 fn log_lines_are_numbered() {
-    let output = printed("run", &["scenario=normal"]);
+    let output = stdout_of("run", &["scenario=normal"]);
     let (verdict, log) = output.split_once("\n\n").expect("the verdict comes first");
     assert!(verdict.contains("Nothing is lost."), "{verdict}");
     assert!(log.lines().count() > 10, "{log}");
@@ -124,7 +124,7 @@ fn accepts_bare_query_or_full_url() {
 
 #[test]
 fn prints_svg() {
-    assert!(printed("run", &["--format", "svg"]).starts_with("<svg "));
+    assert!(stdout_of("run", &["--format", "svg"]).starts_with("<svg "));
 }
 
 #[test]

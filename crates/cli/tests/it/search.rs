@@ -4,7 +4,7 @@ use locksim_model::Outcome;
 use locksim_params::Query;
 use serde_json::Value;
 
-use super::{json, locksim, printed, text};
+use super::{json, locksim, stdout_of, text};
 
 #[test]
 fn counterexample_query_reproduces_violation() {
@@ -77,5 +77,5 @@ fn text_output_ends_with_command_to_reproduce_counterexample() {
     let result = json("search", &[]);
     let counterexample =
         result["counterexample"].as_str().expect("the search finds a counterexample");
-    assert!(printed("search", &[]).ends_with(&format!("locksim run '{counterexample}'\n")));
+    assert!(stdout_of("search", &[]).ends_with(&format!("locksim run '{counterexample}'\n")));
 }

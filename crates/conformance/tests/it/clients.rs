@@ -110,7 +110,7 @@ fn library_spec_messages_appear_in_recorded_logs() {
 }
 
 #[test]
-fn case_has_explanation_iff_run_differs_from_model() {
+fn case_has_explanation_exactly_when_it_differs_from_model() {
     let is_wrong = |(case, model): &&(Case, Prediction)| {
         case.runs.iter().all(|run| model.agrees_with(run)) == case.explanation.is_some()
     };
@@ -118,7 +118,8 @@ fn case_has_explanation_iff_run_differs_from_model() {
     assert!(wrong.is_empty(), "{wrong:#?}");
 }
 
-/// An explanation covers only specific runs and times, so the snapshot catches any new difference.
+/// A case’s explanation covers only the differences that were known when it was written. The
+/// snapshot catches any new difference.
 #[test]
 fn differences_from_model_match_snapshot() {
     let mut lines = Vec::new();
@@ -132,7 +133,7 @@ fn differences_from_model_match_snapshot() {
 }
 
 #[test]
-fn real_runs_stay_within_limits_even_if_explained() {
+fn real_runs_stay_within_limits_even_if_they_differ_from_model() {
     let mut violations = Vec::new();
     for case in cases() {
         let setup = setup(&case.query);
@@ -184,7 +185,7 @@ fn manually_measured_worst_cases_are_within_limits() {
 }
 
 #[test]
-fn run_differs_if_milestone_is_early_late_missing_or_extra() {
+fn run_differs_if_action_is_early_late_missing_or_extra() {
     let query = "service=postgres&work=9&latency=0&scenario=custom&faults=crash:A:2";
     let model = Prediction::of(&setup(query), 5);
     let agrees = |rest: &[_]| {

@@ -1,3 +1,3 @@
-//! Comparison of the model with the conformance record.
+//! Tests that compare the model with the recorded runs of real clients.
 
 mod clients;

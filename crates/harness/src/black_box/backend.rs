@@ -18,8 +18,9 @@ use crate::servers::{ServerProcess, ServerSpec, Servers, consul};
 /// The replication lag of a Redis replica.
 const REPLICATION_LAG: Duration = Duration::from_millis(300);
 
-/// Servers shared by all runs. The Kubernetes API server is slow to start and never expires a Lease
-/// itself, so a proxy can simulate all of its faults.
+/// The servers that all runs share, currently only the Kubernetes API server. It is slow to start,
+/// and sharing it is safe: it never expires a Lease itself, so each run can simulate any fault in
+/// its own proxies.
 #[derive(Default)]
 pub struct SharedServers(OnceCell<(Kubernetes, SocketAddr)>);
 

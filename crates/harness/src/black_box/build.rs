@@ -22,8 +22,8 @@ const PYTHON: &str = "/usr/bin/python3";
 const COPY_DEPENDENCIES_GOAL: &str =
     "org.apache.maven.plugins:maven-dependency-plugin:3.8.1:copy-dependencies";
 
-/// Options for fast startup and low memory use, because the harness starts hundreds of mostly idle
-/// JVMs.
+/// JVM options for fast startup and low memory use. The harness starts hundreds of JVMs, most of
+/// them idle.
 const JVM_OPTIONS: [&str; 6] = [
     "-Xmx64m",
     "-XX:+UseSerialGC",
@@ -133,8 +133,8 @@ async fn install_dependencies(sources: &ClientSources) -> Result<PathBuf> {
     .await
 }
 
-/// Returns whether Go 1.21 or later is installed. Those versions download the toolchain that a
-/// module requires.
+/// Returns whether Go 1.21 or later is installed. From that version on, Go automatically downloads
+/// the toolchain that a module requires.
 async fn has_recent_go() -> bool {
     let output = Command::new("go").args(["env", "GOTOOLCHAIN"]).output().await;
     output.is_ok_and(|it| !it.stdout.trim_ascii().is_empty())
@@ -168,7 +168,7 @@ impl Build {
             Language::JavaScript => sandbox.command("node"),
             // Patroni starts PostgreSQL, which refuses to run as root.
             Language::Python if is_library => sandbox.unprivileged_command(PYTHON, work_dir)?,
-            // Our own script may need root to set up its packet filter.
+            // The PostgreSQL test client may need root to set up its packet filter.
             Language::Python => sandbox.command(PYTHON),
         };
         match self.language {

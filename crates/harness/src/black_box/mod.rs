@@ -20,7 +20,7 @@ use locksim_conformance::plan;
 use locksim_conformance::sources::ClientSources;
 use locksim_params::Keyword;
 use locksim_params::library::LibrarySpec;
-use run::Trial;
+use run::PreparedRun;
 use tokio::sync::Semaphore;
 
 use crate::sandbox::Sandbox;
@@ -28,7 +28,7 @@ use crate::sandbox::Sandbox;
 const PROJECT_ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 const RECORD_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/clients.json");
 
-/// The concurrency limit. Runs spend most of their time waiting.
+/// The maximum number of runs in progress at the same time. Runs spend most of their time waiting.
 const MAX_CONCURRENT_RUNS: usize = 24;
 
 /// The number of runs that may be starting up at the same time. More would disturb the timing of
@@ -38,9 +38,10 @@ const MAX_CONCURRENT_STARTS: usize = 2;
 /// The options that select which cases to run.
 #[derive(clap::Args)]
 pub struct CaseSelection {
-    /// The libraries to run (default: all). `consul` and `postgres` select our own scripts.
+    /// The libraries to run (default: all). `consul` and `postgres` select the test clients that
+    /// use no lock library.
     clients: Vec<String>,
-    /// Run only the cases that have too few recorded runs of the current example client.
+    /// Run only the cases that have too few recorded runs since their example client last changed.
     #[arg(long)]
     missing: bool,
     /// Run the first case of each client once, without recording the results.
@@ -67,7 +68,8 @@ pub async fn run(selection: CaseSelection) -> Result<()> {
             chosen.push((index, case.clone(), builds.get_or_build(sandbox, &sources).await?));
         }
     }
-    // Evaluate on a separate thread, because it is slow enough to disturb the runs in progress.
+    // Compare runs with the model on a separate thread, because that is slow enough to disturb the
+    // runs in progress.
     let (results, received) = mpsc::channel();
     let evaluator = thread::spawn(move || evaluate_runs(record, &received, should_record));
     let (start_permits, shared) =
@@ -76,9 +78,9 @@ pub async fn run(selection: CaseSelection) -> Result<()> {
         let (index, case, build) = (*index, case.clone(), build.clone());
         async move {
             let permit = start_permits.acquire().await?;
-            let trial = Trial::prepare(sandbox, shared, &case, &build).await;
+            let prepared = PreparedRun::prepare(sandbox, shared, &case, &build).await;
             drop(permit);
-            anyhow::Ok((index, trial.context(case.query.clone())?.measure().await))
+            anyhow::Ok((index, prepared.context(case.query.clone())?.measure().await))
         }
     };
     let rounds = 0..if should_record { RUNS_PER_CASE } else { 1 };
@@ -104,8 +106,8 @@ pub async fn run(selection: CaseSelection) -> Result<()> {
     Ok(())
 }
 
-/// Loads `clients.json` and merges in the currently planned cases. For each library, the planned
-/// cases come first, followed by those added by hand.
+/// Loads the test cases from `clients.json`, and adds any that `plan::cases` generates but the file
+/// lacks. For each library, generated cases come before cases that were added by hand.
 fn load_record() -> Result<Vec<Case>> {
     let mut recorded: Vec<Case> =
         serde_json::from_slice(&fs::read(RECORD_PATH)?).context("failed to parse clients.json")?;
@@ -129,7 +131,7 @@ fn load_record() -> Result<Vec<Case>> {
     Ok(record)
 }
 
-fn client_of(case: &Case) -> &'static str {
+fn client_name(case: &Case) -> &'static str {
     let resolved = case.resolved();
     resolved
         .params()
@@ -140,7 +142,7 @@ fn client_of(case: &Case) -> &'static str {
 impl CaseSelection {
     /// Returns the cases to run, each with its index in `record`.
     fn select<'a>(&self, record: &'a [Case]) -> Result<Vec<(usize, &'a Case)>> {
-        let mut known: Vec<_> = record.iter().map(client_of).collect();
+        let mut known: Vec<_> = record.iter().map(client_name).collect();
         known.sort_unstable();
         known.dedup();
         for client in &self.clients {
@@ -152,14 +154,14 @@ impl CaseSelection {
         }
         let mut chosen: Vec<(usize, &Case)> = Vec::new();
         for (index, case) in record.iter().enumerate() {
-            let client = client_of(case);
+            let client = client_name(case);
             let mentions = |text: &String| {
                 [&case.title, &case.group, &case.query].iter().any(|it| it.contains(text))
             };
             let is_selected = (self.clients.is_empty()
                 || self.clients.iter().any(|it| it == client))
                 && self.only.iter().all(mentions)
-                && !(self.sample && chosen.iter().any(|(_, it)| client_of(it) == client));
+                && !(self.sample && chosen.iter().any(|(_, it)| client_name(it) == client));
             chosen.extend(is_selected.then_some((index, case)));
         }
         // Start the longest runs first to minimize the total time.
@@ -190,8 +192,8 @@ fn evaluate_runs(
             model.comparison_lines(&run).iter().for_each(|line| println!("    {line}"));
         }
         run.messages.iter().for_each(|line| println!("    > {line}"));
-        // An explanation counts only if recent runs also differed, so that the explanation of a
-        // fixed mismatch does not hide a new one.
+        // Accept the case's explanation only if its recent runs also differed from the model.
+        // Otherwise, an outdated explanation could hide a new mismatch.
         let is_known = case.runs.iter().rev().take(RUNS_PER_CASE).any(|it| !model.agrees_with(it));
         unexplained += usize::from(!(agrees || is_known && case.explanation.is_some()));
         case.runs.push(run);

@@ -1,4 +1,5 @@
-//! An example client's process and its descendants. `docs/real-servers.md` describes the protocol.
+//! Starts and controls an example client, including its child processes. `docs/real-servers.md`
+//! describes how the harness communicates with the client.
 
 use std::fs::{self, File};
 use std::net::SocketAddr;
@@ -23,15 +24,17 @@ use crate::sandbox::{Sandbox, processes_in};
 use crate::servers::STARTUP_TIMEOUT;
 use crate::time::{Timestamp, to_std};
 
-/// The channel on which clients report their milestones.
-pub type MilestoneSender = UnboundedSender<(Timestamp, Milestone)>;
+/// The sending end of the channel on which clients report their actions, such as acquiring the
+/// lock.
+pub type ActionSender = UnboundedSender<(Timestamp, Milestone)>;
 
 /// A running example client. Dropping this value kills all of its processes.
 pub struct ExampleProcess {
     child: Child,
     group: Pid,
     folder: PathBuf,
-    /// Tells the client to request the lock. Ignored while the previous call is still in progress.
+    /// A channel that tells the client to request the lock. Messages are ignored while the client
+    /// is still handling an earlier request.
     pub acquire_trigger: UnboundedSender<()>,
     /// The client's proxy to each server.
     pub proxies: Vec<Proxy>,
@@ -48,7 +51,7 @@ impl ExampleProcess {
         backend: &Backend,
         client: ClientId,
         lock: &str,
-        log: MilestoneSender,
+        log: ActionSender,
     ) -> Result<ExampleProcess> {
         let (resolved, folder) = (case.resolved(), sandbox.create_dir("client")?);
         let mut proxies = Vec::new();
@@ -95,8 +98,9 @@ impl ExampleProcess {
     /// Sends a signal to all of the client's processes, to simulate a fault of its entire host.
     pub fn signal(&self, signal: Signal) -> Result<()> {
         let result = kill_process_group(self.group, signal);
-        // Patroni's PostgreSQL leaves the process group. Use SIGQUIT instead of SIGKILL for it:
-        // PostgreSQL still exits immediately, but does not leak shared memory.
+        // The PostgreSQL server that Patroni starts is not in the process group, so signal it
+        // separately. Send SIGQUIT instead of SIGKILL: PostgreSQL still exits immediately, but does
+        // not leak shared memory.
         let signal = if signal == Signal::KILL { Signal::QUIT } else { signal };
         for process in processes_in(&self.folder) {
             if getpgid(Some(process)).is_ok_and(|group| group != self.group) {
@@ -114,9 +118,9 @@ impl ExampleProcess {
         Ok(kill_process(holder.unwrap_or(self.group), signal)?)
     }
 
-    /// Fails if the client exited abnormally, so that a failed client is not mistaken for a waiting
-    /// one. Termination by a signal is allowed only if `was_killed` is set, meaning that one of the
-    /// case's faults killed it.
+    /// Fails if the client exited abnormally, which could otherwise be mistaken for waiting for the
+    /// lock. Set `was_killed` if an injected fault killed the client, to allow termination by a
+    /// signal.
     pub fn ensure_not_failed(&mut self, was_killed: bool) -> Result<()> {
         let is_expected =
             |status: ExitStatus| status.success() || was_killed && status.code().is_none();
@@ -173,7 +177,7 @@ fn environment(
         ("LOCK_LEADS", Some(resolved.setup().workload.kind().is_leader().to_string())),
         ("LOCK_SKEW", skew),
         ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
-        // Only our own scripts need these.
+        // The example clients for real libraries do not use the remaining variables.
         ("LOCK_DIRECT", Some(list(backend.addresses()))),
         ("LOCK_VARIANT", condition),
         ("LOCK_LINK", Some(case.query.clone())),
@@ -181,11 +185,12 @@ fn environment(
     all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
 
-/// The action to take when a call returns without acquiring the lock.
+/// What the harness does when a client's call to its library returns without acquiring the lock.
 #[derive(Clone, Copy)]
 enum NotAcquiredPolicy {
     Report(ClientAction),
-    /// Calls the library again. It has no attempt limit, but throws during an outage.
+    /// Calls the library again. This is for libraries that normally wait forever, but return an
+    /// error during an outage.
     Retry,
     Ignore,
 }
@@ -215,7 +220,7 @@ struct ClientDriver {
     lines: Lines<BufReader<ChildStdout>>,
     triggers: UnboundedReceiver<()>,
     on_not_acquired: NotAcquiredPolicy,
-    log: MilestoneSender,
+    log: ActionSender,
 }
 
 impl ClientDriver {
@@ -242,7 +247,7 @@ impl ClientDriver {
         }
     }
 
-    /// Makes one call, and returns whether the client acquired the lock.
+    /// Tells the client to call its library once, and returns whether it acquired the lock.
     async fn run_attempt(&mut self) -> Option<bool> {
         self.input.write_all(b"\n").await.ok()?;
         let mut acquired = false;

@@ -27,7 +27,7 @@ const A: ClientId = ClientId::A;
 const MAX_MESSAGE_CHARS: usize = 100;
 
 /// A run whose servers and clients are ready.
-pub struct Trial<'a> {
+pub struct PreparedRun<'a> {
     case: &'a Case,
     build: &'a Build,
     resolved: Resolved,
@@ -37,14 +37,14 @@ pub struct Trial<'a> {
     log: mpsc::UnboundedReceiver<(Timestamp, Milestone)>,
 }
 
-impl<'a> Trial<'a> {
+impl<'a> PreparedRun<'a> {
     /// Starts the servers and the clients.
     pub async fn prepare(
         parent: &Sandbox,
         shared: &SharedServers,
         case: &'a Case,
         build: &'a Build,
-    ) -> Result<Trial<'a>> {
+    ) -> Result<PreparedRun<'a>> {
         let (resolved, sandbox) = (case.resolved(), parent.create_child()?);
         let starting = Backend::start([parent, &sandbox], shared, &resolved, case.condition);
         let backend = timeout(STARTUP_TIMEOUT, starting)
@@ -67,10 +67,11 @@ impl<'a> Trial<'a> {
                 .await?,
             );
         }
-        Ok(Trial { case, build, resolved, clients, backend, sandbox, log })
+        Ok(PreparedRun { case, build, resolved, clients, backend, sandbox, log })
     }
 
-    /// Executes the run. From this point on the run counts, even if it fails.
+    /// Executes the run and returns its measurements. A failure is recorded in the result instead
+    /// of being retried.
     pub async fn measure(mut self) -> Measurement {
         let stalls = StallDetector::start();
         let mut timeline = self.record_timeline().await;
@@ -92,7 +93,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Returns the messages from the library spec that the clients printed.
+    /// Returns the log messages that the clients printed and that the library spec lists as known
+    /// messages.
     fn messages(&self) -> Vec<String> {
         let output: String = self.clients.iter().map(ExampleProcess::output).collect();
         let known =
@@ -120,13 +122,15 @@ impl<'a> Trial<'a> {
         }
         for &(at, operation) in &operations {
             let at = faults_start.after(to_std(at.since(Time::ZERO)));
-            // Even a zero-duration sleep could let the renewal through.
+            // Do not sleep if the operation is already due. Even a zero-length sleep could let a
+            // renewal through that the fault should block.
             if at > Timestamp::now() {
                 sleep_until(at).await;
             }
             self.apply(operation).await?;
         }
-        // A leader's timing depends only on its renewals, which Patroni starts much earlier.
+        // For leader election, measure time relative to the renewals, because they alone determine
+        // the timing. Patroni starts renewing long before it reports that it is the leader.
         if self.resolved.setup().workload.kind().is_leader() {
             start = faults_start;
         }
@@ -136,8 +140,8 @@ impl<'a> Trial<'a> {
             client.ensure_not_failed(operations.iter().any(|(_, it)| kills.contains(it)))?;
         }
         let rest = std::iter::from_fn(|| self.log.try_recv().ok());
-        log.extend(rest.map(|(at, milestone)| (at.since(start), milestone)));
-        let log = log.into_iter().map(|(at, milestone)| (at.as_millis() as u64, milestone));
+        log.extend(rest.map(|(at, action)| (at.since(start), action)));
+        let log = log.into_iter().map(|(at, action)| (at.as_millis() as u64, action));
         Ok(Timeline::of(self.resolved.setup().workload.kind(), log))
     }
 
@@ -153,8 +157,9 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Schedules the other clients' first lock requests and, for a scheduled job, every client's
-    /// request in each later period.
+    /// Schedules the first lock request of every client except A, which has already made its
+    /// request. For a scheduled job, also schedules each client's request in every later job
+    /// period.
     fn start_timers(&self, start: Timestamp) {
         let setup = *self.resolved.setup();
         for client in setup.client_ids() {
@@ -174,7 +179,8 @@ impl<'a> Trial<'a> {
         }
     }
 
-    /// Waits for the renewal by A that the model expects around `due`, and returns its actual time.
+    /// Waits for client A to send the renewal that the model expects at about `due`, and returns
+    /// the time at which A sent it.
     async fn wait_for_renewal(&self, due: Timestamp) -> Result<Timestamp> {
         let interval = to_std(self.resolved.setup().renewal_interval());
         sleep_until(due.before(interval / 2)).await;
@@ -185,7 +191,7 @@ impl<'a> Trial<'a> {
     }
 
     async fn apply(&mut self, operation: Operation) -> Result<()> {
-        let Trial { sandbox, clients, backend, case, .. } = self;
+        let PreparedRun { sandbox, clients, backend, case, .. } = self;
         let proxies = |client: ClientId| clients[client.index()].proxies.iter();
         match operation {
             Operation::Signal(client, signal)

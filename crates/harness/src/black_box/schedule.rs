@@ -1,13 +1,13 @@
-//! Translates a query's faults into a timed sequence of harness operations.
+//! Converts the faults in a query into a schedule of operations for the harness to perform.
 
 use anyhow::{Result, bail};
 use locksim_conformance::clients::{Case, RenewalPhase};
 use locksim_model::{ClientId, Duration, Fault, FaultKind, ServiceKind, Start, Target, Time};
 use rustix::process::Signal;
 
-/// The extra time that a client stays paused so that its held-back renewal gets a reply before it
-/// resumes. Otherwise the request would time out, which cannot happen if a pause begins before the
-/// request is sent.
+/// How much longer a client stays paused when the proxy has held back its renewal. The delay lets
+/// the reply arrive before the client resumes. Otherwise, the request would time out, which could
+/// not happen in the case being tested: a pause that begins just before the renewal is sent.
 const RENEWAL_REPLY_DELAY: Duration = Duration::from_millis(50);
 
 /// An action on a client or the servers. A `bool` field is true when the fault begins and false
@@ -77,8 +77,8 @@ fn fault_operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duratio
             let operation = if fault.kind == FaultKind::Outage { hang } else { Refuse };
             let mut all: Vec<_> =
                 resolved.setup().client_ids().flat_map(|it| during(operation, it)).collect();
-            // A hung server keeps its connections, so leave it running if its sessions outlast the
-            // outage.
+            // A server that hangs keeps its connections open. If the outage is too short for a
+            // session to expire, leave the server running to preserve that behavior.
             let silence = duration + resolved.setup().renewal_interval();
             let is_brief = fault.kind == FaultKind::Outage
                 && silence < resolved.setup().profile().granted_lease;
@@ -96,15 +96,15 @@ fn fault_operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duratio
             vec![(now, Operation::TerminateSession(client))]
         }
         (FaultKind::Failover, _) => vec![(now, Operation::Failover)],
-        // The client is started with the clock skew already applied.
+        // No operation is needed, because the client starts with its clock already skewed.
         (FaultKind::ClockJump, Target::Client(_)) if at == Time::ZERO => Vec::new(),
         _ => bail!("unsupported fault for black-box clients: {:?}", fault.kind),
     })
 }
 
-/// Returns how long before the end of an outage the servers are restarted, or `None` if they keep
-/// running behind the proxies. A server with sessions must be killed, because it would otherwise
-/// expire them during the outage.
+/// Returns how long before the end of an outage the servers must be restarted, or `None` if they
+/// keep running during the outage. etcd and ZooKeeper have to be killed, because they would
+/// otherwise expire sessions during the outage.
 fn restart_lead_time(service: ServiceKind, outage: FaultKind) -> Option<Duration> {
     let millis = match service {
         ServiceKind::Etcd => 1_500,

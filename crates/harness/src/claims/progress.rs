@@ -2,7 +2,7 @@
 
 use locksim_model::{ClientId, ServiceKind};
 
-use super::{Claim, ClaimRun, any_release, format_range};
+use super::{Claim, ClaimRun, any_version, format_range};
 
 const DUPLICATE_RUN_CLAIM: &str =
     "A short job runs twice in one period if the second client’s scheduler fires 2 s late.";
@@ -14,21 +14,21 @@ pub const CLAIMS: &[Claim] = &[
         service: ServiceKind::Etcd,
         statement: DUPLICATE_RUN_CLAIM,
         queries: &["workload=cron&scenario=late&pause=2&lease=30&latency=5"; 3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: check_duplicate_run,
     },
     Claim {
         service: ServiceKind::Redis,
         statement: DUPLICATE_RUN_CLAIM,
         queries: &["service=redis&workload=cron&scenario=late&pause=2&lease=30&latency=5"; 3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: check_duplicate_run,
     },
     Claim {
         service: ServiceKind::Etcd,
         statement: HUNG_HOLDER_CLAIM,
         queries: &["lease=2&renew=on&scenario=custom&faults=hang:A:work:8&latency=5"; 3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_held_until(runs, 8.5),
     },
     Claim {
@@ -36,7 +36,7 @@ pub const CLAIMS: &[Claim] = &[
         statement: HUNG_HOLDER_CLAIM,
         queries: &["service=redis&lease=2&renew=on&scenario=custom&faults=hang:A:work:8&latency=5";
             3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_held_until(runs, 8.5),
     },
     Claim {
@@ -45,7 +45,7 @@ pub const CLAIMS: &[Claim] = &[
         queries: &[
             "lease=6&work=15&starts=0,14&scenario=custom&faults=outage:service:1:8&latency=5",
         ],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_held_until(runs, 15.0),
     },
     Claim {
@@ -53,7 +53,7 @@ pub const CLAIMS: &[Claim] = &[
         statement: "A 4 s lease expires during a 6 s outage in which no client gets a reply.",
         queries: &["service=redis&lease=4&renew=on&work=10&starts=0,9&scenario=custom&faults=outage:service:1:6&latency=5";
             3],
-        applies_to: any_release,
+        applies_to: any_version,
         evaluate: |runs| check_held_until(runs, 4.0),
     },
 ];
@@ -66,7 +66,8 @@ fn check_duplicate_run(runs: &[ClaimRun]) -> (String, bool) {
     )
 }
 
-/// Checks that A's hold ended at `expected` seconds or up to half a second later.
+/// Checks that client A held the lock until `expected` seconds into the run, or up to half a second
+/// longer.
 fn check_held_until(runs: &[ClaimRun], expected: f64) -> (String, bool) {
     let ends: Vec<f64> =
         runs.iter().filter_map(|run| Some(run.hold_interval(ClientId::A)?.1)).collect();

@@ -31,8 +31,8 @@ pub struct EtcdLock {
 struct Lease {
     id: i64,
     ttl: Duration,
-    /// The time of the grant. From then on, the client checks once per second whether the lease has
-    /// expired.
+    /// The time at which etcd granted the lease. From then on, the client checks once per second
+    /// whether the lease has expired.
     granted_at: Timestamp,
     /// The time of the service's last reply.
     last_reply_at: Cell<Timestamp>,
@@ -55,8 +55,8 @@ impl EtcdLock {
         // A dead member must not block calls to the other members.
         let options = ConnectOptions::new().with_connect_timeout(config.request_timeout);
         let mut client = Client::connect(endpoints, Some(options)).await?;
-        // The connection is established lazily. Make a call now to keep the setup time out of the
-        // run.
+        // The library connects lazily. Make a call now, so that connecting does not affect the
+        // timing of the run.
         client.get(config.lock.as_str(), None).await.context("etcd is not responding")?;
         let (requested_ttl, request_timeout) = (config.lease, config.request_timeout);
         let name = config.lock.clone();
@@ -98,13 +98,13 @@ impl EtcdLock {
         Ok(AcquireOutcome::Acquired(Grant { lease: ttl, token }))
     }
 
-    /// Requests a lease, retrying until the service replies. A member without a leader drops the
-    /// request, and reports the error only after 7 s.
+    /// Requests a lease, and retries until etcd replies. Each attempt has a timeout, because a
+    /// member without a leader drops the request and takes 7 s to report an error.
     async fn grant_lease(&mut self) -> (Timestamp, Lease) {
         loop {
             let sent = Timestamp::now();
-            // etcd names the key after the lease ID, so encode the client's index in the ID to
-            // identify the key's owner.
+            // etcd names the lock key after the lease ID. Put the client's index in the ID, so that
+            // the harness can tell which client owns a key.
             let id = fastrand::i64(1 << 40..1 << 58) << 4 | self.client_index as i64;
             let options = LeaseGrantOptions::new().with_id(id);
             let request = self.client.lease_grant(ceil_seconds(self.requested_ttl), Some(options));
@@ -132,14 +132,15 @@ impl EtcdLock {
             match client.lock(self.name.as_str(), Some(options)).await {
                 Ok(locked) => return Ok(Some(locked.key().to_vec())),
                 Err(error) if is_lease_expired(&error) => return Ok(None),
-                // A member that loses its leader drops the call, but the key keeps its queue
-                // position.
+                // The call fails if the member loses its leader. Retrying is safe, because the
+                // client's key keeps its position in the queue.
                 Err(_) => sleep(self.request_timeout).await,
             }
         }
     }
 
-    /// Returns the create revision of the client's key, or `None` if the key is already gone.
+    /// Returns the fencing token, which is the create revision of the client's key, or `None` if
+    /// the key no longer exists.
     async fn token(&self, key: &[u8]) -> Option<u64> {
         let mut client = self.client.clone();
         loop {
@@ -151,9 +152,11 @@ impl EtcdLock {
         }
     }
 
-    /// Renews the lease every third of its TTL until it is lost. Also checks once per second
-    /// whether the TTL has elapsed since the last reply, as etcd's Go client does (`deadlineLoop`
-    /// in `client/v3/lease.go`). The Rust client leaves that check to the caller.
+    /// Renews the lease at intervals of one third of its TTL, until the lease is lost.
+    ///
+    /// Once per second, it also checks whether a full TTL has passed since the last reply, and
+    /// treats the lease as lost if so. etcd's Go client does the same (`deadlineLoop` in
+    /// `client/v3/lease.go`), but the Rust client leaves this check to the caller.
     pub async fn keep_alive(&self) -> Result<()> {
         let Some(lease) = &self.lease else {
             return Ok(());

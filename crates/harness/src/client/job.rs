@@ -1,4 +1,5 @@
-//! The job that a client runs while it holds the lock. All of it blocks the calling thread.
+//! The job that a client runs while it holds the lock. All functions in this module block the
+//! calling thread.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::net::TcpStream;
@@ -13,12 +14,12 @@ use crate::protocol::{ClientAbortReason, ClientConfig, ClientEventKind, Grant};
 use crate::storage::{Request, Response, WriteRequest};
 use crate::time::Timestamp;
 
-/// Work is done in slices so that a paused process still has its remaining work to do when it
-/// resumes. A single long sleep would keep elapsing during the pause.
+/// The length of one slice of simulated work. The client sleeps in short slices so that it makes no
+/// progress while it is paused. A single long sleep would keep counting down during the pause.
 const WORK_SLICE: Duration = Duration::from_millis(2);
 
-/// Slices overrun on a busy machine, but a slice that takes longer than this is assumed to have
-/// been interrupted by a pause.
+/// The longest that a slice of work can take without being treated as a process pause. Shorter
+/// overruns are normal on a busy machine.
 const PAUSE_THRESHOLD: Duration = Duration::from_millis(200);
 
 /// A client's read-modify-write job.

@@ -1,4 +1,4 @@
-//! A client's local lease state, and its communication with the harness.
+//! Tracks what a client knows about its lease, and reports events to the harness.
 
 use std::io::BufRead as _;
 use std::sync::{Mutex, PoisonError};
@@ -27,7 +27,7 @@ pub fn wait_for_go_ahead() -> Result<()> {
     Ok(())
 }
 
-/// A client's local view of its lease, shared between its work and its heartbeats, which may run on
+/// What a client knows about its lease. The job and the heartbeats share this state, and may run on
 /// different threads.
 #[derive(Debug, Default)]
 pub struct LeaseState(Mutex<LeaseStateInner>);
@@ -50,7 +50,8 @@ impl LeaseState {
         self.with_inner(|state| state.local_deadline)
     }
 
-    /// Sets the local lease deadline, and reports it if the client holds the lock.
+    /// Sets the local lease deadline. If the client holds the lock, also reports the new deadline
+    /// to the harness.
     pub fn extend(&self, until: Timestamp) {
         let is_held = self.with_inner(|state| {
             state.local_deadline = Some(until);
@@ -66,7 +67,8 @@ impl LeaseState {
         self.with_inner(|state| state.is_held = true);
     }
 
-    /// Records that a held lock is lost, and reports the loss once.
+    /// Records that the client has lost the lock, and reports that to the harness once. Does
+    /// nothing if the client never held the lock.
     pub fn mark_lost(&self) {
         let changed =
             self.with_inner(|state| state.is_held && !std::mem::replace(&mut state.is_lost, true));
@@ -75,7 +77,8 @@ impl LeaseState {
         }
     }
 
-    /// Records the connection state of a client that holds the lock, and reports any change.
+    /// Records whether the client is disconnected, and reports any change to the harness. Does
+    /// nothing until the client holds the lock.
     pub fn set_disconnected(&self, disconnected: bool) {
         let changed = self.with_inner(|state| {
             state.is_held
@@ -90,8 +93,8 @@ impl LeaseState {
         }
     }
 
-    /// Returns whether the lease is valid as far as the client knows: it is not reported lost, and
-    /// the local deadline has not passed.
+    /// Returns whether the client believes that its lease is valid: it has not learned that the
+    /// lock is lost, and the local lease deadline has not passed.
     pub fn is_valid(&self) -> bool {
         self.with_inner(|state| {
             !state.is_lost && state.local_deadline.is_some_and(|until| Timestamp::now() < until)

@@ -1,9 +1,10 @@
 //! The built-in client, which runs in its own process. It acquires the lock, reads, works, writes
 //! and releases the lock.
 //!
-//! All calls to the lock service, including heartbeats, run on one thread. A client that does not
-//! renew also does its work on that thread, which blocks the heartbeats. This is the bug that the
-//! model's `renew=off` represents. A client that renews does its work on a separate thread.
+//! All calls to the lock service, including heartbeats, run on one thread. With `renew=off`, the
+//! client does its work on the same thread, so no heartbeats are sent while it works. That is the
+//! bug that `renew=off` stands for in the model. With `renew=on`, the work runs on a separate
+//! thread.
 
 mod etcd;
 mod job;
@@ -121,8 +122,8 @@ async fn run_client(config: ClientConfig, index: usize) -> Result<()> {
     Ok(())
 }
 
-/// Renews the lease, and returns only on an error. If the lease is lost, this stays pending so that
-/// the work continues without renewals.
+/// Keeps renewing the lease, and returns only on an error. If the lease is lost, the future never
+/// completes, so the work continues without renewals.
 async fn keep_alive_forever(lock: &Lock) -> Result<()> {
     lock.keep_alive().await?;
     std::future::pending().await

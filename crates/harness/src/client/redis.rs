@@ -41,9 +41,9 @@ struct Server {
 }
 
 impl Server {
-    /// Sends a command, and waits up to `max_wait` for the reply. Connecting has a separate
-    /// timeout, because its round trips would use up Redlock's 50 ms and make a freshly restarted
-    /// server look unresponsive.
+    /// Sends a command, and waits up to `max_wait` for the reply. Connecting does not count toward
+    /// `max_wait`. Otherwise, the handshake would use up Redlock's 50 ms timeout, and a server that
+    /// had just restarted would appear unresponsive.
     async fn request(&self, command: &Cmd, max_wait: Duration) -> Result<Value> {
         let open = self.connection.lock().unwrap_or_else(PoisonError::into_inner).clone();
         if let Some(mut connection) = open {
@@ -98,11 +98,11 @@ impl RedisLock {
         let replied = replies.iter().filter(|reply| reply.is_ok()).count();
         let successes =
             replies.iter().filter(|reply| matches!(reply, Ok(Value::Okay | Value::Int(1))));
-        BroadcastResult { sent_at, succeeded: agreed.count(), replied }
+        BroadcastResult { sent_at, succeeded: successes.count(), replied }
     }
 
-    /// Returns the timeout for one round of requests: the retry timeout with a single server, or
-    /// Redlock's per-server timeout with several.
+    /// Returns how long to wait for a reply. With several servers (Redlock), this is the shorter
+    /// per-server timeout.
     fn request_timeout(&self) -> Duration {
         if self.servers.len() == 1 {
             self.config.request_timeout
@@ -148,7 +148,7 @@ impl RedisLock {
         }
     }
 
-    /// Renews the lock every third of the lease until it is lost.
+    /// Renews the lease at intervals of one third of its duration, until the lock is lost.
     pub async fn keep_alive(&self) -> Result<()> {
         let mut extend = redis::cmd("EVAL");
         extend.arg(EXTEND_SCRIPT).arg(1).arg(&self.config.lock).arg(&self.config.value);
@@ -181,8 +181,8 @@ impl RedisLock {
         delete
     }
 
-    /// Deletes the keys. With a single server, retries until it replies. With several, a server
-    /// that does not reply keeps its key until the key expires.
+    /// Releases the lock by deleting its key from every server. With a single server, retries until
+    /// the server replies. With several, tries only once and leaves any remaining keys to expire.
     pub async fn release(&mut self) -> Result<()> {
         let deletion = self.release_command();
         loop {

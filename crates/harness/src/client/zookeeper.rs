@@ -22,7 +22,7 @@ pub struct ZooKeeperLock {
     lease_state: Arc<LeaseState>,
     /// The path of the client's znode.
     znode: String,
-    /// The send time of the last request that received a reply.
+    /// The time at which the client sent the last request that ZooKeeper replied to.
     last_acked_request: Timestamp,
 }
 
@@ -83,7 +83,8 @@ impl ZooKeeperLock {
         Ok(AcquireOutcome::Acquired(Grant { lease: self.session_timeout, token }))
     }
 
-    /// Sends a heartbeat every third of the session timeout, and reports session state changes.
+    /// Sends heartbeats at intervals of one third of the session timeout, and reports changes in
+    /// the session state.
     pub async fn keep_alive(&self) -> Result<()> {
         tokio::join!(self.watch_session(), self.send_heartbeats());
         Ok(())
@@ -108,8 +109,9 @@ impl ZooKeeperLock {
         }
     }
 
-    /// Sends explicit heartbeats. The library sends its own only when idle and does not report
-    /// them, so they cannot be used to compute the local lease deadline.
+    /// Sends heartbeats and extends the local lease deadline after each reply. The library's
+    /// built-in heartbeats cannot be used for this, because it sends them only when idle and does
+    /// not report them.
     async fn send_heartbeats(&self) {
         let mut next = self.last_acked_request.after(self.session_timeout / 3);
         loop {

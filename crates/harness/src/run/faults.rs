@@ -27,8 +27,8 @@ impl Runner {
             .map(|(_, proxy)| proxy)
     }
 
-    /// Begins or ends an outage. Redis keeps running behind partitioned proxies, so that the probe
-    /// can see its keys expire.
+    /// Begins or ends an outage. For Redis, the clients are partitioned from the server instead of
+    /// the server being stopped, so that the probe can still see keys expire.
     async fn set_outage(&mut self, is_down: bool) -> Result<()> {
         let kind = if is_down {
             EventKind::OutageBegan { mode: OutageMode::Hang }
@@ -60,9 +60,7 @@ impl Runner {
         match (fault.kind, fault.target) {
             (FaultKind::Pause, Target::Client(client)) => {
                 // As in the model, a fault has no effect on a client that has finished.
-                let Some(participant) =
-                    self.participant(client).filter(|participant| !participant.exited)
-                else {
+                let Some(participant) = self.participant(client).filter(|it| !it.exited) else {
                     return Ok(());
                 };
                 if amount.is_zero() || !participant.process.pause().await? {
@@ -71,9 +69,7 @@ impl Runner {
                 self.log_fault_event(Node::Client(client), EventKind::Paused { duration: amount });
             }
             (FaultKind::Crash, Target::Client(client)) => {
-                let Some(participant) =
-                    self.participant(client).filter(|participant| !participant.exited)
-                else {
+                let Some(participant) = self.participant(client).filter(|it| !it.exited) else {
                     return Ok(());
                 };
                 participant.crashed = participant.process.crash()?;
@@ -134,9 +130,7 @@ impl Runner {
                 self.log_fault_event(first_server, kind);
                 let new_primary = self.servers.lock().await.fail_over().await?;
                 if let Some(address) = new_primary {
-                    for proxy in
-                        self.participants.iter().flat_map(|participant| &participant.server_proxies)
-                    {
+                    for proxy in self.participants.iter().flat_map(|it| &it.server_proxies) {
                         proxy.redirect(address);
                     }
                     self.observer.redirect(address);
@@ -162,8 +156,7 @@ impl Runner {
     pub(super) async fn end_fault(&mut self, fault: Fault) -> Result<()> {
         match (fault.kind, fault.target) {
             (FaultKind::Pause, Target::Client(client)) => {
-                if let Some(participant) =
-                    self.participant(client).filter(|participant| !participant.exited)
+                if let Some(participant) = self.participant(client).filter(|it| !it.exited)
                     && participant.process.resume()?
                 {
                     self.log_fault_event(Node::Client(client), EventKind::Resumed);

@@ -1,4 +1,5 @@
-//! Infers who holds the lock according to the service from the probes' observations.
+//! Determines which client really holds the lock, based on the state that the probes read from the
+//! servers.
 
 use locksim_model::{ClientId, Event, EventKind, LockEndReason, LockValue, Node, ServerId, Token};
 
@@ -10,7 +11,8 @@ use crate::time::Timestamp;
 pub struct Observation {
     /// The time of the observation.
     pub at: Timestamp,
-    /// The observed server. A replicated service is represented by its first server.
+    /// The server that was observed. For an etcd or ZooKeeper cluster, this is always the first
+    /// server.
     pub server: ServerId,
     /// The queue entries or keys on the server.
     pub entries: Vec<LockEntry>,
@@ -21,7 +23,7 @@ pub struct Observation {
 pub enum HolderRule {
     /// The holder is the first client in the queue.
     FirstInQueue,
-    /// The holder is the client that has keys on a majority of the servers.
+    /// The holder is the client whose lock key is on a majority of the servers.
     KeyMajority {
         /// The number of servers that form a majority.
         majority: usize,
@@ -42,7 +44,8 @@ pub struct RunContext<'a> {
     pub data_losses: &'a [(ServerId, Timestamp)],
 }
 
-/// Returns the service-side events that the observations imply.
+/// Returns the server-side events, such as grants and expirations, that explain the changes between
+/// observations.
 pub fn infer_events(
     rule: HolderRule,
     observations: &[Observation],

@@ -1,5 +1,5 @@
-//! Converts the observations of a real run into a model trace, so that the same code computes the
-//! outcome of both.
+//! Converts the observations of a real run into a model trace, so that the same code can compute
+//! the outcome of real and simulated runs.
 
 use locksim_model::{
     AbortPolicy, AbortReason, ClientId, Event, EventKind, LockValue, Node, Outcome, Period,
@@ -22,7 +22,7 @@ pub struct RunLog {
     pub received_writes: Vec<ReceivedWrite>,
     /// The lock states that the probes observed.
     pub observations: Vec<Observation>,
-    /// The faults that the harness injected and ended.
+    /// The events that mark the start and the end of each injected fault.
     pub fault_events: Vec<(Timestamp, Node, EventKind)>,
 }
 
@@ -39,7 +39,7 @@ impl RunLog {
         events.extend(self.service_events(&resolved));
         events.sort_by_key(|event| (event.at, event.actor));
         let end = events.last().map_or(Time::ZERO, |event| event.at);
-        let outcome = Outcome::from_events(&events, self.run_end(end, &resolved));
+        let outcome = Outcome::from_events(&events, self.final_state(end, &resolved));
         Trace { setup: *resolved.setup(), events, end, outcome }
     }
 
@@ -134,8 +134,8 @@ impl RunLog {
         Version::from(read.unwrap_or_default())
     }
 
-    /// Derives the local lease expiries, which clients do not report, from the deadlines that they
-    /// do report.
+    /// Returns an event for each time that a client's local lease expired. Clients report only
+    /// their deadlines, so the expirations are derived from those.
     fn local_expiry_events(&self) -> Vec<Event> {
         let mut expiries = Vec::new();
         for client in ClientId::first(ClientId::MAX) {
@@ -158,7 +158,8 @@ impl RunLog {
                     _ => {}
                 }
             }
-            // A crashed client reports nothing further, so its last deadline expires.
+            // A crashed client never renews or releases, so its local lease expires at the last
+            // deadline that it reported.
             if let Some(deadline) = until {
                 expiries.push(self.event(
                     deadline,
@@ -235,7 +236,7 @@ impl RunLog {
         ground_truth::infer_events(rule, &self.observations, &context)
     }
 
-    fn run_end(&self, at: Time, resolved: &Resolved) -> RunEnd {
+    fn final_state(&self, at: Time, resolved: &Resolved) -> RunEnd {
         let mut end = RunEnd { at, guarantee: resolved.setup().guarantee(), ..RunEnd::default() };
         for client in resolved.setup().client_ids() {
             let crashed = self.fault_events.iter().any(|&(_, actor, kind)| {

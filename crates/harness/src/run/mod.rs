@@ -34,13 +34,14 @@ use crate::servers::Servers;
 use crate::storage::Storage;
 use crate::time::{Timestamp, sleep_until, to_std};
 
-/// The time to wait for in-flight writes, in addition to the longest fault.
+/// How long to wait for in-flight writes at the end of a run, in addition to the duration of the
+/// longest fault.
 const WRITE_GRACE_PERIOD: Duration = Duration::from_millis(250);
 
-/// The time that clients have to become ready.
+/// How long to wait for the clients to become ready.
 const READY_TIMEOUT: Duration = Duration::from_secs(30);
 
-/// The time by which a run may exceed the model's duration before it is aborted.
+/// How much longer than the model predicts a run may take before it is aborted.
 const RUN_GRACE_PERIOD: Duration = Duration::from_secs(30);
 
 /// A handle to servers that several runs can share.
@@ -58,22 +59,24 @@ pub struct ObservedRun {
     pub stall_retries: u32,
 }
 
-/// The longest machine stall that does not invalidate a run. It equals Redlock's per-server
+/// The longest that the machine may stall before a run is discarded. It equals Redlock's per-server
 /// timeout.
 const MAX_STALL: Duration = Duration::from_millis(50);
 
-/// The number of stalled attempts after which the machine is considered too busy.
+/// The maximum number of attempts at a run. If the machine stalls during all of them, the run
+/// fails.
 const MAX_ATTEMPTS: u32 = 5;
 
-/// Runs a query on real servers. No other run on those servers may use the name `lock`.
+/// Runs a query on real servers. `lock` is the lock name, which must be unique among the runs that
+/// share those servers.
 ///
-/// If the machine stalls, the run is retried on the servers from a new call to `servers`. Retries
-/// depend only on the stall, never on the run's result.
+/// If the machine stalls, this function calls `servers` again and repeats the run. Whether a run is
+/// repeated never depends on its result.
 ///
 /// # Errors
 ///
-/// Fails if the machine is too busy, or on any failure other than the query's own faults, such as a
-/// client that never becomes ready.
+/// Fails if the machine is too busy, or if something goes wrong that is not an injected fault, such
+/// as a client that never becomes ready.
 pub async fn run(
     sandbox: &Sandbox,
     resolved: Resolved,
@@ -136,7 +139,8 @@ struct Runner {
     storage: Storage,
     messages: mpsc::UnboundedReceiver<(ClientId, ClientMessage)>,
     event_queue: Vec<(Timestamp, ScheduledAction)>,
-    /// Faults that start when a client reaches a given anchor in its job.
+    /// The faults that are waiting for a client to reach a certain point in its job, such as
+    /// acquiring the lock.
     pending_faults: Vec<Fault>,
     observer: LockObserver,
     log: RunLog,
@@ -161,7 +165,7 @@ impl Runner {
             let servers = servers.lock().await;
             (servers.addresses(), servers.probes(lock).await?)
         };
-        let keys = if let Protocol::Keys(rules) = resolved.setup().profile().protocol {
+        let key_rules = if let Protocol::Keys(rules) = resolved.setup().profile().protocol {
             Some(rules)
         } else {
             None
@@ -195,9 +199,9 @@ impl Runner {
                 server_timeout: (latency * 5 / 2).max(Duration::from_millis(50)),
                 drift_allowance: to_std(resolved.setup().profile().drift_allowance()),
                 retry_delay: to_std(
-                    keys.map_or(PollingPolicy::DEFAULT, |it| it.polling).retry_delay,
+                    key_rules.map_or(PollingPolicy::DEFAULT, |it| it.polling).retry_delay,
                 ),
-                naive_release: keys.is_some_and(|it| it.release == ReleaseMode::Naive),
+                naive_release: key_rules.is_some_and(|it| it.release == ReleaseMode::Naive),
             };
             let process = ClientProcess::start(sandbox, client, &config, sender.clone())?;
             let (server_proxies, storage_proxy) = (proxies, to_storage);
@@ -213,8 +217,8 @@ impl Runner {
                 is_hung: false,
             });
         }
-        // Only a crashed Redis server loses its keys. A failed poll during a failover does not mean
-        // that the keys are gone.
+        // If a poll fails, assume that the lock state is unchanged, as during a failover. The
+        // exception is a Redis server that crashes, because it loses its keys.
         let crashes = |fault: &Fault| matches!(fault.kind, locksim_model::FaultKind::Restart);
         let keep_last_on_error =
             matches!(resolved.setup().profile().protocol, Protocol::Sessions(_))
@@ -307,9 +311,9 @@ impl Runner {
         self.settle().await
     }
 
-    /// Returns the start time for the run. If sessions expire in buckets, the run starts on a
-    /// bucket boundary, as in the model. The boundaries are multiples of the bucket size on the
-    /// monotonic clock.
+    /// Returns the time at which the run should start. ZooKeeper expires sessions in buckets, at
+    /// multiples of its tick on the monotonic clock. For such a service, the run starts on a bucket
+    /// boundary, as it does in the model.
     fn start_time(&self) -> Timestamp {
         let soon = Timestamp::now().after(Duration::from_millis(50));
         match self.resolved.setup().profile().protocol {
@@ -351,7 +355,7 @@ impl Runner {
             tokio::time::sleep(POLL_INTERVAL).await;
         }
         self.observer.catch_up().await?;
-        // Verify clock jumps only now, when the time that it takes cannot affect the run.
+        // Verifying a clock jump takes time, so do it after the run has ended.
         for (_, actor, kind) in &self.log.fault_events {
             if let (Node::Server(server), EventKind::ServerClockJumped { .. }) = (actor, kind) {
                 self.servers.lock().await.verify_clock_jump(*server).await?;
@@ -393,8 +397,8 @@ impl Runner {
         Ok(())
     }
 
-    /// Starts or schedules the faults tied to the anchor that a client has just reached. Faults
-    /// without an offset start before the client may continue.
+    /// Starts or schedules the faults that are waiting for `client` to reach `anchor`, a point in
+    /// its job. A fault with no offset starts before the client is allowed to continue.
     async fn trigger_anchored_faults(
         &mut self,
         client: ClientId,
@@ -464,7 +468,8 @@ impl Runner {
     }
 }
 
-/// Returns the fault anchor that corresponds to a client event, if any.
+/// Returns the point in the job that a client event marks, if faults can be scheduled relative to
+/// that point.
 fn anchor_of(kind: &ClientEventKind) -> Option<Anchor> {
     match kind {
         ClientEventKind::Acquired { .. } => Some(Anchor::Acquired),

@@ -17,13 +17,14 @@ use crate::time::Timestamp;
 /// The delay between polls. A probe sees a change within this interval plus the request latency.
 pub const POLL_INTERVAL: Duration = Duration::from_millis(10);
 
-/// The time that a service has to start replying to its probe again.
+/// How long to wait for the probes to get a reply from the service when catching up.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// The time that a probe waits for a reply before retrying.
 const POLL_TIMEOUT: Duration = Duration::from_secs(1);
 
-/// Runs one probe per server, or a single probe for a replicated service.
+/// A set of background tasks that poll the lock's state. There is one per Redis server, or one for
+/// a whole etcd or ZooKeeper cluster.
 pub struct LockObserver {
     observations: Arc<Mutex<Vec<Observation>>>,
     /// The address that the probes have been redirected to, if any.
@@ -34,8 +35,8 @@ pub struct LockObserver {
 }
 
 impl LockObserver {
-    /// Starts polling. A server that does not reply counts as unchanged if `keep_last_on_error` is
-    /// set, and as empty otherwise.
+    /// Starts polling. If a server does not reply, the observer keeps the last state that it saw if
+    /// `keep_last_on_error` is set. Otherwise, it assumes that the server has lost its data.
     pub fn start(probes: Vec<Probe>, keep_last_on_error: bool) -> LockObserver {
         let observations = Arc::default();
         let address = watch::Sender::new(None);
@@ -67,7 +68,7 @@ impl LockObserver {
     ///
     /// Fails if a probe gets no reply within the timeout.
     pub async fn catch_up(&mut self) -> Result<()> {
-        // Wait for two more polls, because the one in flight may have started before this call.
+        // Wait for two more polls, because the current poll may have started before this call.
         let targets: Vec<u64> = self.poll_counts.iter().map(|polls| *polls.borrow() + 2).collect();
         for (polls, target) in self.poll_counts.iter_mut().zip(targets) {
             let caught_up =

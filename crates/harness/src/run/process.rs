@@ -1,4 +1,4 @@
-//! The harness's handle to a built-in client's process: its output and the signals sent to it.
+//! Starts a built-in client process, reads its output and sends it signals.
 
 use std::fs;
 use std::process::Stdio;
@@ -27,7 +27,8 @@ pub enum ClientMessage {
     Exited(Option<String>),
 }
 
-/// A running client process, which is killed when the receiver of its messages is dropped.
+/// A running client process. The process is killed when the receiving end of its message channel is
+/// dropped.
 pub struct ClientProcess {
     pid: Pid,
     stdin: ChildStdin,

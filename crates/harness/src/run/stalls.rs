@@ -1,4 +1,5 @@
-//! Detects scheduling stalls of the machine, which invalidate a run's timing.
+//! Detects stalls: moments when the machine is too busy to run the harness on time. A stall makes a
+//! run's timing unreliable.
 
 use std::time::Duration;
 
@@ -10,7 +11,8 @@ use crate::time::Timestamp;
 
 const SAMPLE_INTERVAL: Duration = Duration::from_millis(10);
 
-/// A background task that samples the clock and records the longest stall.
+/// A background task that sleeps repeatedly and records the longest stall, that is, how late it
+/// woke up.
 pub struct StallDetector {
     longest: watch::Receiver<Duration>,
     task: JoinHandle<()>,

@@ -16,7 +16,7 @@ use object::{Object as _, ObjectSymbol as _};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
 
-/// The position of the clock offset within each patch, in bytes.
+/// The position, in bytes from the start of a patch, at which the clock offset is stored.
 const OFFSET_SLOT: u64 = 32;
 
 /// A vDSO function and the machine code that replaces it.
@@ -66,7 +66,7 @@ const VDSO_PATCHES: [VdsoPatch; 3] = [
     },
 ];
 
-/// The adjustable wall clock of a process.
+/// A handle for adjusting the wall clock of a process.
 pub struct ProcessClock {
     memory: File,
     offset_addresses: Vec<u64>,
@@ -133,7 +133,7 @@ fn vdso_range(process: Pid) -> Result<(u64, u64)> {
     Ok((u64::from_str_radix(begin, 16)?, u64::from_str_radix(end, 16)?))
 }
 
-/// Writes the patches, and returns the addresses of their offset slots.
+/// Patches the vDSO functions, and returns the address at which each one stores its clock offset.
 fn patch_vdso(memory: &File, begin: u64, functions: &object::File) -> Result<Vec<u64>> {
     let mut offsets = Vec::new();
     for VdsoPatch { name, code } in VDSO_PATCHES {

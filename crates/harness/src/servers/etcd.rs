@@ -129,7 +129,8 @@ async fn find_leader(members: &[SocketAddr]) -> Result<usize> {
     ids.iter().position(|&id| id == leader).context("there is no leader yet")
 }
 
-/// Reads a lock's keys with serializable reads, which work even when there is no leader.
+/// A probe that lists a lock's keys in etcd. It uses serializable reads, which work even when there
+/// is no leader.
 pub struct EtcdProbe {
     client: Client,
     prefix: String,

@@ -25,7 +25,7 @@ use tokio::time::{sleep, timeout};
 use crate::sandbox::Sandbox;
 use crate::time::to_std;
 
-/// The time that a server has to become ready.
+/// How long to wait for a server to become ready.
 pub const STARTUP_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The timeout for one readiness check.
@@ -37,7 +37,8 @@ const BLACK_BOX_ONLY_HINT: &str =
 /// The smallest clock jump that can be verified.
 const MIN_CLOCK_JUMP: Duration = Duration::from_secs(2);
 
-/// A client's place in a lock's queue, or its key on a server without a queue.
+/// A client's entry on a lock server: its place in the queue (etcd and ZooKeeper) or its lock key
+/// (Redis).
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct LockEntry {
     /// The position in the queue (lowest first), or zero if there is no queue.
@@ -50,7 +51,8 @@ pub struct LockEntry {
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct ServerSpec {
     service: ServiceKind,
-    /// The number of servers: all of Redlock's, or enough to allow a failover.
+    /// The number of servers to start, including any that are needed only for a failover or an
+    /// outage.
     server_count: u8,
     /// ZooKeeper's `tickTime`.
     tick: Duration,
@@ -58,14 +60,14 @@ pub struct ServerSpec {
     max_session: Option<Duration>,
     /// The Redis replica's lag. If `None`, replication stops before the run begins.
     replication_lag: Option<Duration>,
-    /// Whether a fault makes a server's clock jump.
+    /// Whether the harness must be able to adjust a server's clock, to inject a clock jump.
     adjustable_clock: bool,
-    /// Whether a fault affects a server, in which case other runs cannot share the servers.
+    /// Whether the run needs its own servers, because one of its faults affects a server.
     exclusive: bool,
 }
 
 impl ServerSpec {
-    /// Returns the servers that a query requires.
+    /// Returns the server configuration that a query requires.
     pub fn of(resolved: &Resolved) -> ServerSpec {
         let setup = resolved.setup();
         let faults = setup.faults;
@@ -114,8 +116,8 @@ impl ServerSpec {
         }
     }
 
-    /// Returns the servers that a query requires, but without a cluster: a single server, Redlock's
-    /// independent servers, or Redis with a replica that lags by `replication_lag`.
+    /// Returns the server configuration for a query, without an etcd or ZooKeeper cluster. If
+    /// `replication_lag` is set, Redis gets a replica that lags by that amount.
     pub fn without_cluster(resolved: &Resolved, replication_lag: Option<Duration>) -> ServerSpec {
         let server_count = if replication_lag.is_some() { 2 } else { resolved.setup().servers() };
         ServerSpec { server_count, replication_lag, ..ServerSpec::of(resolved) }
@@ -312,7 +314,8 @@ impl Servers {
     }
 }
 
-/// Reads a lock's state from one server, or from a replicated service as a whole.
+/// A connection through which the harness reads a lock's state, either from one Redis server or
+/// from a whole etcd or ZooKeeper cluster.
 #[expect(clippy::large_enum_variant, reason = "only a few instances exist")]
 pub enum Probe {
     /// An etcd client.

@@ -27,7 +27,7 @@ struct Server {
 }
 
 impl Postgres {
-    /// Starts a primary with the table that our own script writes to.
+    /// Starts a primary, and creates the table that the PostgreSQL test client writes to.
     pub async fn start(sandbox: &Sandbox) -> Result<Postgres> {
         let folder = sandbox.create_dir("postgres")?;
         let options = ["data", "--auth=trust", "--no-sync", "--no-locale", "--username=postgres"];

@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, bail};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::process::{Child, Command};
 
-/// The package that provides a server binary. It is displayed as an installation command.
+/// The package that provides a server binary. Its `Display` output is the command that installs it.
 #[derive(Clone, Copy)]
 pub enum Package {
     Debian(&'static str),
@@ -36,8 +36,8 @@ pub struct ServerProcess {
 }
 
 impl ServerProcess {
-    /// Starts a server, and sends its output to the file `log`. `package` provides the installation
-    /// hint for errors.
+    /// Starts a server, and sends its output to the file `log`. If the server cannot be started,
+    /// the error suggests installing `package`.
     pub fn start(mut command: Command, package: Package, log: &Path) -> Result<ServerProcess> {
         let name = command.as_std().get_program().to_string_lossy().into_owned();
         let file =

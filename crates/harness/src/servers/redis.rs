@@ -157,7 +157,7 @@ impl Redis {
         Ok(SystemTime::UNIX_EPOCH + Duration::from_secs(seconds) + Duration::from_micros(micros))
     }
 
-    /// Returns one probe per server for the lock's key.
+    /// Returns one probe per server. Each probe reads the lock's Redis key.
     pub fn probes(&self, lock: &str) -> Vec<RedisProbe> {
         let probe = |server: &Server| RedisProbe {
             address: server.address,
@@ -168,7 +168,7 @@ impl Redis {
     }
 }
 
-/// Reads a lock's key from one server.
+/// A probe that reads a lock's key from one Redis server.
 pub struct RedisProbe {
     address: SocketAddr,
     key: String,

@@ -95,7 +95,8 @@ impl ZooKeeper {
     }
 
     /// Returns the addresses that clients connect to: the followers, or the only server. The leader
-    /// is excluded so that killing it does not test the library's server selection.
+    /// is excluded because its clients would have to find another server when it is killed, which
+    /// would test their library rather than the lock.
     pub fn addresses(&self) -> Vec<SocketAddr> {
         let is_standalone = self.servers.len() == 1;
         let followers = self
@@ -170,7 +171,7 @@ async fn status(address: SocketAddr) -> Result<String> {
     Ok(response)
 }
 
-/// Reads a lock's znodes.
+/// A probe that lists the znodes of a lock's holder and waiters.
 pub struct ZooKeeperProbe {
     client: Client,
     lock_path: String,

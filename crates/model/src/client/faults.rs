@@ -18,14 +18,15 @@ pub struct FaultState {
     pub(super) deferred: Vec<Input>,
     /// The number of overlapping hangs in effect.
     pub active_hangs: u8,
-    /// Whether the client's releases fail.
+    /// Whether the client leaks the lock, because every release that it attempts fails.
     pub leaks_lock: bool,
     /// Whether the client has handled a shutdown request.
     pub is_shutting_down: bool,
 }
 
 impl Client {
-    /// Begins a process fault. Only a pause uses `duration`.
+    /// Starts a fault in the client's process, such as a pause or a crash. Only a pause uses
+    /// `duration`.
     pub fn begin_fault(&mut self, kind: FaultKind, duration: Duration, context: &mut Context) {
         match kind {
             FaultKind::Pause => self.pause(duration, context),
@@ -49,7 +50,7 @@ impl Client {
         }
     }
 
-    /// Ends a process fault.
+    /// Ends a pause or a hang. Has no effect for other kinds of fault.
     pub fn end_fault(&mut self, kind: FaultKind, context: &mut Context) {
         match kind {
             FaultKind::Pause => self.resume(context),
@@ -128,7 +129,8 @@ impl Client {
         }
     }
 
-    /// Handles an input after exit, while the kernel may still be closing the connection.
+    /// Handles an input that arrives after the process has exited. Its kernel may still be closing
+    /// the connection.
     pub(super) fn handle_after_exit(&mut self, input: Input, context: &mut Context) {
         if self.protocol.is_released_on_exit() {
             match input {
@@ -141,8 +143,8 @@ impl Client {
         }
     }
 
-    /// Adjusts the clock of the client's host. A monotonic clock is affected only by slewing.
-    /// Returns the client's clock if it has changed.
+    /// Adjusts the clock of the client's host, and returns the new clock. Returns `None` if the
+    /// client is unaffected, for example because a monotonic clock ignores a jump.
     pub fn set_clock(
         &mut self,
         direction: ClockDirection,
@@ -190,8 +192,8 @@ impl Client {
         }
     }
 
-    /// Simulates a failed release, which the application does not notice and the library never
-    /// sees.
+    /// Leaks the lock: the release never reaches the lock library, and the application does not
+    /// notice.
     pub(super) fn leak_lock(&mut self, context: &mut Context) {
         let keeps_lock = self.protocol.keeps_lock_alive() && !self.fault_state.is_shutting_down;
         context.emit(Node::Client(self.id), EventKind::ReleaseFailed { keeps_lock });

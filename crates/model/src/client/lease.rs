@@ -29,13 +29,10 @@ impl Client {
                     acquired_at: context.now,
                 });
                 context.emit(node, EventKind::Acquired { token, value, until: local_deadline });
-                context.set_timer(
-                    self.id,
-                    local_deadline.max(context.now),
-                    Timer::LocalLeaseExpiry,
-                );
+                let expiry = local_deadline.max(context.now);
+                context.set_timer(self.id, expiry, Timer::LocalLeaseExpiry);
                 self.schedule_clock_check(context);
-                context.reach_anchor(self.id, Anchor::Acquired);
+                context.trigger_faults_at(self.id, Anchor::Acquired);
                 self.begin_work(context);
             }
             Some(LockEvent::Renewed { until }) => {
@@ -49,18 +46,15 @@ impl Client {
                 }
             }
             Some(LockEvent::Denied { replies, .. }) if !self.protocol.options().is_blocking => {
-                self.skip_period(
-                    if replies == 0 {
-                        SkipReason::ServiceUnavailable
-                    } else {
-                        SkipReason::LockDenied
-                    },
-                    context,
-                );
+                let reason = match replies {
+                    0 => SkipReason::ServiceUnavailable,
+                    _ => SkipReason::LockDenied,
+                };
+                self.skip_scheduled_run(reason, context);
                 self.phase = Phase::Idle;
             }
             Some(LockEvent::TryLockFailed(reason)) => {
-                self.skip_period(reason, context);
+                self.skip_scheduled_run(reason, context);
                 self.release(context);
             }
             Some(LockEvent::Denied { grants, replies, retry_in }) => {
@@ -118,8 +112,8 @@ impl Client {
         }
     }
 
-    /// Records that the local lease deadline has passed, and returns whether that is new. The
-    /// expiry is a fact rather than an action of the client, so it is recorded even during a pause.
+    /// Records that the local lease deadline has passed, and returns `true` the first time. The
+    /// lease expires without any action by the client, so this happens even during a pause.
     pub(super) fn record_local_lease_expiry(&mut self, context: &mut Context) -> bool {
         let releasing = matches!(self.phase, Phase::Releasing | Phase::Idle | Phase::Done);
         let has_just_expired = |lock: &&mut HeldLock| {
@@ -155,8 +149,8 @@ impl Client {
         }
     }
 
-    /// Schedules a lease check for a client that aborts on local expiry and whose clock has been
-    /// adjusted. With an unadjusted clock, the `LocalLeaseExpiry` timer is sufficient.
+    /// Schedules a timer for when the client's own clock reaches the lease deadline. The timer is
+    /// needed only if that clock has been adjusted and the client aborts on local lease expiry.
     pub(super) fn schedule_clock_check(&mut self, context: &mut Context) {
         let (clock, now) = (self.clock, context.now);
         if let Some(lock) = self
@@ -170,8 +164,8 @@ impl Client {
         }
     }
 
-    /// Returns whether a session in doubt makes the leader step down but keep its place in the
-    /// queue.
+    /// Returns whether the leader should step down, but keep its place in the queue, when it loses
+    /// contact with the service.
     fn should_suspend_leadership(&self) -> bool {
         let LockOptions { client_rules, holds_until_canceled, .. } = *self.protocol.options();
         self.can_abort() && client_rules.sessions().suspends_leadership && holds_until_canceled

@@ -28,7 +28,7 @@ enum Input {
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Phase {
-    /// Waiting for the next period of a scheduled job.
+    /// Waiting for the job's next scheduled run.
     Idle,
     /// Waiting to acquire the lock.
     Waiting,
@@ -40,7 +40,7 @@ enum Phase {
     Suspended {
         remaining: Duration,
     },
-    /// Committed to writing. A fault can still strike before the write is sent.
+    /// The client has decided to write. A fault can still occur before it sends the write.
     AboutToWrite,
     Writing,
     /// Stopping, and waiting for the reply to the last write before releasing the lock.
@@ -49,7 +49,7 @@ enum Phase {
     Hung {
         remaining: Duration,
     },
-    /// Holding the lock until the minimum hold has elapsed.
+    /// Holding the lock until the minimum hold time has elapsed.
     AwaitingMinHold,
     Releasing,
     /// The release failed, and the library is keeping the lock alive.
@@ -100,7 +100,7 @@ pub struct Client {
 }
 
 impl Client {
-    /// Creates a client. A blocking client requests the lock at its start time.
+    /// Creates a client. If it uses a blocking lock, it requests the lock at its start time.
     pub fn new(id: ClientId, setup: &Setup, protocol: LockClient, context: &mut Context) -> Client {
         let options = *protocol.options();
         if options.is_blocking {
@@ -163,17 +163,19 @@ impl Client {
             && self.protocol.polls_forever()
     }
 
-    /// Returns whether a key request is still outstanding, or a connection is still open.
+    /// Returns whether the client is waiting for a reply from a key-based service, or still has a
+    /// connection open to a connection-based service.
     pub fn awaits_reply(&self) -> bool {
         self.protocol.awaits_reply()
     }
 
-    /// Returns the last job period for which the client requested the lock.
+    /// Returns the last scheduled run for which the client requested the lock.
     pub fn period(&self) -> Option<Period> {
         self.task.period()
     }
 
-    /// Handles the start or end of a fault, after which a leader must show progress again.
+    /// Notifies the client that a fault has started or ended. A leader must then write again before
+    /// it counts as stable.
     pub fn on_fault(&mut self) {
         self.task.on_fault();
     }
@@ -216,7 +218,7 @@ impl Client {
             Input::HangEnded => self.recover_from_hang(context),
             Input::Shutdown => self.shut_down(context),
             Input::Timer(Timer::JobDue(period)) => self.on_job_due(period, context),
-            // Ignore timers and replies left over from the previous period.
+            // Ignore timers and replies left over from the previous scheduled run.
             Input::Timer(_) | Input::Message { .. } if self.phase == Phase::Idle => {}
             Input::Timer(Timer::MinHoldElapsed) => {
                 if self.phase == Phase::AwaitingMinHold {
@@ -269,7 +271,8 @@ impl Client {
                 let lock_event = self.protocol.on_message(server, message, &self.clock, context);
                 self.on_lock_event(lock_event, context);
             }
-            // A client that has since aborted ignores the reply, even during its next attempt.
+            // Ignore the reply if the client has aborted since it sent the read, even if it is now
+            // reading again.
             Input::Message { message: Message::ReadReply { attempt, value, version }, .. }
                 if self.phase == Phase::Reading && attempt == context.attempts[self.id.index()] =>
             {

@@ -16,7 +16,8 @@ use crate::workload::{PostReleaseAction, TaskState};
 const RETRY_DELAY: Duration = Duration::from_millis(500);
 
 impl Client {
-    /// Returns whether the last write has completed and work on the next one has not started.
+    /// Returns whether the client is between two updates: any previous write has completed, and the
+    /// next update's work has not started.
     pub fn is_between_updates(&self) -> bool {
         self.phase == Phase::Reading
     }
@@ -37,7 +38,7 @@ impl Client {
         })
     }
 
-    /// Starts the scheduled job for `period`, or skips it if the client is not idle.
+    /// Starts the scheduled run of the job for `period`, or skips it if the client is not idle.
     pub(super) fn on_job_due(&mut self, period: Period, context: &mut Context) {
         if self.phase != Phase::Idle {
             let reason = if self.phase == Phase::Leaking {
@@ -56,13 +57,14 @@ impl Client {
         self.protocol.acquire(context);
     }
 
-    pub(super) fn skip_period(&self, reason: SkipReason, context: &mut Context) {
+    pub(super) fn skip_scheduled_run(&self, reason: SkipReason, context: &mut Context) {
         if let Some(period) = self.task.period() {
             context.emit(Node::Client(self.id), EventKind::JobSkipped { period, reason });
         }
     }
 
-    /// Begins the work. An update reads first, while a scheduled job does not read.
+    /// Begins the work. A scheduled job starts immediately, while other workloads first read from
+    /// storage.
     pub(super) fn begin_work(&mut self, context: &mut Context) {
         if self.task.period().is_some() {
             self.start_full_work(context);
@@ -74,7 +76,7 @@ impl Client {
 
     pub(super) fn start_full_work(&mut self, context: &mut Context) {
         self.work_for(self.setup.work, context);
-        context.reach_anchor(self.id, Anchor::Work);
+        context.trigger_faults_at(self.id, Anchor::Work);
     }
 
     pub(super) fn work_for(&mut self, remaining: Duration, context: &mut Context) {
@@ -85,7 +87,8 @@ impl Client {
             return context.emit(Node::Client(self.id), EventKind::Hung);
         }
         let ends_at = context.now + remaining;
-        // A leader works indefinitely, so extending the horizon for it would never end the run.
+        // Allow the run enough time to finish this work. Leaders are excluded, because they work
+        // indefinitely and the run would never end.
         if let Some(release) = self.workload.release_policy() {
             context.faults.extend_horizon(ends_at + release.min_hold);
         }
@@ -107,12 +110,13 @@ impl Client {
                 self.abort(AbortReason::LeaseCheckFailed, context);
                 return;
             }
-            context.reach_anchor(self.id, Anchor::Checked);
+            context.trigger_faults_at(self.id, Anchor::Checked);
         }
-        context.reach_anchor(self.id, Anchor::Write);
+        context.trigger_faults_at(self.id, Anchor::Write);
         self.phase = Phase::AboutToWrite;
         self.write_count += 1;
-        // Faults that begin at this instant run first, so a pause can fall between check and write.
+        // Faults that start at this instant run before this timer, so the client can pause between
+        // its lease check and its write.
         context.set_timer(self.id, context.now, Timer::SendWrite);
     }
 
@@ -177,7 +181,7 @@ impl Client {
     }
 
     fn release_after_min_hold(&mut self, context: &mut Context) {
-        // A service that enforces the minimum hold never extends it beyond the lease.
+        // If the server enforces the minimum hold time, the lock still expires with its lease.
         let LockOptions { lease, renews, .. } = *self.protocol.options();
         let max_hold = if self.protocol.server_enforces_min_hold() && !renews {
             lease

@@ -18,7 +18,8 @@ pub struct Write {
     pub base_version: Version,
     /// The time at which the write was sent.
     pub sent_at: Time,
-    /// The period, if the write is a scheduled job's email. An email does not overwrite anything.
+    /// The job period, if this write is an email sent by a scheduled job. Unlike other writes, an
+    /// email does not overwrite anything.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub period: Option<Period>,
 }
@@ -39,9 +40,9 @@ pub enum LockEndReason {
     Disconnected,
     /// A pool handed the connection that holds the lock to the next client.
     ConnectionReused,
-    /// Another client deleted the key while releasing its own lock.
+    /// Another client deleted the lock key while trying to release its own lock.
     Deleted {
-        /// The client that deleted the key.
+        /// The client that deleted the lock key.
         by: ClientId,
     },
 }
@@ -59,7 +60,7 @@ pub enum RejectReason {
     InvalidSequencer,
     /// The sender has lost the lock, so its transaction cannot commit.
     TransactionAborted,
-    /// An email for the same period has already arrived.
+    /// Storage has already accepted an email for the same job period.
     Duplicate,
     /// The write is based on a version other than the stored one.
     VersionMismatch {
@@ -79,7 +80,7 @@ pub enum RejectReason {
 pub enum MessageTopic {
     /// A client's request for the lock.
     Request,
-    /// A grant of the lock, or of one server's key.
+    /// A reply that grants the lock. In Redlock, each server sends its own.
     Grant,
     /// A lease renewal.
     Renewal,
@@ -114,7 +115,7 @@ pub enum AbortReason {
     StorageTimeout,
 }
 
-/// The reason that a client skips the job for a period.
+/// The reason that a client skips one run of the scheduled job.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum SkipReason {
@@ -122,9 +123,9 @@ pub enum SkipReason {
     LockDenied,
     /// The lock service timed out or returned an error.
     ServiceUnavailable,
-    /// The client is still running the job of an earlier period.
+    /// The client's previous run of the job has not finished.
     Busy,
-    /// The client's library still considers the lock from an earlier period held.
+    /// The client's library believes that it still holds the lock from an earlier run of the job.
     LockLeaked,
 }
 

@@ -1,4 +1,5 @@
-//! The fault table: the single source of fault rules for the search, the tests and every front end.
+//! The fault table, which defines the rules for each kind of fault. The search, the tests and every
+//! front end use it.
 
 use super::{Extent, Fault, Route, Start, Target};
 use crate::enumerable::enumerable;
@@ -19,7 +20,7 @@ enumerable! {
         Partition,
         /// The wall clock of a client or a lock server jumps forward.
         ClockJump,
-        /// A server that stores keys crashes. If it restarts, its keys are gone.
+        /// A Redis server crashes. If it restarts, its lock keys are gone.
         Restart,
         /// The lock service loses its leader or primary, and another node takes over.
         Failover,
@@ -28,7 +29,7 @@ enumerable! {
         /// A client's wall clock is set back.
         ClockRollback,
         /// A failover after which one client remains connected to the old server. A leader without
-        /// a quorum cannot serve that client, but an old Redis primary continues to.
+        /// a quorum cannot serve that client, but an old Redis primary keeps serving it.
         SplitBrain,
         /// The lock service accepts requests but never replies. A leader-based service has lost its
         /// quorum, so no lease expires during the outage. Redis keys expire as usual.
@@ -38,15 +39,16 @@ enumerable! {
         Hang,
         /// A client shuts down gracefully and does not restart.
         Shutdown,
-        /// A client's session is revoked or its key is deleted, without notifying the client.
+        /// A client's session is revoked or its lock key is deleted, and the client is not
+        /// notified.
         Revoke,
         /// An outage in which every request fails immediately.
         RefusingOutage,
         /// An outage in which every request fails immediately and all servers lose their
         /// unpersisted state.
         StateLossOutage,
-        /// All further releases by a client fail. The application continues as if they had
-        /// succeeded, and the library keeps renewing.
+        /// From now on, every attempt by a client to release the lock fails. The application
+        /// continues as if the release had succeeded, and the library keeps renewing.
         ReleaseFailure,
     }
 }
@@ -97,11 +99,12 @@ impl OutageMode {
 pub struct FaultRules {
     /// The kinds of target that the fault can affect.
     pub targets: &'static [TargetKind],
-    /// The allowed extents, with the default first. Their amounts are placeholders.
+    /// The [`Extent`] variants that the fault allows, with the default first. Their values are
+    /// placeholders.
     pub extents: &'static [Extent],
-    /// The extents that a search tries.
+    /// The durations or magnitudes that a search tries for the fault.
     pub search_extents: &'static [SearchExtent],
-    /// The searches that try the fault by default.
+    /// The tier that determines which searches try the fault by default.
     pub search_tier: SearchTier,
     /// The service-wide fault that this fault includes, if any.
     implied_kind: Option<FaultKind>,
@@ -127,7 +130,7 @@ pub enum TargetKind {
     Service,
 }
 
-/// A group of extents that a search tries.
+/// A group of fault durations or magnitudes that a search tries.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SearchExtent {
     /// The fault ends at any later step of the run.
@@ -136,23 +139,23 @@ pub enum SearchExtent {
     Downtimes,
     /// A clock is adjusted by half the lease, or by more than the lease.
     ClockJumps,
-    /// Exactly this extent.
+    /// Only the given duration or magnitude.
     Fixed(Extent),
 }
 
-/// The searches that try a kind of fault by default.
+/// A tier that determines which searches try a kind of fault by default.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum SearchTier {
-    /// Every search, because the fault is a common cause of lost updates.
+    /// Tried by every search, because the fault is a common cause of lost updates.
     Common,
-    /// Only searches for liveness violations.
+    /// Tried only by searches for liveness violations.
     Liveness,
-    /// No search, because the fault is rare or has too many variations.
+    /// Tried only on request, because the fault is rare or has too many variations.
     Rare,
 }
 
-/// The way a fault takes effect. All start times between two events that the fault interacts with
-/// are equivalent.
+/// The way a fault takes effect. The search uses this to skip equivalent start times: for example,
+/// a partition has the same effect wherever it starts between two messages.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub(crate) enum FaultMechanism {
     /// Every start time is treated as distinct. This is always correct but slows down the search.
@@ -384,8 +387,8 @@ impl Fault {
         Some(Fault { kind, target: Target::Service, extent, start: self.start })
     }
 
-    /// Returns whether a fault with a fixed extent is still active after `elapsed`. A message loss
-    /// never is, because it has no lasting effect.
+    /// Returns whether the fault is still active `elapsed` after its start. Always false if the
+    /// search chooses the fault's duration, and for a message loss, which has no lasting effect.
     pub fn is_active_after(&self, elapsed: Duration) -> bool {
         match self.extent {
             Extent::Forever => !matches!(self.target, Target::Message(..)),
@@ -405,7 +408,8 @@ impl Fault {
 pub(crate) struct FaultEnvironment {
     pub profile: ServiceProfile,
     pub clients: u8,
-    /// Whether clocks are slewed, which also affects monotonic ones.
+    /// Whether clock faults slew a clock instead of stepping it. Slewing also affects monotonic
+    /// clocks.
     pub slews_clocks: bool,
     /// Whether any client times its lease with its own clock.
     pub clients_read_clock: bool,

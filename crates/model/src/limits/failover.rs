@@ -12,13 +12,14 @@ use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 
-/// The number of seeds to try when a waiter's worst-case polling is unknown.
+/// The number of seeds to try when a waiter polls at random times, so that its worst case is
+/// unknown.
 const SEED_COUNT: u32 = 256;
 
 /// Returns the longest time from the holder's crash until the next client acquires the lock.
 ///
-/// The holder crashes immediately after requesting a full lease, and the next client narrowly
-/// misses the expiry. That client retries indefinitely.
+/// In the worst case, the holder crashes right after it requests the lock, so a full lease must
+/// expire. The next client polls just before the expiry, and retries until it acquires the lock.
 pub fn failover_time(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let (margin, profile) = (Margins::of(lock).failover, lock.profile());
@@ -98,7 +99,7 @@ fn near_miss_start(run: &Setup, crash: Time) -> Time {
     let expiry = first_event_time(*run, |kind| matches!(kind, EventKind::LockEnded { .. }))
         .unwrap_or(crash + run.profile().finite_lease());
     let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
-    // B's timer fires in the first period, but after A's.
+    // For a scheduled job, keep B's timer in the first job period, but after A's timer.
     run.workload.period().map_or(start, |period| {
         crash + Duration::from_micros(start.since(crash).as_micros() % period.as_micros().max(1))
     })

@@ -1,19 +1,19 @@
-//! A single limit, and the bisection that finds one.
+//! The type that represents one limit, and the binary search that computes a limit.
 
 use crate::setup::Setup;
 use crate::time::Duration;
 
-/// A worst-case duration, with a witness run that demonstrates it.
+/// A worst-case duration, with an example run that demonstrates it.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Limit {
     /// The duration, or the reason that there is none.
     pub duration: Result<Duration, NoLimit>,
-    /// A run at the limit. If there is no duration, the run shows why.
+    /// An example run that reaches the limit. If the limit has no duration, this run shows why.
     pub witness: Setup,
 }
 
 impl Limit {
-    /// Returns a sort key that orders limits by how much they allow. An unknown limit guarantees
+    /// Returns a sort key that orders limits from shortest to longest. An unknown limit guarantees
     /// nothing, so it ranks below every duration.
     pub fn rank(&self) -> impl Ord + use<> {
         match self.duration {
@@ -29,7 +29,7 @@ impl Limit {
 #[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum NoLimit {
-    /// The wait never ends, or the holder tolerates a fault of any duration.
+    /// There is no upper bound: a wait never ends, or the holder tolerates a fault of any duration.
     Unbounded,
     /// No duration works, not even zero, for example because the work outlasts a lease that is
     /// never renewed.
@@ -46,8 +46,8 @@ pub fn covers(tolerance: Result<Duration, NoLimit>, duration: Duration) -> bool 
     }
 }
 
-/// Returns the highest number that `passes`, by bisection. `good` is assumed to pass and `bad` to
-/// fail, and neither is tested.
+/// Returns the highest number for which `passes` is true, using binary search. `good` is assumed to
+/// pass and `bad` to fail, and neither is tested.
 pub fn last_passing(mut good: u64, mut bad: u64, passes: impl Fn(u64) -> bool) -> u64 {
     while bad > good + 1 {
         let middle = good.midpoint(bad);
@@ -56,7 +56,7 @@ pub fn last_passing(mut good: u64, mut bad: u64, passes: impl Fn(u64) -> bool) -
     good
 }
 
-/// Returns the longest duration below `too_long` that `passes`, in whole milliseconds.
+/// Returns the longest duration below `too_long` for which `passes` is true, in whole milliseconds.
 pub(super) fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
     let passes = |millis| passes(Duration::from_millis(millis));
     Duration::from_millis(last_passing(0, too_long.as_millis(), passes))

@@ -20,7 +20,7 @@ use crate::workload::{ReleasePolicy, ReleaseTiming, Workload};
 // There is only one value per lock, so its size does not matter.
 #[expect(clippy::large_enum_variant)]
 pub enum DataLoss {
-    /// This run loses data with at most one fault.
+    /// Data loss is possible. The value is an example run that loses data with at most one fault.
     Found(Setup),
     /// The storage check rules out data loss.
     RuledOut,
@@ -29,7 +29,7 @@ pub enum DataLoss {
 }
 
 impl DataLoss {
-    /// Tries the known data loss scenarios on the lock in `setup`, whose own faults are ignored. A
+    /// Tries the known data loss scenarios on the lock in `setup`, ignoring `setup.faults`. A
     /// [`Search`](crate::search::Search) is exhaustive, but takes seconds if the work is long.
     pub fn of(setup: &Setup) -> DataLoss {
         if setup.guarantee() == StorageGuarantee::Always {
@@ -67,7 +67,7 @@ fn find_witness(setup: &Setup) -> Option<Setup> {
     }
     if is_scheduled {
         // A timer that fires after the release finds the lock free, however long the lease is.
-        return with_prompt_waiter(lock).filter(loses_data);
+        return with_request_just_after_release(lock).filter(loses_data);
     }
     // No client-side check can stop a write after this point.
     let at_write = Injection {
@@ -96,14 +96,14 @@ fn find_witness(setup: &Setup) -> Option<Setup> {
     pauses.into_iter().chain(outages).chain([lock.with_faults([delayed_write])]).find(loses_data)
 }
 
-/// Returns the run in which B's request arrives just after the first tenure has ended.
-fn with_prompt_waiter(run: Setup) -> Option<Setup> {
+/// Returns the run in which B's request arrives just after the first holder's lock has ended.
+fn with_request_just_after_release(run: Setup) -> Option<Setup> {
     let end = first_event_time(run, |kind| matches!(kind, EventKind::LockEnded { .. }))?;
     Some(run.with_start(B, end - run.latency + MICROSECOND))
 }
 
-/// Returns the pause that makes the write arrive just after the next holder's read. With that
-/// timing, fencing only writes does not prevent the lost update either.
+/// Returns how long A must pause for its write to arrive just after the next holder's read. With
+/// that timing, the update is lost even if storage checks fencing tokens on writes.
 fn pause_until_next_read(injection: &Injection) -> Duration {
     let lock = &injection.run;
     let mut run = injection

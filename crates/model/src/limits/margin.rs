@@ -9,14 +9,14 @@ use crate::protocol::{Protocol, SessionRules};
 use crate::setup::{RenewalPolicy, Setup};
 use crate::time::Duration;
 
-/// Upper bounds on how much worse any run can be than the simulated ones.
+/// Safety margins: upper bounds on how much worse any run can be than the runs that are simulated.
 #[derive(Clone, Copy, Default)]
 pub(super) struct Margins {
-    /// Added to every pause that a holder has to tolerate.
+    /// The safety margin that is added to every pause that a holder has to tolerate.
     pub pause: Duration,
-    /// Added to every outage that a holder has to tolerate.
+    /// The safety margin that is added to every outage that a holder has to tolerate.
     pub outage: Duration,
-    /// Added to the measured failover time.
+    /// The safety margin that is added to the measured failover time.
     pub failover: Duration,
     /// How long a partitioned leader may keep working after its lease expires, regardless of its
     /// settings.
@@ -34,15 +34,15 @@ impl Margins {
     }
 }
 
-/// Returns the margins for a session lock (etcd, ZooKeeper, Chubby, Consul), which add to the
-/// renewal margins.
+/// Returns the safety margins for a session lock (etcd, ZooKeeper, Chubby, Consul). They consist of
+/// the [`renewal_margins`] plus the following:
 ///
-/// - Outage: a client may reconnect several times, and only its first backoff is forced to the
-///   maximum. A leader that steps down as soon as it is disconnected never gets that far.
-/// - Failover: a waiter that is unsure of its own session confirms it before it takes the lock,
-///   which costs one more round trip.
+/// - Outage: a client may reconnect several times, but only its first backoff is forced to the
+///   maximum. This does not apply to a leader that steps down as soon as it is disconnected.
+/// - Failover: a waiter whose own session may have expired confirms the session before it takes the
+///   lock, which costs one more round trip.
 /// - Step-down: a library that has no deadline and checks its lease only periodically notices the
-///   expiry up to one period late. It also measures the lease from when the reply arrives.
+///   expiry up to one check interval late. It also times the lease from when the reply arrives.
 fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     let (renewal, slowest) = (renewal_margins(lock), with_max_latency(lock));
     let reconnect = match lock.client_rules.sessions().suspends_leadership
@@ -67,14 +67,15 @@ fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     }
 }
 
-/// Returns the margins for a key with a TTL (Redis, Redlock, ShedLock), which are just the renewal
-/// margins. Failover needs no margin, because the waiter's worst-case polling is simulated.
+/// Returns the safety margins for a lock key with a TTL (Redis, Redlock, ShedLock), which are just
+/// the [`renewal_margins`]. The failover time needs none, because the waiter's worst-case polling
+/// is simulated.
 fn key_margins(lock: &Setup) -> Margins {
     renewal_margins(lock)
 }
 
-/// Returns the margins for a record whose expiry is timed by the waiters (Kubernetes), which add to
-/// the renewal margins.
+/// Returns the safety margins for a lock record whose expiry is timed by the waiters (Kubernetes).
+/// They consist of the [`renewal_margins`] plus the following:
 ///
 /// - Failover: with jitter, a waiter's poll can miss the expiry more narrowly than with any
 ///   constant latency, which costs up to one round trip.
@@ -85,16 +86,17 @@ fn record_margins(lock: &Setup) -> Margins {
     }
 }
 
-/// Returns the margins for a connection-scoped lock (PostgreSQL). It has no lease, but a leader's
-/// periodic connection check is timed like a renewal.
+/// Returns the safety margins for a connection-scoped lock (PostgreSQL). Such a lock has no lease,
+/// but a leader's periodic connection check is timed like a renewal.
 fn connection_margins(lock: &Setup) -> Margins {
     renewal_margins(lock)
 }
 
-/// Returns the margins that jitter adds to a renewal in every protocol, or zero without jitter.
+/// Returns the safety margins that account for the effect of jitter on renewals, in any protocol.
+/// They are zero without jitter.
 ///
-/// - The round trip before the fault may have been the fastest, so the lease began sooner.
-/// - A write that stops the renewals may be sent just before the next one is due.
+/// - The round trip before the fault may have been unusually fast, so the lease began sooner.
+/// - A client that stops renewing when it writes may do so just before a renewal is due.
 /// - In an outage, a lease that began sooner may expire just before the last retry.
 fn renewal_margins(lock: &Setup) -> Margins {
     if lock.jitter.is_zero() {

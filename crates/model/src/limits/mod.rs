@@ -25,7 +25,7 @@ pub use limit::{Limit, NoLimit, covers, last_passing};
 pub use loss::DataLoss;
 pub use overlap::{leader_overlap, steps_down_in_time, unavoidable_overlap};
 pub use timing::{
-    acquire_timeout, hold_ends_in_period, max_work, runs_once, skew_tolerance, with_skew,
+    acquire_timeout, max_work, min_hold_ends_before_next_run, runs_once, skew_tolerance, with_skew,
 };
 pub use tolerance::{Disruption, Injection, ToleranceSearch, outage_tolerance, pause_tolerance};
 pub use worst_case::has_too_many_renewals;
@@ -39,13 +39,14 @@ use crate::time::Duration;
 pub struct Limits {
     /// The lease that the service grants. It is [`Duration::FOREVER`] if the lock never expires.
     pub lease: Duration,
-    /// The longest process pause during which a holder always keeps the lock, in whole
-    /// milliseconds.
+    /// The pause tolerance: the longest process pause during which a holder always keeps the lock,
+    /// in whole milliseconds.
     pub pause: Limit,
-    /// For each outage mode that applies to the service, the longest outage during which a holder
-    /// always keeps the lock, in whole milliseconds.
+    /// The outage tolerance for each outage mode that applies to the service, in whole
+    /// milliseconds.
     pub outages: Vec<OutageLimit>,
-    /// The longest time from the holder's crash until the next client acquires the lock.
+    /// The failover time: the longest time from the holder's crash until the next client acquires
+    /// the lock.
     pub failover: Limit,
     /// Whether a single fault can lose data.
     pub loss: DataLoss,
@@ -56,12 +57,12 @@ pub struct Limits {
 pub struct OutageLimit {
     /// The effect of the outage on requests and locks.
     pub mode: OutageMode,
-    /// The longest such outage during which a holder always keeps the lock.
+    /// The longest outage in this mode during which a holder always keeps the lock.
     pub limit: Limit,
 }
 
 impl Limits {
-    /// Computes the limits of the lock in `setup`, whose own faults are ignored.
+    /// Computes the limits of the lock in `setup`, ignoring `setup.faults`.
     ///
     /// This takes thousands of runs, which is usually a few milliseconds in a release build.
     pub fn of(setup: &Setup) -> Limits {

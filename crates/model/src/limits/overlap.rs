@@ -13,8 +13,8 @@ use crate::world::World;
 const PARTITION: Fault =
     Fault::new(FaultKind::Partition, Target::Connection(A, None), Extent::Forever);
 
-/// Returns the longest time for which a partitioned leader keeps working after its lock is free. It
-/// is zero if the leader always steps down first.
+/// Returns the longest time that a partitioned leader keeps working after its lock has become free.
+/// The result is zero if the leader always steps down first.
 pub fn leader_overlap(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let search = partition_search(lock);
@@ -32,7 +32,8 @@ pub fn leader_overlap(setup: &Setup) -> Limit {
     worst
 }
 
-/// Returns whether the [`leader_overlap`] is at most the [`unavoidable_overlap`].
+/// Returns whether a partitioned leader steps down before its lock becomes free, apart from the
+/// [`unavoidable_overlap`].
 pub fn steps_down_in_time(lock: &Setup) -> bool {
     let (search, allowed) = (partition_search(lock), unavoidable_overlap(lock));
     search.visit_points(|world, at, _| {
@@ -47,15 +48,16 @@ pub fn unavoidable_overlap(lock: &Setup) -> Duration {
     Margins::of(lock).step_down
 }
 
-/// Returns the search for partition start times. To a leader, a partition looks like an outage in
-/// which requests hang, except that the worst case is when the library narrowly misses the expiry.
+/// Returns a search over the times at which a partition can start. To a leader, a partition looks
+/// like an outage in which requests hang. The start times are shifted slightly, because the worst
+/// case here is that the library checks its lease just before the lease expires.
 fn partition_search(lock: &Setup) -> ToleranceSearch {
     ToleranceSearch::new(lock, Disruption::Outage(OutageMode::Hang))
         .with_start_delay(MICROSECOND * 2)
 }
 
-/// Returns the overlap after a partition at `at`. A leader that is still working after `cutoff` is
-/// assumed never to step down.
+/// Returns how long a leader that is partitioned at `at` keeps working after its lock has become
+/// free. A leader that is still working after `cutoff` is assumed never to step down.
 fn overlap_after_partition(
     world: &World,
     at: Time,

@@ -1,5 +1,5 @@
-//! Fault-free limits: the maximum work duration, the scheduler skew tolerance and the acquire
-//! timeout.
+//! Limits that apply even without faults: the maximum work duration, the scheduler skew tolerance
+//! and the acquire timeout.
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::tolerance::{Disruption, ToleranceSearch};
@@ -14,7 +14,7 @@ use crate::workload::Workload;
 /// The number of seeds to try for a waiter's random backoff.
 const SEED_COUNT: u32 = 8;
 
-/// A duration for a period or lease that must not end during a run.
+/// One year, used for a job period or lease that must not end during a run.
 const YEAR: Duration = Duration::from_secs(365 * 86_400);
 
 /// Returns the longest work duration for which a holder keeps its lock in the absence of faults, in
@@ -25,7 +25,7 @@ pub fn max_work(setup: &Setup) -> Limit {
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
     }
-    // With long work, further job timers would only add steps.
+    // Run the job only once. With long work, later job timers would just add simulation steps.
     let workload = match lock.workload {
         Workload::Cron { release, .. } => Workload::Cron { every: YEAR, release },
         Workload::Update { .. } | Workload::Leader { .. } => lock.workload,
@@ -34,7 +34,7 @@ pub fn max_work(setup: &Setup) -> Limit {
         ToleranceSearch::new(&Setup { workload, ..lock.with_work(work) }, Disruption::Pause)
             .tolerates(Duration::ZERO)
     };
-    // A holder that keeps its lock for three lease periods keeps it indefinitely.
+    // A holder that keeps its lock for three lease durations keeps it indefinitely.
     let cutoff = lock.profile().finite_lease() * 3;
     if keeps_lock(cutoff) {
         let witness = lock.with_work(cutoff.max(lock.max_work_duration()));
@@ -51,22 +51,25 @@ pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
 }
 
-/// Returns whether a scheduled job runs only once per period when the timers are `skew` apart.
+/// Returns whether a scheduled job runs only once per job period when two clients' timers are
+/// `skew` apart.
 pub fn runs_once(lock: &Setup, skew: Duration) -> bool {
-    // With a skew of a period or more, a timer would contend with the next period's job.
+    // If the skew is a whole job period or more, the late timer collides with the next scheduled
+    // run.
     let is_same_period = lock.workload.period().is_none_or(|period| skew < period);
     let outcome = Outcome::of(with_skew(lock, skew));
-    outcome.duplicates + outcome.deduplicated == 0 && (has_key_per_period(lock) || is_same_period)
+    outcome.duplicates + outcome.deduplicated == 0
+        && (uses_lock_key_per_period(lock) || is_same_period)
 }
 
-fn has_key_per_period(lock: &Setup) -> bool {
+fn uses_lock_key_per_period(lock: &Setup) -> bool {
     matches!(lock.profile().protocol, Protocol::Keys(rules) if rules.is_once_per_period)
 }
 
 /// Returns the largest scheduler skew with which a job still runs only once, in whole milliseconds.
 pub fn skew_tolerance(lock: &Setup) -> Limit {
     let released = lock.workload.min_hold() + lock.max_latency() * 8 + Duration::from_millis(100);
-    if has_key_per_period(lock) && runs_once(lock, released) {
+    if uses_lock_key_per_period(lock) && runs_once(lock, released) {
         let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
         return Limit { duration: Err(NoLimit::Unbounded), witness };
     }
@@ -74,8 +77,8 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
     Limit { duration: Ok(skew), witness: with_skew(lock, skew) }
 }
 
-/// Returns whether the minimum hold of a scheduled job has ended when the next job is due.
-pub fn hold_ends_in_period(lock: &Setup) -> bool {
+/// Returns whether a scheduled job's minimum hold time elapses before its next run is due.
+pub fn min_hold_ends_before_next_run(lock: &Setup) -> bool {
     lock.workload.min_hold().is_zero()
         || Outcome::of(with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
 }

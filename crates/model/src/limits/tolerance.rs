@@ -19,8 +19,8 @@ use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::world::World;
 
-/// The maximum number of injection points tried in a run. Only a holder that renews very often has
-/// more steps, and those are repetitive.
+/// The maximum number of points in a run at which a fault is injected. Only a holder that renews
+/// very often has more steps than this, and the extra steps are repetitive.
 const MAX_INJECTION_POINTS: u64 = 400;
 
 /// Returns the longest process pause during which a holder always keeps the lock, in whole
@@ -44,16 +44,16 @@ pub fn outage_tolerance(setup: &Setup, mode: OutageMode) -> Limit {
         let witness = lock.with_faults([lock.with_restart_delay(restart)]);
         return Limit { duration: Err(NoLimit::Impossible), witness };
     }
-    if waiters_delete_any_key(lock) {
+    if waiter_can_delete_holder_key(lock) {
         return Limit { duration: Err(NoLimit::Unknown), witness: *lock };
     }
     ToleranceSearch::new(lock, Disruption::Outage(mode)).limit()
 }
 
-/// Returns whether a waiter's cleanup after an unanswered attempt can delete another client's key.
-/// If so, the result of an outage depends on the waiters' timing, which the holder runs do not
-/// cover.
-fn waiters_delete_any_key(lock: &Setup) -> bool {
+/// Returns whether a waiter can delete the holder's lock key when it cleans up after an unanswered
+/// request. If so, the result of an outage depends on the waiters' timing, which this module does
+/// not vary.
+fn waiter_can_delete_holder_key(lock: &Setup) -> bool {
     let profile = lock.profile();
     matches!(profile.protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive)
         && profile.has_lock_values
@@ -82,7 +82,7 @@ impl Disruption {
     }
 }
 
-/// A disruption with a run and a start time, but no duration yet.
+/// A pause or outage to inject into a run. Its start time is fixed, but its duration is not.
 #[derive(Clone, Copy, Debug)]
 pub struct Injection {
     /// The fault-free run, whose holder is client A.
@@ -94,15 +94,15 @@ pub struct Injection {
 }
 
 impl Injection {
-    /// Returns the run in which the disruption lasts for `duration`, or the fault-free run if that
-    /// is zero.
+    /// Returns the run in which the disruption lasts for `duration`. If `duration` is zero, returns
+    /// the fault-free run.
     pub fn to_setup(&self, duration: Duration) -> Setup {
         let fault = self.disruption.to_fault(duration).with_start(self.start);
         if duration.is_zero() { self.run } else { self.run.with_faults([fault]) }
     }
 }
 
-/// The result of bisecting at every injection point.
+/// The longest tolerated disruption, and the start time at which it is hardest to tolerate.
 struct WorstCase {
     duration: Result<Duration, NoLimit>,
     injection: Injection,
@@ -113,10 +113,10 @@ struct WorstCase {
 pub struct ToleranceSearch {
     /// The fault-free runs into which the disruption is injected. Never empty.
     runs: Vec<Setup>,
-    /// Added to every disruption; see [`Margins`].
+    /// The safety margin that is added to the duration of every disruption; see [`Margins`].
     margin: Duration,
     disruption: Disruption,
-    /// The seed of the original setup, which the runs may have replaced.
+    /// The seed of the original setup. The entries of `runs` may use a different seed.
     seed: u32,
 }
 
@@ -133,8 +133,8 @@ impl ToleranceSearch {
         }
     }
 
-    /// Returns the search with every client's start shifted by `delay` relative to the service's
-    /// ticks.
+    /// Returns the search with every client's start postponed by `delay`. This shifts the clients
+    /// relative to the service's periodic expiry scans.
     pub(super) fn with_start_delay(mut self, delay: Duration) -> ToleranceSearch {
         self.runs.iter_mut().for_each(|run| *run = run.with_start_delay(delay));
         self
@@ -147,7 +147,7 @@ impl ToleranceSearch {
             && self.visit_points(|world, at, _| self.keeps_lock(world, at, duration))
     }
 
-    /// Returns the injection with the worst-case start time.
+    /// Returns the run and start time for which the disruption is hardest to tolerate.
     pub fn worst_injection(&self) -> Injection {
         self.worst_case().injection
     }
@@ -163,7 +163,7 @@ impl ToleranceSearch {
                     .to_setup(self.saturation_duration())
             }
         };
-        // Keep the worst-case seed in the witness only if it changes the events.
+        // Restore the original seed in the example run, unless that changes its events.
         let reseeded = Setup { seed: self.seed, ..witness };
         let is_same =
             reseeded == witness || Trace::of(reseeded).events == Trace::of(witness).events;
@@ -198,8 +198,8 @@ impl ToleranceSearch {
         }
     }
 
-    /// Returns a duration long enough that a holder that tolerates it tolerates any duration. The
-    /// extra minute covers the service's ticks.
+    /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates
+    /// any duration. The extra minute allows for the service's periodic expiry scans.
     pub(super) fn saturation_duration(&self) -> Duration {
         let (run, profile) = (&self.runs[0], self.runs[0].profile());
         let silence = match profile.protocol {
@@ -212,21 +212,23 @@ impl ToleranceSearch {
             + Duration::from_secs(60)
     }
 
-    /// Visits every injection point of every run, until a visit returns false.
+    /// Calls `visit` at every injection point of every run. Stops and returns false as soon as a
+    /// call returns false, or if the holder loses the lock without a fault.
     pub(super) fn visit_points(&self, mut visit: impl FnMut(&World, Time, &Setup) -> bool) -> bool {
         self.runs.iter().all(|run| self.visit_points_of(run, |world, at| visit(world, at, run)))
     }
 
-    /// Visits `run` before each of the holder's steps. Returns whether all visits returned true,
-    /// and the holder kept the lock without a fault.
+    /// Simulates `run` and calls `visit` before each of the holder's steps. Returns true if every
+    /// call returned true and the holder kept the lock.
     fn visit_points_of(&self, run: &Setup, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
-        // In the middle of long work, each renewal behaves like the first few.
+        // Skip the middle of long work, where each renewal behaves like the first few.
         let (holder, lease) = (run.clients[A], run.granted_lease());
         let steady = holder.start + lease * u64::from(run.clients.count())
             ..holder.start + holder.work - lease;
         let mut world = World::new(runs::without_waiter(run));
         let mut monitor = LeaseMonitor::new(run, self.disruption.is_outage());
-        // With more renewals per lease, each visit takes longer and more visits are redundant.
+        // Make fewer visits if the holder renews often, because each visit then takes longer and
+        // more of them are redundant.
         let lease = run.profile().finite_lease();
         let renewals = lease.as_micros() / run.nominal_interval(lease).as_micros().max(1);
         let max_visits = (MAX_INJECTION_POINTS * 100 / renewals.max(10).saturating_pow(2)).max(12);
@@ -265,8 +267,8 @@ impl ToleranceSearch {
         let mut world = world.clone();
         let mut monitor = LeaseMonitor::new(&self.runs[0], self.disruption.is_outage());
         world.inject(at, self.disruption.to_fault(duration), &mut monitor);
-        // The first reply after the fault can be stale, so it takes two to show that the holder
-        // recovered.
+        // The first renewal reply after the fault may be stale, so wait for two before concluding
+        // that the holder has recovered.
         while monitor.kept_lock.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {
             if world.now() < at + duration {
                 monitor.renewals = 0;

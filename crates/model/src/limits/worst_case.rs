@@ -10,8 +10,8 @@ pub(super) const A: ClientId = ClientId::A;
 pub(super) const B: ClientId = ClientId::B;
 pub(super) const MICROSECOND: Duration = Duration::from_micros(1);
 
-/// Returns whether one lease or one deadline spans so many renewals that runs would hit the step
-/// limit. The limits of such a lock are unknown.
+/// Returns whether so many renewals fit into one lease or renewal deadline that runs would hit the
+/// step limit. The limits of such a lock cannot be computed.
 pub fn has_too_many_renewals(lock: &Setup) -> bool {
     const MAX_RENEWALS: u64 = 50_000;
     let lease = lock.profile().finite_lease();
@@ -31,25 +31,27 @@ pub(super) fn baseline(setup: &Setup) -> Setup {
 
 /// Returns the setup with every message taking the maximum latency.
 pub(super) fn with_max_latency(lock: &Setup) -> Setup {
-    // Without any latency, steps coincide, and no fault could begin between them.
+    // With zero latency, steps would happen at the same time, and no fault could begin between
+    // them.
     Setup { latency: lock.max_latency().max(MICROSECOND), jitter: Duration::ZERO, ..*lock }
 }
 
-/// Delays all clients so that the event originally at `elapsed` coincides with a service tick. A
-/// lease is shortest if it expires just before a tick, and longest if it expires just after one.
+/// Delays all clients so that an event at time `elapsed` moves to the service's next expiry scan
+/// (its tick). A lease is shortest if it expires just before a scan, and longest if it expires just
+/// after one.
 pub(super) fn align_to_tick(run: Setup, elapsed: Duration) -> Setup {
     run.with_start_delay(elapsed.round_up(run.profile().scan_period).saturating_sub(elapsed))
 }
 
-/// Returns the run in which the pool hands client B the connection that has just acquired the lock
-/// for client A. Seed 0 does that on its first draw.
+/// Returns a run in which client A acquires the lock on a pooled connection, and the pool then
+/// gives that connection to client B. With seed 0, this is the pool's first random choice.
 pub(super) fn with_shared_connection(lock: &Setup) -> Setup {
     Setup { seed: 0, ..with_max_latency(lock) }
         .with_default_starts()
         .with_start(B, Time::ZERO + MICROSECOND)
 }
 
-/// Returns the time of the first event that `matches`.
+/// Returns the time of the first event for which `matches` is true.
 pub(super) fn first_event_time(run: Setup, matches: fn(EventKind) -> bool) -> Option<Time> {
     let (mut world, mut events) = (World::new(run), Vec::new());
     while world.step(&mut events) {

@@ -1,4 +1,4 @@
-//! Client-side dispatch over the lock protocols.
+//! The client side of a lock, which forwards each call to one of the four protocols.
 
 use super::connection::client::ConnectionLock;
 use super::keys::client::KeyLock;
@@ -52,24 +52,27 @@ impl LockClient {
             LockClient::Keys(lock) => {
                 *lock = KeyLock::new(lock.id, lock.rules, lock.servers, lock.options)
             }
-            // A non-blocking client must remember the record that its previous attempt observed.
+            // A non-blocking client keeps its state, because it must remember the record that it
+            // read in its previous attempt.
             LockClient::Record(lock) if !lock.options.is_blocking => {}
             LockClient::Record(lock) => *lock = RecordLock::new(lock.id, lock.rules, lock.options),
             LockClient::Connection(lock) => *lock = ConnectionLock::new(lock.id, lock.options),
         }
     }
 
-    /// Returns whether a waiter polls for a held key with no limit on attempts.
+    /// Returns whether a waiter keeps polling for the lock with no limit on attempts.
     pub fn polls_forever(&self) -> bool {
         matches!(self, LockClient::Keys(lock) if lock.rules.polling.max_attempts.is_none())
     }
 
-    /// Returns whether the server enforces the minimum hold, so the client can release immediately.
+    /// Returns whether the server enforces the minimum hold time, so that the client does not have
+    /// to delay its release.
     pub fn server_enforces_min_hold(&self) -> bool {
         matches!(self, LockClient::Keys(lock) if lock.rules.enforces_min_hold)
     }
 
-    /// Returns whether a key request is still outstanding, or a connection is still open.
+    /// Returns whether the client is waiting for a reply from a key-based service, or still has a
+    /// connection open to a connection-based service.
     pub fn awaits_reply(&self) -> bool {
         match self {
             LockClient::Keys(lock) => lock.awaits_reply(),
@@ -78,8 +81,8 @@ impl LockClient {
         }
     }
 
-    /// Returns whether a check that started after `at` confirmed that the lock is held. Returns
-    /// `None` for a lease-based lock, where the lease deadline gives that information.
+    /// Returns whether the client has verified since `at` that it still holds the lock. Returns
+    /// `None` for a lease-based lock, whose clients rely on the lease deadline instead.
     pub fn was_verified_since(&self, at: Time) -> Option<bool> {
         if let LockClient::Connection(lock) = self {
             Some(lock.was_verified_since(at))
@@ -100,7 +103,7 @@ impl LockClient {
         }
     }
 
-    /// Sets the job period that the next attempt is for.
+    /// Sets the scheduled run for which the client next requests the lock.
     pub fn begin_period(&mut self, period: Period) {
         if let LockClient::Keys(lock) = self {
             lock.begin_period(period);
@@ -144,8 +147,8 @@ impl LockClient {
         }
     }
 
-    /// Handles a lock that the application has leaked. A connection returns to its pool, which
-    /// checks it periodically. A lease needs no such checks because it is still being renewed.
+    /// Abandons a lock that the application has leaked. A connection returns to its pool, which
+    /// checks it periodically. Has no effect on a lease, which the library keeps renewing.
     pub fn abandon(&mut self, context: &mut Context) {
         if let LockClient::Connection(lock) = self {
             lock.start_periodic_checks(context);

@@ -16,20 +16,22 @@ pub enum ClientRules {
 /// The behavior of a client library that holds its lock through a session.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SessionClientRules {
-    /// The longest delay between a renewal being due and being sent. The model always applies it.
+    /// The longest time by which the library sends a renewal late. The model delays every renewal
+    /// by this much.
     pub renewal_delay: Duration,
     /// The backoff before a reconnection, in addition to the service's random backoff.
     pub reconnect_delay: Duration,
-    /// How long before the renewal deadline the client may already stop retrying.
+    /// How much earlier than its renewal deadline the client may stop retrying.
     pub deadline_margin: Duration,
     /// Whether a reply is ignored once the renewal deadline has passed, for example after a pause.
     pub ignores_late_replies: bool,
     /// The longest time that the first waiter takes to acquire a lock that has become free.
     pub takeover_delay: Duration,
-    /// Whether a leader stops leading while its session is in doubt, and resumes if it survives.
+    /// Whether a leader steps down when it loses contact with the service, and leads again if its
+    /// session has survived.
     pub suspends_leadership: bool,
-    /// Whether the client times the session's expiry from when it noticed the disconnection, rather
-    /// than from its last contact with the service.
+    /// Whether the client measures the session timeout from when it noticed the disconnection,
+    /// rather than from its last contact with the service.
     pub times_expiry_from_disconnect: bool,
     /// Whether a waiter whose session has expired rejoins the queue automatically.
     pub requeues_on_expiry: bool,
@@ -52,16 +54,19 @@ impl SessionClientRules {
 /// The behavior of a client library that holds its lock as a key with a TTL.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct KeyClientRules {
-    /// The longest delay between a renewal being due and being sent. The model always applies it.
+    /// The longest time by which the library sends a renewal late. The model delays every renewal
+    /// by this much.
     pub renewal_delay: Duration,
-    /// The remaining lease at which the client renews. `None` means the service's default interval.
+    /// How much of the lease is left when the client renews it. With `None`, the client renews at
+    /// the service's default interval.
     pub renewal_threshold: Option<Duration>,
     /// The retry policy for a renewal that gets no reply.
     pub renewal_retry: RenewalRetry,
-    /// The longest delay after a pause before the overdue renewal is sent.
+    /// The longest time that the client takes to send an overdue renewal after it resumes from a
+    /// pause.
     pub resume_delay: Duration,
-    /// The largest random deviation, in either direction, from the delay between two attempts to
-    /// acquire the lock. `None` adds up to a quarter of that delay.
+    /// The maximum jitter that is added to or subtracted from the delay between attempts to acquire
+    /// the lock. With `None`, the client adds up to a quarter of that delay.
     pub retry_jitter: Option<Duration>,
     /// The timeout of a request. `None` means the service's default.
     pub request_timeout: Option<Duration>,
@@ -86,18 +91,19 @@ impl KeyClientRules {
 /// When a client retries a renewal that got no reply.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum RenewalRetry {
-    /// As soon as the request has timed out.
+    /// The client retries as soon as the request has timed out.
     OnTimeout,
-    /// This long after the request was sent.
+    /// The client retries this long after it sent the request.
     After(Duration),
-    /// After the renewal interval, or after this duration if it is longer.
+    /// The client retries after the renewal interval or this duration, whichever is longer.
     NextInterval(Duration),
-    /// Never: the client stops renewing without notifying the application.
+    /// The client stops renewing, and does not notify the application.
     Never,
 }
 
 impl ClientRules {
-    /// Returns the session rules, which are the standard ones for a client of another protocol.
+    /// Returns the rules for a session-based client, or the standard rules if this client uses
+    /// another protocol.
     pub fn sessions(&self) -> &SessionClientRules {
         match self {
             ClientRules::Sessions(rules) => rules,
@@ -105,7 +111,8 @@ impl ClientRules {
         }
     }
 
-    /// Returns the key rules, which are the standard ones for a client of another protocol.
+    /// Returns the rules for a key-based client, or the standard rules if this client uses another
+    /// protocol.
     pub fn keys(&self) -> &KeyClientRules {
         match self {
             ClientRules::Keys(rules) => rules,
@@ -113,7 +120,7 @@ impl ClientRules {
         }
     }
 
-    /// Returns the longest delay between a renewal being due and being sent.
+    /// Returns the longest time by which the library sends a renewal late.
     pub fn renewal_delay(&self) -> Duration {
         match self {
             ClientRules::Standard => Duration::ZERO,
@@ -122,8 +129,8 @@ impl ClientRules {
         }
     }
 
-    /// Returns these rules with the shortest retry and takeover delays that the library can have.
-    /// The rules themselves state the worst case.
+    /// Returns the best case of these rules, with the shortest possible retry and takeover delays.
+    /// By default, the rules describe the worst case.
     #[must_use]
     pub fn best_case(mut self) -> ClientRules {
         match &mut self {

@@ -15,7 +15,7 @@ pub const REPLY_TIMEOUT: Duration = Duration::from_millis(500);
 pub struct LockOptions {
     /// The lease that the service grants.
     pub lease: Duration,
-    /// Whether the client waits for a held lock, rather than making a single attempt.
+    /// Whether the client blocks until the lock is free, rather than making a single attempt.
     pub is_blocking: bool,
     /// Whether the client holds the lock until it is canceled, rather than for one unit of work.
     pub holds_until_canceled: bool,
@@ -28,7 +28,8 @@ pub struct LockOptions {
     /// How long the client retries a renewal before it treats the lock as lost, if there is a
     /// limit.
     pub renewal_deadline: Option<Duration>,
-    /// The timeout of a stalled request, in protocols that can distinguish it from a lost request.
+    /// How long the client waits for a request that reached the server but has stalled there. It
+    /// applies only to protocols that can tell such a request from a lost one.
     pub request_timeout: Duration,
     /// The maximum one-way message latency in the absence of faults.
     pub max_latency: Duration,
@@ -41,7 +42,8 @@ pub fn reply_timeout(max_latency: Duration) -> Duration {
     timeout_covering_round_trip(REPLY_TIMEOUT, max_latency)
 }
 
-/// Extends `timeout`, if necessary, to cover a round trip with some margin.
+/// Returns `timeout`, or 2.5 times the one-way latency if that is longer, so that a round trip can
+/// complete.
 pub fn timeout_covering_round_trip(timeout: Duration, max_latency: Duration) -> Duration {
     timeout.max(max_latency * 5 / 2)
 }

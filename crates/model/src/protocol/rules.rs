@@ -10,7 +10,8 @@ pub enum Protocol {
     Sessions(SessionRules),
     /// Clients set a key with a TTL, and poll until they succeed.
     Keys(KeyRules),
-    /// Clients update a record by compare-and-set. Waiters time the lease; the server does not.
+    /// Clients update a record by compare-and-set. The waiters, rather than the server, decide when
+    /// a lease has expired.
     Record(RecordRules),
     /// The lock lasts as long as its holder's connection.
     Connection(ConnectionRules),
@@ -19,8 +20,8 @@ pub enum Protocol {
 /// The rules of a service that keeps a queue of sessions.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct SessionRules {
-    /// The width of an expiry bucket: a session expires at the first multiple of this duration
-    /// after its timeout. Zero if sessions expire individually.
+    /// The width of the time buckets in which sessions expire. For example, with 2 s buckets, a
+    /// session that times out at 5 s expires at 6 s. Zero if sessions expire individually.
     pub expiry_bucket: Duration,
     /// The interval between scans for expired sessions. Zero if expiry is detected immediately.
     pub expiry_scan_interval: Duration,
@@ -30,14 +31,15 @@ pub struct SessionRules {
     pub any_message_renews: bool,
     /// How long the lock cannot be acquired after its holder has failed.
     pub lock_delay: Duration,
-    /// How long a waiter sleeps between attempts during the lock-delay. Zero if it is notified.
+    /// How long a waiter sleeps between attempts during the lock-delay. Zero if the service
+    /// notifies the waiter instead.
     pub lock_delay_retry_interval: Duration,
-    /// How much longer than its lease the service keeps a silent session.
+    /// How long the service keeps an unresponsive client's session after its lease has expired.
     pub grace_period: Duration,
     /// Whether a holder watches its lock, and is therefore notified as soon as it loses it.
     pub holder_watches: bool,
-    /// Whether the service sends the grant to the next waiter and assigns the token at that point.
-    /// Otherwise a client receives its token when it joins the queue, and must confirm that it has
+    /// Whether a client receives its fencing token when the service grants it the lock. Otherwise,
+    /// the client receives its token when it joins the queue, and must later confirm that it has
     /// reached the head.
     pub token_comes_with_grant: bool,
     /// Whether a waiter keeps watching its predecessor after its own session has expired.
@@ -46,11 +48,13 @@ pub struct SessionRules {
     pub rechecks_ownership: bool,
     /// What happens to client connections when the leader is lost.
     pub on_leader_loss: ConnectionPolicy,
-    /// When the client library reports a disconnection, if it ever does.
+    /// How long the client library waits for a reply before it reports a disconnection. `None` if
+    /// it never reports one.
     pub disconnect_timeout: Option<SilenceTimeout>,
-    /// When the client library assumes that the session is lost.
+    /// How long the client library waits for a reply before it assumes that the session is lost.
     pub session_loss_timeout: SilenceTimeout,
-    /// How long a holder tolerates refused requests. `None` treats them like unanswered ones.
+    /// How long a holder retries after an error before it treats the lock as lost. With `None`, an
+    /// error is handled like a missing reply.
     pub error_retry_window: Option<Duration>,
 }
 
@@ -131,7 +135,7 @@ impl SilenceTimeout {
 /// The rules of a service that stores the lock as a key with a TTL.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct KeyRules {
-    /// The margin that a client subtracts from its lease to allow for clock drift.
+    /// The time that a client subtracts from its lease to allow for clock drift.
     pub drift_allowance: Duration,
     /// How long a client waits for a server's reply. The timeout is extended on a slow network.
     pub request_timeout: Duration,
@@ -147,18 +151,18 @@ pub struct KeyRules {
     pub replication_lag: Option<Duration>,
     /// Whether each client computes and compares expiry times by its own clock.
     pub uses_client_clocks: bool,
-    /// Whether the server keeps a released key until the minimum hold has elapsed. Otherwise the
-    /// client must defer its release.
+    /// Whether the server keeps a released key until the minimum hold time has elapsed. Otherwise,
+    /// the client must delay its release.
     pub enforces_min_hold: bool,
     /// Whether a client whose request times out releases the key that it may have set.
     pub releases_after_timeout: bool,
     /// How a waiter polls for the lock.
     pub polling: PollingPolicy,
-    /// Whether the lock is granted only once for each period of a job.
+    /// Whether the lock is granted only once for each scheduled run of a job.
     pub is_once_per_period: bool,
 }
 
-/// The retry policy of a client that polls for a held key.
+/// How a waiter polls for a lock that another client holds.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct PollingPolicy {
     /// The delay between attempts, before jitter.
@@ -170,7 +174,7 @@ pub struct PollingPolicy {
 }
 
 impl PollingPolicy {
-    /// A retry every 200 ms, with unlimited attempts.
+    /// The default policy: retry every 200 ms, with no limit on attempts.
     pub const DEFAULT: PollingPolicy = PollingPolicy {
         retry_delay: Duration::from_millis(200),
         max_attempts: None,
@@ -183,7 +187,8 @@ impl PollingPolicy {
 pub struct RecordRules {
     /// Whether a waiter chooses the backoffs that delay its takeover the most.
     pub worst_case_backoff: bool,
-    /// The factor by which a waiter polls faster than normal. It is 1 except in what-if runs.
+    /// How many times a waiter polls per retry interval. It is 1, except when a what-if analysis
+    /// simulates faster polling.
     pub polls_per_interval: u64,
     /// Whether a release checks that the record still names the client.
     pub release: ReleaseMode,

@@ -1,4 +1,4 @@
-//! Server-side dispatch over the lock protocols.
+//! The server side of a lock, which forwards each call to one of the four protocols.
 
 use super::connection::server::ConnectionService;
 use super::keys::server::KeyService;
@@ -103,7 +103,7 @@ impl LockService {
         }
     }
 
-    /// Fails the leader or primary. Returns the time until a replacement takes over.
+    /// Starts a failover of the leader or primary, and returns how long it takes.
     pub fn fail_over(&mut self, context: &mut Context) -> Duration {
         match self {
             LockService::Sessions(sessions) => sessions.lose_leader(context),
@@ -225,7 +225,8 @@ impl LockService {
         let reply = match (mode, self) {
             (OutageMode::Refuse | OutageMode::LoseState, _) => Reply::Unavailable,
             (OutageMode::Hang, LockService::Record(_)) => Reply::Stalled,
-            // These clients retry after a fixed timeout whether or not the request was delivered.
+            // The clients of these services retry after a fixed timeout, whether or not the request
+            // was delivered.
             (
                 OutageMode::Hang,
                 LockService::Sessions(_) | LockService::Keys(_) | LockService::Connections(_),

@@ -86,13 +86,14 @@ impl Bounds {
     /// The maximum number of faults that a search can add.
     pub const MAX_FAULTS: u8 = 4;
 
-    /// Returns the bounds for one fault of the [default kinds](FaultKinds::default_for).
+    /// Returns bounds that allow one added fault, of the [default kinds](FaultKinds::default_for)
+    /// for `property`.
     pub fn new(property: Property) -> Bounds {
         Bounds { property, max_faults: 1, kinds: FaultKinds::default_for(property) }
     }
 
-    /// Returns the bounds for another property. Default kinds are replaced with that property's
-    /// defaults.
+    /// Returns the bounds with the property replaced. If the fault kinds were the defaults for the
+    /// old property, they become the defaults for the new one.
     #[must_use]
     pub fn with_property(self, property: Property) -> Bounds {
         let is_default = self.kinds == FaultKinds::default_for(self.property);

@@ -11,21 +11,24 @@ use crate::property::Property;
 use crate::time::{Duration, Time};
 use crate::world::{ActiveNodes, InjectionEffect, InjectionPoint, World};
 
-/// A run in progress, with its fault schedule so far.
+/// A run in progress, with the faults injected so far. A fault is *open* until the search has
+/// chosen its end time, and *closed* afterward.
 #[derive(Clone, Debug)]
 pub struct Branch {
     world: World,
     monitor: PropertyMonitor,
-    /// The sequence number of the last write that each client has reached.
+    /// For each client, the sequence number of the last write that was offered as an injection
+    /// point.
     at_write: [Option<u32>; ClientId::MAX],
     faults: [Option<InjectedFault>; Bounds::MAX_FAULTS as usize],
     /// The servers that are still interchangeable.
     symmetric_servers: ServerSet,
-    /// See [`SearchSpace::with_horizon`].
+    /// The limit on when a fault can begin and how long it can last; see
+    /// [`SearchSpace::with_horizon`].
     horizon: Duration,
     /// The nodes that may have been active since the previous injection point.
     previously_active: ActiveNodes,
-    /// The number of equivalent schedules that this branch represents.
+    /// The number of equivalent fault schedules that this branch represents.
     pub weight: u64,
 }
 
@@ -55,18 +58,19 @@ impl Branch {
         self.faults.iter().flatten().count()
     }
 
-    /// Returns whether the duration of every injected fault is fixed.
+    /// Returns whether the end time of every injected fault has been chosen.
     pub fn all_faults_closed(&self) -> bool {
         !self.faults.iter().flatten().any(|injected| injected.is_open)
     }
 
-    /// Returns whether exactly `faults` faults are injected and all are closed, so that no choices
-    /// remain.
+    /// Returns whether no choices remain: exactly `faults` faults have been injected, and all of
+    /// their end times have been chosen.
     pub fn is_complete(&self, faults: usize) -> bool {
         self.fault_count() == faults && self.all_faults_closed()
     }
 
-    /// Returns the total duration of the faults. An open fault counts with its duration so far.
+    /// Returns the total duration of the faults. For a fault whose end time is not chosen yet, this
+    /// uses the time elapsed so far.
     pub fn duration(&self) -> Duration {
         let now = self.world.now();
         self.faults
@@ -75,7 +79,8 @@ impl Branch {
             .fold(Duration::ZERO, |sum, injected| sum + injected.size(now, self.horizon))
     }
 
-    /// Returns the size of the schedule. Meaningful only once all faults are closed.
+    /// Returns the size of the fault schedule. The result is meaningful only after every fault's
+    /// end time has been chosen.
     pub fn size(&self) -> ScheduleSize {
         ScheduleSize {
             duration: self.duration(),
@@ -83,12 +88,12 @@ impl Branch {
         }
     }
 
-    /// Iterates over the injected faults in the form that a setup lists them.
+    /// Iterates over the injected faults, in a form that can be added to a setup to replay the run.
     pub fn faults(&self) -> impl Iterator<Item = Fault> {
         self.faults.iter().flatten().map(|injected| injected.fault)
     }
 
-    /// Returns the verdict on the run so far.
+    /// Returns whether the violation has occurred, can no longer occur, or is still possible.
     pub fn status(&self) -> MonitorStatus {
         self.monitor.status()
     }
@@ -98,12 +103,12 @@ impl Branch {
         self.world.step(&mut self.monitor)
     }
 
-    /// Returns the verdict on the finished run, which can be undecided if the run was truncated.
+    /// Returns the status of the finished run, which can be undecided if the run was truncated.
     pub fn final_status(&self) -> MonitorStatus {
         self.monitor.final_status(self.world.run_end())
     }
 
-    /// Returns whether the run skipped any steps.
+    /// Returns whether the simulation skipped any polling steps.
     pub fn has_skipped_steps(&self) -> bool {
         self.monitor.has_skipped_steps
     }
@@ -133,7 +138,7 @@ impl Branch {
         }
     }
 
-    /// Returns the result of starting `fault` at `point`. A fault cannot begin while another with
+    /// Returns the effect of starting `fault` at `point`. A fault cannot begin while another with
     /// the same kind and target is active.
     pub fn injection_effect(&self, fault: &Fault, point: InjectionPoint) -> InjectionEffect {
         let at = self.time_of(point);
@@ -153,10 +158,11 @@ impl Branch {
         }
     }
 
-    /// Returns the number of equivalent faults that `fault` represents. Servers are interchangeable
-    /// until a fault targets one of them individually. A fault on the first interchangeable server
-    /// represents all of them, a fault on any of the others has weight 0, and every other fault has
-    /// weight 1.
+    /// Returns the number of equivalent faults that `fault` represents.
+    ///
+    /// Servers are interchangeable until a fault targets one of them, so the search tries only the
+    /// first. With five interchangeable servers, a fault on the first has weight 5 and a fault on
+    /// any of the other four has weight 0. Every other fault has weight 1.
     pub fn symmetry_weight(&self, fault: &Fault) -> u64 {
         let Some(server) =
             fault.target.server().filter(|server| self.symmetric_servers.contains(*server))
@@ -193,8 +199,8 @@ impl Branch {
         }
     }
 
-    /// Returns whether the open fault at `index` has blocked anything yet, so that its end time
-    /// matters.
+    /// Returns whether the fault at `index` is still open and has blocked anything yet. Until it
+    /// has, its end time makes no difference.
     pub fn has_effect(&self, index: usize) -> bool {
         self.open_fault(index).is_some_and(|injected| self.world.is_affected_by(&injected.fault))
     }
@@ -220,7 +226,7 @@ impl Branch {
         }
     }
 
-    /// Closes the faults that reach their maximum duration at `now`.
+    /// Ends the faults that reach their maximum duration at `now`.
     pub fn end_faults_at_max_duration(&mut self, now: Time) {
         for index in 0..self.faults.len() {
             let has_ended = |injected: InjectedFault| {
@@ -232,8 +238,8 @@ impl Branch {
         }
     }
 
-    /// Closes all open faults at the earliest possible time. The events so far do not depend on
-    /// when these faults end.
+    /// Ends every fault whose end time is not chosen yet, as early as possible. This does not
+    /// change the events so far.
     pub fn close_open_faults(&mut self) {
         let now = self.world.now();
         while self.world.next_event_time() == Some(now) && self.step() {}

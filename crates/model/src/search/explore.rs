@@ -12,10 +12,10 @@ use crate::setup::Setup;
 use crate::time::Time;
 use crate::world::{InjectionEffect, InjectionPoint};
 
-/// A run from which other runs branch off.
+/// An entry on the depth-first search stack: a run from which other runs branch off.
 #[derive(Debug)]
 struct StackFrame {
-    /// The run, either stopped at `point` or, if that is `None`, between two injection points.
+    /// The run. It is stopped at `point`, or between two injection points if `point` is `None`.
     branch: Branch,
     point: Option<InjectionPoint>,
     /// The next choice to explore at this point. The choices are, in order: start each candidate
@@ -23,8 +23,8 @@ struct StackFrame {
     cursor: usize,
     /// The number of injection points passed so far.
     points_passed: u64,
-    /// For each candidate fault, the number of preceding points at which it would have had the same
-    /// effect as at the next point.
+    /// For each candidate fault, the number of start times that were skipped because starting the
+    /// fault at the next point has the same effect.
     deferred: Vec<u64>,
 }
 
@@ -48,7 +48,7 @@ impl StackFrame {
 #[derive(Debug)]
 pub struct Search {
     space: SearchSpace,
-    /// The effective bounds of the space.
+    /// The bounds, restricted to the faults that can be added to this run.
     bounds: Bounds,
     /// Every fault that the search can inject.
     candidates: Vec<Fault>,
@@ -66,7 +66,7 @@ pub struct Search {
     is_finished: bool,
     /// The maximum number of states to visit.
     budget: u64,
-    /// Whether a schedule was left undecided.
+    /// Whether any fault schedule could not be checked completely.
     has_undecided: bool,
 }
 
@@ -100,8 +100,8 @@ impl Search {
         search
     }
 
-    /// Returns the search with a different limit on visited states. A search that reaches the limit
-    /// is incomplete.
+    /// Returns the search with its limit on visited states set to `budget`. A search that reaches
+    /// the limit is incomplete.
     #[must_use]
     pub fn with_budget(self, budget: u64) -> Search {
         Search { budget, ..self }
@@ -112,8 +112,8 @@ impl Search {
         self.bounds
     }
 
-    /// Continues for about `steps` simulation steps; cloning a run counts as one. Returns whether
-    /// there is more to try.
+    /// Continues the search for about `steps` simulation steps. Cloning a run counts as one step.
+    /// Returns whether the search has more work to do.
     pub fn advance(&mut self, steps: u64) -> bool {
         let until = self.states + self.copies + steps;
         while !self.is_finished && self.states + self.copies < until {
@@ -203,7 +203,8 @@ impl Search {
                 child.branch.weight *= equivalent_starts;
                 self.enter(child);
             }
-            // A symmetric server represents this fault, including its deferred starts.
+            // The same fault on an interchangeable server already covers this start time and the
+            // deferred start times.
             InjectionEffect::Distinct => frame.deferred[choice] = 0,
             InjectionEffect::SameAsNext => frame.deferred[choice] += 1,
             InjectionEffect::SameAsPrevious => self.runs += frame.branch.weight * symmetry_weight,
@@ -244,8 +245,8 @@ impl Search {
         frame.points_passed += 1;
     }
 
-    /// Pushes a run onto the stack unless it can be pruned. A run whose schedule is complete no
-    /// longer branches.
+    /// Pushes a run onto the stack, unless it cannot improve on the best counterexample. A run with
+    /// no choices left continues without branching.
     fn enter(&mut self, mut frame: StackFrame) {
         self.copies += 1;
         let branch = &frame.branch;
@@ -266,7 +267,8 @@ impl Search {
     }
 
     fn step(&mut self) {
-        // Open faults have grown longer since the frame was pushed, so check again.
+        // Faults that are still active have grown longer since the frame was pushed, so check
+        // again.
         if self.stack.last().is_some_and(|frame| self.exceeds_best(&frame.branch)) {
             if let Some(frame) = self.stack.pop() {
                 self.runs += frame.branch.weight;
@@ -304,7 +306,8 @@ impl Search {
             || frame.branch.has_skipped_steps() && self.space.requested_faults() > 0;
         let missing = self.level - frame.branch.fault_count();
         if missing == 1 {
-            // Faults that were deferred to a later point turned out to have no effect.
+            // Count the deferred start times too: the run ended before those faults could have any
+            // effect.
             self.runs += frame.branch.weight * frame.deferred.iter().sum::<u64>();
         }
         if missing == 0 {
@@ -319,18 +322,20 @@ impl Search {
         }
     }
 
-    /// Keeps a violating run if it is the smallest so far.
+    /// Records a run that violates the property, if it is the smallest counterexample so far.
     fn record_counterexample(&mut self, branch: &Branch) {
         let size = branch.size();
         if self.best.as_ref().is_none_or(|(best, _)| size < *best) {
             let base = self.space.base();
-            // Among faults that begin in the same microsecond, the added ones come first.
+            // List the added faults first, so that they precede the setup's faults that start at
+            // the same time.
             let Some(faults) = FaultList::of(branch.faults().chain(base.faults.iter().copied()))
             else {
                 return;
             };
             let setup = base.with_faults(faults);
-            // A replay may skip different steps than the search did, so verify it.
+            // A replay may skip different polling steps than the search did, so check that it
+            // reproduces the violation.
             if !branch.has_skipped_steps() || self.bounds.property.occurred_in(&Outcome::of(setup))
             {
                 self.best = Some((size, setup));
@@ -354,7 +359,8 @@ mod tests {
     use crate::search::FaultKinds;
     use crate::{Duration, FaultKind, Property, Redlock, Service, ServiceKind, StorageCheck};
 
-    /// Returns the number of schedules decided without symmetry reduction.
+    /// Runs the search without symmetry reduction, and returns the number of fault schedules
+    /// checked.
     fn count_without_symmetry(mut search: Search) -> u64 {
         while !search.is_finished {
             for frame in &mut search.stack {

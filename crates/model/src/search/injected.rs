@@ -8,9 +8,10 @@ use crate::time::{Duration, Time};
 pub struct InjectedFault {
     /// The start time.
     pub at: Time,
-    /// The fault in the form that a setup lists it. While open, it has its maximum duration.
+    /// The fault, in a form that can be added to a setup. Until its end time is chosen, it has its
+    /// maximum duration.
     pub fault: Fault,
-    /// Whether the end time is still undecided.
+    /// Whether the search has yet to choose the fault's end time.
     pub is_open: bool,
 }
 
@@ -20,8 +21,8 @@ impl InjectedFault {
         self.is_open || self.fault.is_active_after(at.since(self.at))
     }
 
-    /// Returns the fault's contribution to the schedule size. An open fault counts with its
-    /// duration so far, and a permanent one with the whole `horizon`.
+    /// Returns the duration that this fault adds to the [`ScheduleSize`]. If its end time is not
+    /// chosen yet, that is the time elapsed so far. A permanent fault adds `horizon`.
     pub fn size(&self, now: Time, horizon: Duration) -> Duration {
         match self.fault.extent {
             _ if self.is_open && self.fault.target.writer().is_some() => Duration::ZERO,
@@ -33,10 +34,11 @@ impl InjectedFault {
     }
 }
 
-/// The size of a schedule, ordered by total duration and then by start times.
+/// The size of a fault schedule, used to pick the smallest counterexample. Sizes are compared by
+/// total duration and then by start times.
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub struct ScheduleSize {
-    /// The sum of the sizes of all faults.
+    /// The total duration of all faults.
     pub duration: Duration,
     /// The start time of each fault.
     pub starts: Vec<Time>,

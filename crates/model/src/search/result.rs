@@ -5,21 +5,25 @@ use crate::setup::Setup;
 /// The result of a search, or its result so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct SearchResult {
-    /// A lower bound on the number of decided schedules, including those known to be equivalent to
-    /// a simulated one. A run that is decided while a fault is active counts once, not once per
-    /// possible end time. A run that is equivalent to an earlier one also counts once, regardless
-    /// of the faults that could follow.
+    /// A lower bound on the number of fault schedules checked. It includes schedules that were not
+    /// simulated because they are equivalent to one that was.
+    ///
+    /// The true number is higher for two reasons. A run whose result is known before a fault ends
+    /// counts once, not once per possible end time. A run that is equivalent to an earlier run also
+    /// counts once, regardless of the faults that could follow.
     pub runs: u64,
     /// The number of simulation steps taken.
     pub states: u64,
-    /// The smallest run that violates the property, ordered by the number of added faults, then
-    /// their total duration, then their start times. Only faults that end at a step of the run are
-    /// compared, so a slightly shorter pause that ends between two steps may also cause a
-    /// violation. The run lists the added faults first, followed by those of the original setup.
+    /// The smallest run that violates the property. Runs are compared by the number of added
+    /// faults, then by the faults' total duration, and then by their start times.
+    ///
+    /// The search ends a fault only at a simulation step, so a slightly shorter pause may also
+    /// cause a violation. The run lists the added faults first, followed by those of the original
+    /// setup.
     pub counterexample: Option<Setup>,
     /// The maximum number of faults that the bounds allowed.
     pub requested_faults: u8,
-    /// Whether every schedule within the bounds was decided.
+    /// Whether every fault schedule within the bounds was checked.
     pub is_complete: bool,
 }
 
@@ -30,7 +34,7 @@ pub enum SearchAnswer {
     Yes,
     /// No run within the bounds violates the property.
     No,
-    /// No violation was found, but the budget was exhausted or some runs were too long to decide.
+    /// No violation was found, but the budget was exhausted or some runs were too long to check.
     Incomplete,
     /// The original run has no violation, and none of the selected faults could be added.
     NothingAdded,
@@ -42,7 +46,7 @@ impl SearchResult {
         match (self.counterexample, self.runs) {
             (Some(_), _) => SearchAnswer::Yes,
             (None, _) if !self.is_complete => SearchAnswer::Incomplete,
-            // The only run was the one without added faults.
+            // No fault could be injected, so only the unmodified setup was run.
             (None, 0..=1) if self.requested_faults > 0 => SearchAnswer::NothingAdded,
             (None, _) => SearchAnswer::No,
         }
@@ -56,6 +60,6 @@ pub struct SearchProgress {
     pub faults: u8,
     /// The fraction of those schedules explored so far, from 0 to 1.
     pub fraction: f64,
-    /// The number of decided schedules, including those with fewer faults.
+    /// The number of fault schedules checked so far, including those with fewer faults.
     pub runs: u64,
 }

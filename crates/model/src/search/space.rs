@@ -6,7 +6,7 @@ use crate::fault::{Extent, Fault, FaultList};
 use crate::setup::Setup;
 use crate::time::Duration;
 
-/// The fault schedules that a search explores: its bounds, applied to a setup.
+/// The set of fault schedules that a search explores for a given setup and bounds.
 ///
 /// - A fault can begin before any step of the run. Some client faults can also begin between the
 ///   decision to write and the write itself.
@@ -37,19 +37,19 @@ pub enum SearchObstacle {
 }
 
 impl SearchSpace {
-    /// Returns the schedules that add faults within `bounds` to those of `base`.
+    /// Creates a space of schedules that add faults within `bounds` to those of `base`.
     pub fn new(base: Setup, bounds: Bounds) -> SearchSpace {
         SearchSpace { base, bounds, covered_duration: Duration::ZERO, horizon: Duration::FOREVER }
     }
 
-    /// Returns the space in which [`max_duration`](Self::max_duration) is at least `duration`.
+    /// Returns the space with [`max_duration`](Self::max_duration) raised to at least `duration`.
     #[must_use]
     pub fn covering(self, duration: Duration) -> SearchSpace {
         SearchSpace { covered_duration: duration, ..self }
     }
 
-    /// Returns the space in which no added fault begins later than `horizon` or has a finite
-    /// duration longer than `horizon`. By default, there is no such limit.
+    /// Returns the space limited to `horizon`: every added fault must begin by then, and a
+    /// temporary fault cannot last longer than that. By default, there is no limit.
     #[must_use]
     pub fn with_horizon(self, horizon: Duration) -> SearchSpace {
         SearchSpace { horizon, ..self }
@@ -88,7 +88,7 @@ impl SearchSpace {
         (FaultList::MAX - self.base.faults.len()) as u8
     }
 
-    /// Returns why none of the requested faults can be added, if none can.
+    /// Returns the reason that no fault can be added, or `None` if there is no obstacle.
     pub fn obstacle(&self) -> Option<SearchObstacle> {
         let Bounds { max_faults, kinds, .. } = self.bounds();
         if self.remaining_capacity() == 0 {
@@ -107,7 +107,8 @@ impl SearchSpace {
     /// added once, because other clients may have to wait for those too.
     pub fn max_duration(&self) -> Duration {
         let setup = &self.base;
-        // The next scheduled job comes a period later, and a holder may retry for a whole deadline.
+        // The next scheduled run may be a whole job period away, and a holder may retry until its
+        // renewal deadline.
         let extra_wait = setup.workload.period().unwrap_or_default()
             + setup.workload.min_hold()
             + setup.deadline.unwrap_or_default();
@@ -158,7 +159,7 @@ impl SearchSpace {
         faults
     }
 
-    /// Returns the concrete extents that `group` expands to.
+    /// Returns the concrete durations or magnitudes that the search tries for `group`.
     pub fn extents(&self, group: SearchExtent) -> Vec<Extent> {
         match group {
             SearchExtent::AnyDuration => vec![Extent::For(self.max_duration())],

@@ -4,7 +4,8 @@ use super::profile::{FailoverMode, LeaseClock, RenewalInterval, ServiceProfile};
 use crate::protocol::{ConnectionPolicy, Protocol, SessionRules, SilenceTimeout, TimeoutOrigin};
 use crate::time::Duration;
 
-/// How long a client in jeopardy waits for a new master.
+/// How long a client whose local lease has expired waits for a master before it declares its
+/// session expired.
 const GRACE_PERIOD: Duration = Duration::from_secs(45);
 
 /// Chubby: a lock with a sequencer.

@@ -22,8 +22,8 @@ const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 /// - A waiter that encounters the lock-delay sleeps for 5 s and retries (`api/lock.go`).
 /// - A holder renews after half the TTL (`Session.RenewPeriodic`). It detects a lost lock only by
 ///   watching the key (`Lock.monitorLock`), and that query can block for 5 min (consul#1843). In
-///   the model, a holder that receives no reply treats the lock as lost 5 min after its session
-///   could have expired.
+///   the model, a holder that receives no reply therefore waits for twice the TTL plus 5 min before
+///   it treats the lock as lost.
 /// - If the watch query fails, `consul lock` retries it three times, one second apart, and then
 ///   treats the lock as lost (`-monitor-retry`). The plain Go client does so on the first error.
 /// - The token is the key's `ModifyIndex` at the grant. `LockIndex` is not a valid token, because

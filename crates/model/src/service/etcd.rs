@@ -89,7 +89,8 @@ impl Etcd {
             failover: FailoverMode::Election,
             loses_locks_on_restart: false,
             max_handover_delay: EXPIRY_SCAN_INTERVAL,
-            // The server scans every 0.5 s and clients check every 1 s, so the period is 1 s.
+            // The server scans every 0.5 s and clients check every 1 s, so the pattern repeats
+            // every second.
             scan_period: DEADLINE_CHECK_INTERVAL,
             is_random: false,
         }

@@ -17,15 +17,15 @@ use crate::time::Duration;
 /// - A holder renews one RetryPeriod after its last success, and retries until its deadline even if
 ///   it observes another holder. If it finds the Lease free, it reacquires it without invoking any
 ///   callback (`renew`, `tryAcquireOrRenew`), so the application keeps its old token.
-/// - The deadline cancels an in-flight request, so a holder steps down if it pauses during a
-///   renewal until the deadline has passed. The same pause between renewals starts no deadline.
+/// - The deadline cancels an in-flight request. A holder that pauses during a renewal therefore
+///   steps down if it resumes after the deadline. No deadline applies to a pause between renewals.
 /// - A stalled request times out after half the deadline (`resourcelock.NewFromKubeconfig`). The
 ///   renewal then reads the Lease, so two stalled requests use up the deadline.
 /// - A leader that stops releases the Lease only with `ReleaseOnCancel` (`shutdown=release`), and
 ///   makes one attempt. Version 0.37 checks only its cached copy to decide whether it is the
 ///   holder, so it can clear its successor's identity (`tryRelease`; `release=naive` in the model).
-/// - At its deadline, a leader with `ReleaseOnCancel` reads the Lease for the release before it
-///   stops leading (`renew`). If that read stalls, it leads for another half deadline.
+/// - With `ReleaseOnCancel`, a leader that misses its deadline reads the Lease to release it, and
+///   only then stops leading (`renew`). If that read stalls, it leads for another half deadline.
 /// - The token is `leaseTransitions`, which increases whenever the holder changes.
 /// - The Lease is stored in etcd, and survives an etcd leader election.
 ///

@@ -5,7 +5,7 @@
 use crate::protocol::Protocol;
 use crate::time::Duration;
 
-/// The lease from which other durations are derived when the lock never expires.
+/// The lease duration to assume for a lock that never expires. Other durations are derived from it.
 const NOMINAL_LEASE: Duration = Duration::from_secs(5);
 
 /// The rules of a lock service for one run.
@@ -21,7 +21,7 @@ pub struct ServiceProfile {
     pub granted_lease: Duration,
     /// The kind of clock by which the service expires a lease.
     pub lease_clock: LeaseClock,
-    /// The kind of clock by which the standard client library times its local lease deadline.
+    /// The kind of clock that the standard client library uses for its local lease deadline.
     pub client_clock: LeaseClock,
     /// Whether each new holder receives a monotonically increasing fencing token.
     pub has_tokens: bool,
@@ -45,12 +45,12 @@ pub struct ServiceProfile {
     pub failover: FailoverMode,
     /// Whether a server loses the locks that it granted when it restarts.
     pub loses_locks_on_restart: bool,
-    /// The longest delay from lease expiry until the lock is free and a waiter requests it.
-    /// [`Setup::handover_delay`](crate::Setup::handover_delay) adds the polling delay of a waiter
-    /// that times the lease itself.
+    /// The longest time between the expiry of a lease and a waiter's request for the free lock. If
+    /// the waiters decide when a lease has expired,
+    /// [`Setup::handover_delay`](crate::Setup::handover_delay) adds their polling delay.
     pub max_handover_delay: Duration,
-    /// The period of the service's background tasks, such as scans for expired leases. Zero if it
-    /// has none.
+    /// The interval at which the service's background tasks repeat, such as scans for expired
+    /// leases. Zero if it has no such tasks.
     pub scan_period: Duration,
     /// Whether a run depends on the random seed even without network jitter.
     pub is_random: bool,
@@ -75,7 +75,7 @@ impl RenewalInterval {
     }
 }
 
-/// The kind of clock that times a lease.
+/// The kind of clock that measures a lease.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum LeaseClock {
     /// A monotonic clock. It cannot be stepped, but slewing makes it run faster or slower.
@@ -122,7 +122,8 @@ impl ServiceProfile {
         self.servers / 2 + 1
     }
 
-    /// Returns whether a lease ends only when a waiter takes over the lock.
+    /// Returns whether the waiters, rather than the server, decide when a lease has expired. The
+    /// lease then ends only when a waiter takes over the lock.
     pub fn is_timed_by_waiters(&self) -> bool {
         matches!(self.protocol, Protocol::Record(_))
     }
@@ -137,7 +138,8 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Keys(rules) if rules.uses_client_clocks)
     }
 
-    /// Returns whether the service enforces the minimum hold, so a client can release immediately.
+    /// Returns whether the service enforces the minimum hold time, so that a client does not have
+    /// to delay its release.
     pub fn enforces_min_hold(&self) -> bool {
         matches!(self.protocol, Protocol::Keys(rules) if rules.enforces_min_hold)
     }
@@ -166,7 +168,7 @@ impl ServiceProfile {
         if let Protocol::Keys(rules) = self.protocol { rules.polling.max_attempts } else { None }
     }
 
-    /// Returns the margin that a client subtracts from its lease to allow for clock drift.
+    /// Returns the time that a client subtracts from its lease to allow for clock drift.
     pub fn drift_allowance(&self) -> Duration {
         if let Protocol::Keys(rules) = self.protocol {
             rules.drift_allowance

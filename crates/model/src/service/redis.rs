@@ -21,15 +21,16 @@ use crate::time::Duration;
 /// - A primary that is partitioned from its replicas and from Sentinel keeps accepting writes from
 ///   the clients that can still reach it. It discards those writes when it learns of the new
 ///   primary (Sentinel documentation; `min-replicas-to-write` bounds that window).
-/// - A client times its lease with its wall clock, like node-redlock (`Date.now`).
+/// - A client measures its lease with its wall clock, like node-redlock (`Date.now`).
 /// - Without `PX`, the key never expires. That is the default for redis-py's `Lock`.
 /// - A server without persistence loses its keys when it restarts.
 ///
-/// Four variants found in real code, some of them bugs, are available as options: a token from a
-/// counter that the acquire script increments, as in Redisson's `RFencedLock`; a release that
-/// deletes the key without checking its owner (laravel/framework#26213); an extension that
-/// recreates a missing key (redlock-rb#36); and an extension by `PEXPIRE` alone, which does not
-/// check the key's owner.
+/// The options cover four variants from real code, some of which are bugs:
+///
+/// - The acquire script increments a counter to obtain a token (Redisson's `RFencedLock`).
+/// - A release deletes the key without checking its owner (laravel/framework#26213).
+/// - An extension recreates a missing key (redlock-rb#36).
+/// - An extension uses only `PEXPIRE`, which does not check the key's owner.
 ///
 /// Laravel's `onOneServer()` is also an option (`once=on`). It sets a second key, whose name
 /// includes the job's due time, and never deletes it. The model sets both keys atomically, and
@@ -50,7 +51,8 @@ pub struct Redis {
     pub renew_mode: RenewMode,
     /// How far the replica lags behind the primary.
     pub replication_lag: Duration,
-    /// Whether each job period has a second key, which is never released.
+    /// Whether the lock is granted only once per scheduled run. Each run sets a second Redis key,
+    /// which is never deleted.
     pub is_once_per_period: bool,
 }
 

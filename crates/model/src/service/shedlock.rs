@@ -24,8 +24,8 @@ use crate::time::Duration;
 /// the owner and the time, and writes. This assumes a synchronous replica, because an asynchronous
 /// one can also lose commits.
 ///
-/// Not modeled: the delay between reading the clock and the update (ShedLock#132). Adjusting a
-/// clock does not shift a job's timer; use `starts` for that.
+/// Not modeled: the delay between reading the clock and updating the row (ShedLock#132). Adjusting
+/// a clock does not change when a job starts. Use the `starts` URL parameter for that.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ShedLock {
     /// The `lockAtMostFor` setting.

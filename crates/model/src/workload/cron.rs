@@ -6,56 +6,60 @@ use crate::node::{ClientId, Period};
 use crate::outcome::RunEndReason;
 use crate::time::{Duration, Time};
 
-/// The number of periods after which a run is truncated. A job that runs every minute has 2,880
-/// periods in 48 hours.
+/// The number of job periods after which the simulation is truncated. A job that runs every minute
+/// has 2,880 periods in 48 hours.
 const MAX_PERIODS: u32 = 3_000;
 
-/// The minimum number of periods in a run. It takes two for a user to see that the job recurs.
+/// The minimum number of job periods to simulate. A user needs to see two to tell that the job
+/// recurs.
 const MIN_PERIODS: u32 = 2;
 
-/// The latest tenure of the lock.
+/// The most recent lock holder, and whether it still holds the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Tenure {
     client: ClientId,
-    /// Whether the tenure has ended. The lock may still be unavailable afterward.
+    /// Whether the client has stopped holding the lock. The lock is not necessarily free yet.
     has_ended: bool,
 }
 
-/// The state carried over from earlier periods when a new one is due. Ages are measured in periods.
+/// The state that is left over from earlier job periods when a new period begins. Ages are counted
+/// in job periods.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Backlog {
-    /// The age of each client's running job.
+    /// For each client with a running job, the number of job periods since that job was due.
     job_ages: [Option<u32>; ClientId::MAX],
     /// The number of job timers that have not fired yet.
     pending_timers: usize,
-    /// The latest tenure and its age, or `None` if the age cannot affect the run.
+    /// The most recent holder, and the number of job periods since it acquired or lost the lock.
+    /// `None` if that number cannot affect the run.
     lock: Option<(Tenure, u32)>,
-    /// The phase of the service's expiry scan, or zero if the phase cannot affect the run.
+    /// The time since the service's last expiry scan, or zero if that cannot affect the run.
     scan_phase: Duration,
 }
 
 impl Backlog {
-    /// Returns the age of the oldest job or tenure.
+    /// Returns the age, in job periods, of the oldest leftover job or lock.
     fn age(&self) -> usize {
         let ages = self.job_ages.into_iter().flatten().chain(self.lock.map(|(_, age)| age));
         ages.max().unwrap_or_default() as usize
     }
 }
 
-/// The progress of a scheduled job through its periods.
+/// The state of a scheduled job: its current job period, and the history needed to detect a steady
+/// state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Schedule {
-    /// The most recent period to begin.
+    /// The current job period.
     pub period: Option<Period>,
-    /// The latest tenure, and the period in which it began or ended.
+    /// The most recent holder, and the job period in which it acquired or lost the lock.
     last_tenure: Option<(Tenure, Period)>,
-    /// The start of the first period after the last fault.
+    /// The start of the first job period after the last fault.
     fault_free_since: Option<Time>,
-    /// The backlog of each period since `fault_free_since`.
+    /// The leftover state at the start of each job period since `fault_free_since`.
     backlogs: Vec<Backlog>,
-    /// The first period whose backlog equals an earlier one in `backlogs`.
+    /// The first job period that began with the same backlog as an earlier period in `backlogs`.
     first_repeated_period: Option<Period>,
-    /// The reason that no more periods begin, once the run has ended.
+    /// The reason that the simulation ended, or `None` while it is still running.
     ending: Option<RunEndReason>,
 }
 
@@ -72,7 +76,8 @@ impl Schedule {
         }
     }
 
-    /// Begins `period`, or ends the run if it has reached a steady state or the period limit.
+    /// Begins the job period `period`, or ends the simulation if it has reached a steady state or
+    /// `MAX_PERIODS`.
     pub fn advance(&mut self, period: Period, now: Time, run: &impl RunStatus) {
         if run.has_pending_fault() {
             (self.fault_free_since, self.first_repeated_period) = (None, None);
@@ -82,14 +87,15 @@ impl Schedule {
             self.backlogs = vec![self.backlog(period, run)];
         } else if self.first_repeated_period.is_none() {
             let backlog = self.backlog(period, run);
-            // A job or tenure that overlapped a fault may end differently from a later one, so skip
-            // those.
+            // Skip the earliest backlogs: a job or lock that was active during a fault may end
+            // differently from later jobs and locks.
             let mut fault_free = self.backlogs.iter().skip(backlog.age());
             self.first_repeated_period =
                 fault_free.any(|earlier| *earlier == backlog).then_some(period);
             self.backlogs.push(backlog);
         }
-        // Keep scheduling jobs until those of all periods before the first repeat have finished.
+        // Even after the state has repeated, continue until the jobs of all earlier job periods
+        // have finished.
         let is_steady = self
             .first_repeated_period
             .is_some_and(|repeat| run.oldest_open_period().unwrap_or(period) >= repeat);
@@ -105,7 +111,7 @@ impl Schedule {
     fn backlog(&self, due: Period, run: &impl RunStatus) -> Backlog {
         let age = |since: Period| due.number() - since.number();
 
-        // The fate of a lock on a pooled connection depends on chance, not on its age.
+        // When a lock on a pooled connection is released depends on chance, not on the lock's age.
         let ignores_age = run.is_lock_free() || run.is_lock_pooled() || run.is_deadlocked();
         Backlog {
             job_ages: run.running_jobs().map(|job| job.map(age)),

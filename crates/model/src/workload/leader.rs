@@ -5,10 +5,11 @@ use super::run_status::ClientStatus::{Exited, Working};
 use super::run_status::RunStatus;
 use crate::outcome::RunEndReason;
 
-/// The number of consecutive writes after which a leader that has renewed counts as stable.
+/// The number of consecutive writes after which a leader counts as stable, provided that it has
+/// renewed its lease.
 const MIN_WRITES_WITH_RENEWAL: u8 = 3;
-/// The number of consecutive writes after which a run stops waiting for the first renewal of a new,
-/// long lease.
+/// The number of consecutive writes after which a new leader counts as stable even without a
+/// renewal. With a long lease, the first renewal could be far away.
 const MIN_WRITES_WITHOUT_RENEWAL: u8 = 20;
 
 /// The state of a client that is either the leader or a standby.
@@ -31,8 +32,8 @@ impl Candidate {
             if is_accepted { self.consecutive_writes.saturating_add(1) } else { 0 };
     }
 
-    /// Ends the current attempt, and returns whether the client campaigns again. A failed standby
-    /// always does.
+    /// Ends the current attempt, and returns whether the client campaigns again. A standby whose
+    /// attempt failed always campaigns again.
     pub fn end_attempt(&mut self, has_led: bool) -> bool {
         self.consecutive_writes = 0;
         std::mem::take(&mut self.has_failed) && (self.retries || !has_led)
@@ -44,8 +45,9 @@ impl Candidate {
     }
 }
 
-/// Returns whether the holder is the only, stable leader and no pending fault can change that. If
-/// the lock is shared, several leaders may remain.
+/// Returns whether the election has settled: the holder is a stable leader, no other client is
+/// working, and no fault is pending. If several clients can hold the lock indefinitely, they may
+/// all keep working.
 fn has_converged(run: &impl RunStatus) -> bool {
     run.has_stable_leader()
         && (run.count_clients(Working) == 1 || run.is_lock_shared())

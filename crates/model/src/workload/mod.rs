@@ -21,8 +21,8 @@ enumerable! {
         /// Each client waits for the lock, reads, works, writes once and releases the lock.
         #[default]
         Update,
-        /// In every period, each client tries once to acquire the lock. If it succeeds, it works
-        /// and sends an email.
+        /// A scheduled job. In every job period, each client tries once to acquire the lock. If it
+        /// succeeds, it does its work and sends an email.
         Cron,
         /// Each client waits for the lock, then keeps it and performs updates continuously.
         Leader,
@@ -41,8 +41,8 @@ enumerable! {
 }
 
 impl WorkloadKind {
-    /// Returns whether the work is periodic. In each period, a client makes one lock attempt and
-    /// does not read.
+    /// Returns whether the workload is a scheduled job. In each job period, a client makes one
+    /// attempt to acquire the lock, and it never reads from storage.
     pub fn is_scheduled(self) -> bool {
         match self {
             WorkloadKind::Cron => true,
@@ -77,7 +77,7 @@ pub enum Workload {
     },
     /// See [`WorkloadKind::Cron`].
     Cron {
-        /// The duration of a period.
+        /// The job period: the time between two scheduled runs.
         every: Duration,
         /// When a client releases the lock.
         release: ReleasePolicy,
@@ -92,9 +92,10 @@ pub enum Workload {
 /// The rules for releasing the lock after the work.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct ReleasePolicy {
-    /// Whether the client waits for the reply to its write.
+    /// Whether the client releases the lock before or after its write is confirmed.
     pub timing: ReleaseTiming,
-    /// The minimum time that the client holds the lock, provided that it reaches its write.
+    /// The minimum time that the client holds the lock. It applies only if the client gets as far
+    /// as sending its write.
     pub min_hold: Duration,
 }
 
@@ -108,7 +109,8 @@ impl Workload {
         }
     }
 
-    /// Returns the duration of a period if the workload is scheduled.
+    /// Returns the time between two scheduled runs, or `None` if the workload is not a scheduled
+    /// job.
     pub fn period(self) -> Option<Duration> {
         match self {
             Workload::Cron { every, .. } => Some(every),
@@ -124,12 +126,12 @@ impl Workload {
         }
     }
 
-    /// Returns the minimum hold, or zero if there is none.
+    /// Returns the minimum time that a client holds the lock, or zero if there is no minimum.
     pub fn min_hold(self) -> Duration {
         self.release_policy().map_or(Duration::ZERO, |release| release.min_hold)
     }
 
-    /// Returns the workload without a minimum hold.
+    /// Returns the workload with its minimum hold time set to zero.
     #[must_use]
     pub(crate) fn without_min_hold(mut self) -> Workload {
         if let Workload::Update { release, .. } | Workload::Cron { release, .. } = &mut self {
@@ -154,12 +156,12 @@ impl Workload {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum TaskState {
     Update(update::Updater),
-    /// The period of the client's latest attempt.
+    /// A scheduled job, with the job period of the client's latest attempt.
     Cron(Option<Period>),
     Leader(leader::Candidate),
 }
 
-/// A client's next action once it holds nothing at the lock service.
+/// What a client does next after it has released the lock or left the wait queue.
 pub enum PostReleaseAction {
     AwaitPeriod,
     Retry,
@@ -175,7 +177,8 @@ impl TaskState {
         }
     }
 
-    /// Returns the period of the client's latest attempt at a scheduled job.
+    /// Returns the job period of the client's latest attempt, or `None` if it has not run a
+    /// scheduled job.
     pub fn period(self) -> Option<Period> {
         match self {
             TaskState::Cron(period) => period,
@@ -201,7 +204,7 @@ impl TaskState {
         }
     }
 
-    /// Handles the start or end of a fault, after which a leader must prove its stability again.
+    /// Handles the start or end of a fault by resetting a leader's count of consecutive writes.
     pub fn on_fault(&mut self) {
         if let TaskState::Leader(candidate) = self {
             candidate.count_write(false);

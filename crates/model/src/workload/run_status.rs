@@ -3,7 +3,7 @@
 use crate::node::{ClientId, Period};
 use crate::time::{Duration, Time};
 
-/// A client's phase, in only as much detail as termination requires.
+/// What a client is doing, in just enough detail to decide whether the run has ended.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum ClientStatus {
     Idle,
@@ -28,11 +28,11 @@ pub trait RunStatus {
     fn last_fault_time(&self) -> Option<Time>;
     /// Returns whether a fault has yet to begin or end.
     fn has_pending_fault(&self) -> bool;
-    /// Returns the period of each client's running job, excluding jobs that can never finish.
+    /// Returns the job period of each client's running job, excluding jobs that can never finish.
     fn running_jobs(&self) -> [Option<Period>; ClientId::MAX];
     /// Returns the number of job timers that have not fired yet.
     fn pending_timers(&self) -> usize;
-    /// Returns the earliest started period whose job may still complete.
+    /// Returns the earliest job period that has begun and whose job may still complete.
     fn oldest_open_period(&self) -> Option<Period>;
 
     /// Returns the time since the service's last expiry scan if a lease can expire without a fault,
@@ -47,8 +47,8 @@ pub trait RunStatus {
     /// Returns whether the holder, and every other working client, has kept its lock and written
     /// since the last fault, and will continue to do so.
     fn has_stable_leader(&self) -> bool;
-    /// Returns whether the only remaining activity is renewals for hung work and futile lock
-    /// attempts.
+    /// Returns whether nothing is happening except that hung clients renew their leases and waiters
+    /// keep failing to acquire the lock.
     fn is_stuck(&self) -> bool;
     /// Returns whether no pending event can let any client work.
     fn is_deadlocked(&self) -> bool;

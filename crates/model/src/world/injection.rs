@@ -23,8 +23,9 @@ pub enum InjectionPoint {
     Write {
         /// The client that is about to write.
         client: ClientId,
-        /// Whether this is the client's first write, the only one that an anchor can refer to. At
-        /// later writes, only a delay can begin, and it has an absolute start time.
+        /// Whether this is the client's first write, which is the only write that `Anchor::Write`
+        /// can refer to. At a later write, the only fault that can begin is a delay, with an
+        /// absolute start time.
         is_first: bool,
     },
 }
@@ -43,10 +44,11 @@ impl ActiveNodes {
         ActiveNodes { clients: ClientSet::ALL, service: true, storage: true };
 }
 
-/// The result of starting a fault at an injection point.
+/// The effect of starting a fault at an injection point, compared with starting it at the
+/// neighboring points.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum InjectionEffect {
-    /// The fault produces a distinct run.
+    /// The fault produces a run that the search has to simulate separately.
     Distinct,
     /// The fault cannot begin at this point.
     Impossible,
@@ -139,7 +141,7 @@ impl World {
         }
     }
 
-    /// Returns the result of starting `fault` at `point`. `previous` is the value of
+    /// Returns the effect of starting `fault` at `point`. `previous` is the value of
     /// [`World::active_nodes`] at the previous step.
     pub fn injection_effect(
         &self,
@@ -215,7 +217,8 @@ impl World {
                 Route::ToService(_) => next_unless(involves(Node::Client(id))),
                 Route::FromService(_) => next_unless(self.next_events_may_involve(is_server)),
             },
-            // The jump may turn an arriving write into a late one.
+            // A clock jump can expire the lease just before a write arrives, which makes that write
+            // late.
             (FaultMechanism::Clock, Target::Server(_)) if self.setup().slew.is_none() => {
                 previous_unless(previous.service || previous.storage)
             }
@@ -229,7 +232,8 @@ impl World {
         }
     }
 
-    /// Returns whether an active fault has blocked anything yet, so that its end time matters.
+    /// Returns whether an active fault has blocked anything yet. Until it has, its end time makes
+    /// no difference.
     pub fn is_affected_by(&self, fault: &Fault) -> bool {
         match (fault.kind.rules().mechanism, fault.target) {
             (FaultMechanism::Pause, Target::Client(id)) => {
@@ -239,11 +243,10 @@ impl World {
         }
     }
 
-    /// Starts `fault` at `at`, ignoring its own start. `at` must lie between now and the next
+    /// Starts `fault` at time `at`, ignoring `fault.start`. `at` must lie between now and the next
     /// event. The fault precedes all other events in that microsecond.
     ///
-    /// The fault's duration remains open until [`World::set_fault_end`] fixes it. Until then, the
-    /// run proceeds as if the fault lasted for its full extent.
+    /// The fault lasts for its full duration unless [`World::set_fault_end`] ends it earlier.
     pub fn inject(&mut self, at: Time, fault: Fault, observer: &mut dyn Observer) {
         self.now = at;
         self.faults.extend_horizon(at);
@@ -262,8 +265,9 @@ impl World {
         Some(started_at + duration)
     }
 
-    /// Ends a fault that was injected at `started_at` at time `to`, and returns its resulting
-    /// duration. `to` must lie between the next event and the fault's current end time.
+    /// Moves the end of a fault to time `to`, and returns the fault's new duration. `started_at` is
+    /// the time at which the fault was injected. `to` must lie between the next event and the
+    /// fault's current end time.
     pub fn set_fault_end(&mut self, started_at: Time, fault: &Fault, to: Time) -> Duration {
         let end = self.fault_end_time(started_at, fault).unwrap_or(to);
         self.event_queue.reschedule(end, to, |event| match fault.target.writer() {

@@ -1,4 +1,5 @@
-//! Skips hours of futile polling, so that even a one-day lease takes few steps to simulate.
+//! Skips long stretches of polling that cannot succeed, so that even a one-day lease takes few
+//! steps to simulate.
 
 use super::World;
 use crate::context::MIN_RECOVERY_WINDOW;
@@ -7,12 +8,12 @@ use crate::event_queue::{ScheduledEvent, Timer};
 use crate::node::{ClientId, Node};
 use crate::time::{Duration, Time};
 
-/// How long polling is still simulated at each end of a skipped interval.
+/// How much polling is still simulated before and after a skipped interval.
 const SKIP_MARGIN: Duration = Duration::from_secs(30);
 
 impl World {
-    /// Lets a client request the lock, or postpones the request until shortly before the state can
-    /// change.
+    /// Lets a client request the lock. If the lock cannot become free for a long time, postpones
+    /// the request until shortly before it can.
     pub(super) fn poll(&mut self, id: ClientId, observer: &mut dyn Observer) {
         let skip_until = self.skip_polling_until(id);
         self.with_client(id, observer, |client, context| match skip_until {
@@ -24,7 +25,7 @@ impl World {
         });
     }
 
-    /// Returns whether one waiter can see a key expire before the others do.
+    /// Returns whether clock skew lets one waiter see the lock expire before the others do.
     fn has_skewed_clocks(&self) -> bool {
         self.profile().uses_client_clocks() && self.clients.iter().any(|it| it.was_clock_adjusted())
     }

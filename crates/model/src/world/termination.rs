@@ -1,5 +1,5 @@
-//! Decides when and why a run ends. A deadlock is always derived from the state, never from hitting
-//! a limit.
+//! Decides when and why a run ends. A run is reported as deadlocked only if its state shows a
+//! deadlock, never because it reached a step or time limit.
 
 use ClientStatus::{Exited, Hung, Idle, Releasing, Waiting, Working};
 
@@ -15,7 +15,8 @@ use crate::workload::{ClientStatus, RunStatus};
 /// The maximum number of steps in a run, which bounds its time and memory use.
 const MAX_STEPS: u32 = 400_000;
 
-/// A margin that covers the session extension after an election and a client's reply timeout.
+/// Extra time for a run to settle. It allows for a session being extended after a leader election,
+/// and for a client's reply timeout.
 const SETTLE_MARGIN: Duration = Duration::from_secs(2);
 
 impl World {
@@ -90,15 +91,16 @@ impl World {
         match holder.status() {
             Hung => never_expires || holder.keeps_renewing(self.now),
             Exited => never_expires,
-            // The holder is unaware of its key, unless the grant is still in flight.
+            // The client does not know that it holds the lock, and will never find out unless the
+            // grant is still in flight.
             Idle | Waiting => never_expires && self.network.is_idle() && !holder.awaits_reply(),
             Releasing => never_expires && self.is_locked_out(id),
             Working => false,
         }
     }
 
-    /// Returns whether a client cannot acquire even a free lock, because it cannot reach a majority
-    /// of servers or each key expires before the grant arrives.
+    /// Returns whether a client cannot acquire the lock even when it is free. Either the client
+    /// cannot reach a majority of servers, or the lock key always expires before the grant arrives.
     fn is_locked_out(&self, id: ClientId) -> bool {
         let profile = self.profile();
         let is_too_slow = matches!(profile.protocol, Protocol::Keys(_))
@@ -201,8 +203,8 @@ impl RunStatus for World {
         !self.config.can_expire_without_fault
             && self.service.holder().is_some_and(|id| self.clients[id.index()].is_between_updates() && is_stable(id))
             && self.clients_in(&[Working]).all(is_stable)
-            // In a split brain, each primary expires the leases that were renewed only on the
-            // other.
+            // In a split brain, a lease that is renewed on only one primary still expires on the
+            // other, so wait for that to happen.
             && (!self.service.has_split_brain() || self.has_settled_after_faults())
     }
 

@@ -7,9 +7,9 @@ use locksim_test_support::{
     FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, millis, run, services_with_lock_values,
 };
 
-/// Returns the outcome classes for pauses from 0 to 9 s in steps of 10 ms, each with the shortest
-/// pause (in milliseconds) that produces it. Renewal is off, so only the lease determines the
-/// outcome.
+/// Returns the bands of pause durations that have the same outcome class, as the band's shortest
+/// pause (in milliseconds) and its class. Pauses range from 0 to 9 s in steps of 10 ms. Renewal is
+/// off, so only the lease determines the outcome.
 fn bands(
     service: ServiceKind,
     storage: StorageCheckKind,
@@ -50,7 +50,7 @@ fn classes(bands: &[(u64, OutcomeClass)]) -> Vec<OutcomeClass> {
 }
 
 #[test]
-fn longer_pause_goes_from_safe_to_at_risk_to_lost_update() {
+fn outcome_worsens_as_pause_gets_longer() {
     for &service in FAST_EXPIRY_SERVICES {
         let unchecked = bands(service, StorageCheckKind::Unchecked, false);
         assert_eq!(classes(&unchecked), [Safe, AtRisk, Corrupted], "{service:?} {unchecked:?}");
@@ -61,7 +61,7 @@ fn longer_pause_goes_from_safe_to_at_risk_to_lost_update() {
 }
 
 #[test]
-fn fencing_protects_after_next_write_and_fenced_reads_after_next_read() {
+fn fencing_takes_effect_when_next_holder_writes_or_makes_fenced_read() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
         let unchecked = bands(service, StorageCheckKind::Unchecked, false);
         let fenced = bands(service, StorageCheckKind::Fencing, false);
@@ -104,7 +104,7 @@ fn lock_values_reject_late_write_after_next_holder_reads() {
 }
 
 #[test]
-fn band_boundaries_match_expiry_and_next_holder_timing() {
+fn outcome_changes_when_lease_expires_and_when_next_holder_reads_and_writes() {
     // Client A's write arrives at 0.33 + pause + 0.25 + 0.02 = pause + 0.6 s. etcd revokes the
     // lease at 5.5 s, and storage receives B's read at 5.58 s and B's write at 6.12 s.
     let found = bands(ServiceKind::Etcd, StorageCheckKind::Fencing, false);

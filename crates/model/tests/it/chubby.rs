@@ -41,7 +41,7 @@ fn long_lock_delay_blocks_next_holder_until_late_write_arrives() {
 }
 
 #[test]
-fn checked_sequencer_rejects_late_write_that_observed_sequencer_accepts() {
+fn late_write_in_lock_delay_is_rejected_only_if_chubby_checks_sequencer() {
     let observed = run_query("service=chubby&lock-delay=10&storage=fencing");
     assert_eq!(write_results(&observed), [(A, true), (B, true)]);
     let checked = run_query("service=chubby&lock-delay=10&storage=fencing&sequencer=checked");

@@ -76,7 +76,7 @@ fn single_clock_jump_gives_two_clients_a_majority() {
 }
 
 #[test]
-fn crashed_holder_lease_expires() {
+fn lease_expires_after_holder_crashes() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         let trace = run_query(&format!("service={service}&scenario=crash"));
         assert_eq!(final_outcome(&trace), (Some(B), Safe), "{service}");
@@ -85,7 +85,7 @@ fn crashed_holder_lease_expires() {
 }
 
 #[test]
-fn pause_after_check_delayed_write_and_overrun_all_lose_update() {
+fn update_is_lost_whatever_makes_write_late() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         for scenario in ["check-pause", "delay", "overrun&renew=off"] {
             let trace = run_query(&format!("service={service}&scenario={scenario}"));

@@ -72,7 +72,7 @@ fn slewed_clock_expires_lease_at_most_500_ppm_early() {
     let early = at_millis(5_021).since(lock_end_time(&slewed, A, LockEndReason::Expired));
     assert!(millis(2) <= early && early <= millis(3), "{early}");
     assert!(slewed.outcome.lease_overlap <= millis(3));
-    // Redlock subtracts 52 ms from the lease to allow for this drift.
+    // Redlock subtracts 52 ms from the lease to allow for this clock drift.
     let trace = run_query(
         "service=redlock&scenario=custom&clock=slew&faults=crash:A:work,jump:redis1:acquired:10,\
          jump:redis2:acquired:10,jump:redis3:acquired:10,jump:redis4:acquired:10",

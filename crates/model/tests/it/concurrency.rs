@@ -21,7 +21,7 @@ fn job_outlasting_lock_overlaps_next_job() {
 }
 
 #[test]
-fn idempotency_key_protects_only_within_one_period() {
+fn idempotency_key_protects_only_within_one_scheduled_run() {
     let same_period = "service=redis&workload=cron&scenario=normal&starts=0,6&work=7";
     let class = |query: &str| run_query(&format!("{query}&storage=idempotent")).outcome.class();
     assert_eq!([same_period, OVERRUN_QUERY].map(class), [Protected, Concurrent]);
@@ -36,7 +36,7 @@ fn split_brain_is_violation_even_without_writes() {
 }
 
 #[test]
-fn leader_stepping_down_on_resume_has_no_work_overlap() {
+fn work_does_not_overlap_if_leader_steps_down_when_it_resumes() {
     let outcome = run_query("workload=leader&abort=on&work=3&pause=20").trace.outcome;
     assert!(!outcome.belief_overlap.is_zero());
     assert_eq!((outcome.work_overlap, outcome.class()), (Duration::ZERO, Safe));

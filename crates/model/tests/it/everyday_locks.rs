@@ -26,7 +26,7 @@ fn shedlock_job(query: &str) -> SimulatedRun {
 }
 
 #[test]
-fn client_go_leader_survives_12_s_pause_and_leads_10_s_past_30_s_pause() {
+fn client_go_leader_survives_short_pause_and_steps_down_10_s_after_long_pause() {
     assert_eq!(final_outcome(&kubernetes_leader("pause=12")), (Some(A), Safe));
     let late = kubernetes_leader("pause=30");
     let resumed = event_time(&late, A, EventKind::Resumed);
@@ -45,7 +45,7 @@ fn client_go_leader_survives_5_s_outage_but_not_14_s() {
 }
 
 #[test]
-fn naive_release_from_cached_lease_clears_next_leader() {
+fn naive_release_removes_next_leader_from_lease() {
     let clears_holder = |extra| {
         let trace = kubernetes_leader(&format!(
             "shutdown=release&scenario=custom&faults=pause:A:3:30,stop:A:30&{extra}"
@@ -72,7 +72,7 @@ fn advisory_lock_survives_day_long_pause() {
 }
 
 #[test]
-fn advisory_lock_ends_immediately_on_crash_but_by_keepalive_on_host_loss() {
+fn advisory_lock_is_freed_on_crash_but_waits_for_keepalive_if_host_is_unreachable() {
     for (faults, ended_at) in [
         ("crash:A:0.3", 320),
         ("crash:A:0.3,partition:A-service:0.3", 7_875_300),
@@ -113,7 +113,7 @@ fn transaction_pool_causes_two_holders_or_stuck_lock_without_fault() {
 }
 
 #[test]
-fn no_fault_loses_update_committed_with_its_lock() {
+fn update_is_never_lost_if_transaction_checks_lock() {
     for params in sample(any_setups()).take(sweep::input_count(2_000)) {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
             let run =

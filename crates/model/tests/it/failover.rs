@@ -14,9 +14,9 @@ use crate::support::grant_time;
 
 #[test]
 fn failover_extends_lease_of_crashed_client() {
-    // Without a failover, the lease expires at 5.5 s in etcd, at the 6 s bucket in ZooKeeper, and
-    // at 5.02 s in Chubby. After a failover at 2 s, a new leader is elected at 3 s and restarts the
-    // 5 s lease. etcd adds its 1 s election timeout.
+    // Without a failover, the lease expires at 5.5 s in etcd, at 6 s in ZooKeeper, and at 5.02 s in
+    // Chubby. After a failover at 2 s, a new leader is elected at 3 s and restarts the 5 s lease.
+    // etcd adds its 1 s election timeout.
     for (service, without, with) in [
         (ServiceKind::Etcd, 5_500, 9_000),
         (ServiceKind::ZooKeeper, 6_000, 10_000),
@@ -168,7 +168,7 @@ fn stale_redis_primary_keeps_renewing_lock_held_by_another_client() {
 }
 
 #[test]
-fn stale_leader_without_quorum_renews_no_lease() {
+fn stale_leader_without_quorum_does_not_renew_leases() {
     for &service in services_with_tokens() {
         let keyword = service.keyword();
         let query = format!("service={keyword}&scenario=custom&work=20&faults=split:A:2");

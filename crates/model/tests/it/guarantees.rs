@@ -15,7 +15,7 @@ fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL), custom_setups(ServiceKind::ALL)]
 }
 
-/// Returns whether clients can modify a lock that another client holds by then.
+/// Returns whether a client can release or renew a lock that another client now holds.
 fn has_naive_clients(params: &Params) -> bool {
     let is_naive = params.release == ReleaseMode::Naive || params.extend == RenewMode::Blind;
     params.resolve().setup().profile().is_pooled()
@@ -24,9 +24,9 @@ fn has_naive_clients(params: &Params) -> bool {
 }
 
 /// Returns whether the service can grant the lock while another client's local lease is still
-/// valid, because a clock is adjusted, a server loses a key, or a client deletes or renews another
-/// client's key. If a quorum stores the sessions and times them with monotonic clocks, only slewing
-/// can shorten a lease.
+/// valid. That can happen if a clock is adjusted, a server loses the lock key, or a client deletes
+/// or renews another client's lock key. Quorum-based services use monotonic clocks, so only slewing
+/// can shorten their leases.
 fn service_can_fail(params: &Params) -> bool {
     let is_naive = has_naive_clients(params);
     let is_jump =
@@ -98,8 +98,8 @@ proptest! {
     fn slewed_clock_shortens_lease_by_at_most_its_gain(params in any_setups()) {
         let trace = Trace::of(*params.resolve().setup());
         if only_slews(&params) {
-            // Each grant or renewal allows for the clock's gain over one lease, plus 1 ms for the
-            // clock's resolution.
+            // Each grant or renewal may add to the overlap as much as the clock gains during one
+            // lease, plus 1 ms for the clock's resolution.
             let renewals = trace.events.iter().filter(|event| {
                 matches!(event.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
             });
@@ -116,7 +116,7 @@ proptest! {
     }
 
     #[test]
-    fn ownership_covers_local_lease_unless_service_can_fail(params in any_setups()) {
+    fn client_owns_lock_throughout_local_lease_unless_service_can_fail(params in any_setups()) {
         if service_can_fail(&params) {
             return Ok(());
         }

@@ -22,7 +22,7 @@ fn late_release(service: ServiceKind, extra: &str) -> SimulatedRun {
 }
 
 #[test]
-fn late_release_never_frees_next_holder_lock() {
+fn late_release_never_frees_lock_of_next_holder() {
     for &service in FAST_EXPIRY_SERVICES {
         let trace = late_release(service, "");
         let late = event_time(&trace, A, EventKind::Releasing);
@@ -45,7 +45,7 @@ fn late_release_never_frees_next_holder_lock() {
 }
 
 #[test]
-fn naive_release_frees_next_holder_lock_and_admits_third_client() {
+fn naive_late_release_lets_third_client_acquire_held_lock() {
     let trace = late_release(ServiceKind::Redis, "&release=naive");
     let ownerships = spans_of(&trace, SpanKind::Ownership);
     let holders: Vec<ClientId> = ownerships.iter().map(|span| span.client).collect();
@@ -168,7 +168,7 @@ fn etcd_waiter_without_recheck_wrongly_assumes_lock() {
 }
 
 #[test]
-fn write_without_lock_based_on_latest_value_is_only_at_risk() {
+fn write_without_lock_loses_no_data_if_based_on_latest_value() {
     let trace = expired_waiter(ServiceKind::Etcd, "&recheck=off");
     assert_eq!(write_results(&trace), [(A, true), (B, true)]);
     assert_eq!((trace.outcome.overwritten, trace.outcome.lost_updates), (0, 0));
@@ -176,7 +176,7 @@ fn write_without_lock_based_on_latest_value_is_only_at_risk() {
 }
 
 #[test]
-fn lease_overlap_distinguishes_service_failure_from_outlived_lease() {
+fn leases_overlap_if_service_fails_but_not_if_client_outlives_lease() {
     for query in [
         "service=redis&scenario=clock-jump",
         "service=redlock&scenario=clock-jump",

@@ -105,7 +105,7 @@ fn max_session_timeout_allows_longer_session_with_same_tick() {
 }
 
 #[test]
-fn campaign_without_recheck_elects_leader_without_key() {
+fn etcd_campaign_without_recheck_elects_client_whose_lease_expired() {
     let query = "library=etcd&workload=leader&lease=15&scenario=custom&faults=partition:B-service:1:20,stop:A:30";
     assert!(run_query(&format!("{query}&recheck=off")).outcome.late_accepted > 0);
     assert_eq!(run_query(query).outcome.late_accepted, 0);
@@ -123,12 +123,13 @@ fn shedlock_stops_renewing_after_one_failed_renewal() {
 }
 
 #[test]
-fn on_one_server_prevents_duplicate_job_under_scheduler_skew() {
+fn laravel_on_one_server_prevents_duplicate_job_under_scheduler_skew() {
     let query = "library=laravel&scenario=late&pause=2";
     assert_eq!(run_query(query).outcome.class(), OutcomeClass::Duplicated);
     let once = run_query(&format!("{query}&once=on"));
     assert_eq!((once.outcome.class(), once.outcome.missed), (OutcomeClass::Safe, 0));
-    // A client that is paused into the next period still requests the lock for its original period.
+    // A client that is paused until after the next scheduled run is due still requests the lock for
+    // its original run.
     for faults in ["faults=pause:B:20:100", "starts=55,55.25&faults=pause:B:55:8"] {
         let trace = run_query(&format!("library=laravel&once=on&scenario=custom&{faults}"));
         assert_eq!(trace.outcome.duplicates, 0, "{faults}");

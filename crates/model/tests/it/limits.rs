@@ -1,5 +1,5 @@
-//! Checks that the limits hold for any fault start time, and agree with each other and with the
-//! search.
+//! Checks that the computed limits, such as the pause tolerance, hold whenever the fault starts.
+//! Also checks that they agree with each other and with the search.
 
 use locksim_model::limits::{
     DataLoss, Limit, Limits, NoLimit, OutageLimit, failover_time, max_work, pause_tolerance,
@@ -19,8 +19,8 @@ use proptest::prelude::any;
 
 use crate::support::search_bases;
 
-/// Returns random setups, plus regression cases whose limits were once too high or took minutes to
-/// compute.
+/// Returns random lock setups, followed by regression cases for incorrect or slow limit
+/// computations.
 fn locks() -> impl Iterator<Item = Resolved> {
     let regressions = [
         "renew=work&check=on&abort=on&latency=276&jitter=21",
@@ -40,7 +40,7 @@ fn locks() -> impl Iterator<Item = Resolved> {
 }
 
 pub(super) fn loses_lock(trace: &Trace) -> bool {
-    // The limits cover a single tenure, up to the end of its work.
+    // The limits apply only to A's first tenure, and only until A has finished its work.
     let is_done = |it: &&Event| {
         it.client() == Some(A)
             && (matches!(it.kind, EventKind::ReleaseDeferred { .. })
@@ -70,8 +70,8 @@ pub(super) fn loses_lock(trace: &Trace) -> bool {
     })
 }
 
-/// Returns `runs` runs that each inject `fault` at a random time, with random seeds and start
-/// offsets.
+/// Simulates `lock` `runs` times. Each run injects `fault` at a random time, and has a random seed
+/// and random client start times.
 fn with_fault(
     lock: &Resolved,
     fault: Fault,
@@ -134,7 +134,7 @@ fn assert_fails_over_within(lock: &Resolved, limit: Duration, runs: usize) {
 }
 
 #[test]
-fn pause_within_limit_never_loses_lock_at_random_starts() {
+fn holder_survives_pause_within_limit_at_random_times() {
     for lock in locks() {
         let Ok(limit) = Limits::of(lock.setup()).pause.duration else { continue };
         for duration in [limit, limit * 9 / 10] {
@@ -144,7 +144,7 @@ fn pause_within_limit_never_loses_lock_at_random_starts() {
 }
 
 #[test]
-fn pause_within_limit_never_loses_lock_at_any_step_in_either_request_order() {
+fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
     let (mut tried, mut failures) = (0, Vec::new());
     for lock in search_bases().take(sweep::input_count(150)) {
         let Ok(duration) = Limits::of(lock.setup()).pause.duration else { continue };
@@ -153,8 +153,8 @@ fn pause_within_limit_never_loses_lock_at_any_step_in_either_request_order() {
             let starts = StartTimes::default().with(B, Duration::ZERO).with(second, gap);
             let params =
                 Params { clients: 2, starts, faults: FaultList::default(), ..*lock.params() };
-            // A key expires on a whole millisecond, so a waiter that polls at random times can lose
-            // a fraction of a millisecond. The limits ignore this.
+            // A Redis key expires on a whole millisecond. A waiter that polls at random times can
+            // therefore get a lease that is up to 1 ms shorter, which the limits ignore.
             let polls = second == A && matches!(lock.setup().profile().protocol, Protocol::Keys(_));
             let duration = duration.saturating_sub(millis(polls.into()));
             let mut world = World::new(run(params).setup);
@@ -180,7 +180,7 @@ fn pause_within_limit_never_loses_lock_at_any_step_in_either_request_order() {
         }
     }
     assert!(failures.is_empty(), "{}", failures.join("\n"));
-    assert!(tried > sweep::min_hits(3_000), "only {tried} starts were tried");
+    assert!(tried > sweep::min_hits(3_000), "only {tried} start times were tried");
 }
 
 #[test]
@@ -195,7 +195,7 @@ fn failover_time_never_exceeds_limit() {
 }
 
 #[test]
-fn each_witness_demonstrates_its_limit() {
+fn each_limit_is_demonstrated_by_its_example_run() {
     for params in sample(any_setups()).take(sweep::input_count(600)) {
         let lock = params.resolve();
         let (limits, query) = (Limits::of(lock.setup()), lock.print());
@@ -211,8 +211,8 @@ fn each_witness_demonstrates_its_limit() {
         if let (Ok(duration), Some(fault)) = (limits.pause.duration, witness.faults.iter().next()) {
             assert!(!loses_lock(&Trace::of(witness)), "{query}");
             let longer = witness.with_faults([fault.with_amount(duration + millis(1))]);
-            let has_margin = !lock.setup().jitter.is_zero();
-            assert!(has_margin || loses_lock(&Trace::of(longer)), "{query}");
+            let has_jitter = !lock.setup().jitter.is_zero();
+            assert!(has_jitter || loses_lock(&Trace::of(longer)), "{query}");
         }
     }
 }
@@ -251,7 +251,7 @@ fn search_finds_no_lost_update_within_pause_tolerance() {
 }
 
 #[test]
-fn outage_within_limit_never_loses_lock() {
+fn holder_survives_outage_within_limit() {
     for lock in locks() {
         for OutageLimit { mode, limit } in Limits::of(lock.setup()).outages {
             if let Some(duration) = tolerated_duration(limit) {
@@ -300,7 +300,7 @@ fn limits_requiring_millions_of_renewals_are_unknown() {
 }
 
 #[test]
-fn pause_tolerance_holds_for_latency_beyond_url_range() {
+fn pause_tolerance_holds_for_latency_above_url_maximum() {
     let lock = resolve_query("lease=120&work=60&latency=5000&jitter=4000");
     let limit = pause_tolerance(lock.setup());
     let tolerance = limit.duration.expect("lease should be long enough for this latency");
@@ -312,7 +312,7 @@ fn pause_tolerance_holds_for_latency_beyond_url_range() {
 }
 
 #[test]
-fn lease_beyond_url_range_tolerates_pause_of_two_thirds() {
+fn pause_tolerance_is_two_thirds_of_100_hour_lease() {
     let lease = seconds(100 * 3_600);
     let lock = Setup::new(Service::new(ServiceKind::Etcd, lease)).with_work(lease);
     let tolerance = pause_tolerance(&lock).duration.expect("pause tolerance should be finite");
@@ -338,7 +338,7 @@ fn limits_ignore_faults_start_times_and_missing_second_client() {
 }
 
 #[test]
-fn non_renewing_client_is_not_aborted_by_another_renewal_loop() {
+fn pause_tolerance_is_unchanged_if_only_one_client_renews() {
     // Only A renews in this scenario, so the other clients determine the limit.
     let a_renews = resolve_query("library=redsync&scenario=partition&lease=5&work=3");
     let nobody_renews = resolve_query("library=redsync&scenario=normal&lease=5&work=3");

@@ -114,7 +114,7 @@ fn slow_storage_can_outlast_unrenewed_lease() {
 }
 
 #[test]
-fn fault_on_unsent_message_produces_no_events() {
+fn message_loss_has_no_effect_if_no_message_is_sent() {
     let trace = run_query("scenario=custom&faults=lose:A-service:500,lose:storage-B:500");
     assert_eq!(trace.events, run_query("scenario=custom").events);
 }

@@ -1,4 +1,4 @@
-//! The three outage modes.
+//! Outages in which the service hangs, refuses requests or loses its state.
 
 use locksim_model::limits::{Limits, NoLimit, OutageLimit};
 use locksim_model::{
@@ -29,7 +29,7 @@ fn deadline_of_61_s_survives_60_s_of_refused_requests_but_not_35_s_of_hanging() 
 }
 
 #[test]
-fn key_without_expiry_survives_any_outage_except_restart() {
+fn redis_key_without_expiry_survives_any_outage_except_restart() {
     let lock = "library=redis-py&work=7";
     let trace = run_query(&format!("{lock}&scenario=outage&outage-mode=forget&pause=1"));
     assert!(

@@ -275,7 +275,7 @@ fn client_aborting_during_read_does_not_start_work() {
 }
 
 #[test]
-fn failover_after_crash_takes_lease_plus_bounded_service_delay() {
+fn next_client_acquires_lock_soon_after_lease_of_crashed_holder_expires() {
     // The latest time at which B is granted the lock. etcd scans for expired leases every 500 ms,
     // ZooKeeper expires sessions in buckets, and a Redis client waits up to 250 ms between
     // attempts.
@@ -365,11 +365,12 @@ fn outcome_class_is_most_severe_result() {
         (waiting, OutcomeClass::Stuck),
         (dropped, OutcomeClass::Stuck),
         (wrote, OutcomeClass::Safe),
-        // Neither overlapping beliefs nor conflicts are violations on their own.
+        // It is not a violation in itself if two clients believe that they hold the lock, or if
+        // their writes conflict.
         (overlap, OutcomeClass::Safe),
         (rejected, OutcomeClass::Protected),
         (late, OutcomeClass::AtRisk),
-        // An actual violation outranks the risk of one.
+        // An actual violation is more severe than the risk of a violation.
         (late_and_waiting, OutcomeClass::Stuck),
         (both, OutcomeClass::Concurrent),
         (double, OutcomeClass::AtRisk),

@@ -86,7 +86,7 @@ fn zookeeper_client_continues_if_partition_heals_in_time() {
 }
 
 #[test]
-fn etcd_client_assumes_loss_one_ttl_after_last_reply_rounded_up_to_second() {
+fn etcd_client_assumes_lease_lost_after_one_ttl_without_reply() {
     let trace = partition_for(ServiceKind::Etcd, "20", "");
     let lost = event_time(&trace, A, EventKind::LossDetected { handled: false, assumed: true });
     let deadline = last_renewal_time(&trace) + seconds(5);
@@ -139,7 +139,8 @@ fn partitioned_holder_loses_lock_and_writes_late_despite_renewing() {
 fn lost_request_is_retried_until_answered() {
     for &service in ServiceKind::ALL {
         let keyword = service.keyword();
-        // These start times drop the first request, its reply, the release, and its reply.
+        // Depending on its start time, the partition drops the first request, the release, or the
+        // reply to either of them.
         for start in ["0", "0.03", "0.61", "0.65"] {
             let trace = run_query(&format!(
                 "service={keyword}&scenario=custom&faults=partition:A-service:{start}:1"

@@ -41,7 +41,7 @@ fn killed_job_with_24_h_lease_blocks_jobs_for_24_h() {
 }
 
 #[test]
-fn watchdog_renews_hung_job_lock_forever() {
+fn watchdog_renews_lock_forever_if_job_hangs() {
     let trace = run_query("service=redis&lease=30&renew=on&scenario=custom&faults=hang:A:0.2");
     assert_eq!((trace.outcome.class(), &trace.outcome.waiting[..]), (Stuck, &[B][..]));
 }

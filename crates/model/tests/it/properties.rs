@@ -37,7 +37,7 @@ fn is_external(kind: EventKind) -> bool {
     )
 }
 
-/// Generates scenario setups and custom-fault setups with equal probability.
+/// Generates setups that use either a built-in scenario or custom faults, with equal probability.
 fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
@@ -46,7 +46,7 @@ fn any_setups() -> impl Strategy<Value = Params> {
 fn end_of_faults(trace: &SimulatedRun) -> Time {
     let start_time = |fault: &Fault| match fault.start {
         Start::At(at) => Some(at),
-        // An anchor is one of its client's events, and the fault starts `offset` later.
+        // The fault starts `offset` after one of this client's events.
         Start::After { client, offset, .. } => {
             let client_events = trace.events.iter().filter(|event| event.client() == Some(client));
             client_events.map(|event| event.at + offset).max()
@@ -258,16 +258,17 @@ proptest! {
         prop_assert!(outcome.overwritten <= outcome.late_accepted);
         prop_assert_eq!(outcome.late_rejected + outcome.conflicts, outcome.rejected);
         prop_assert_eq!(outcome.stored.is_some(), outcome.accepted > 0);
-        // Each write stores the lines that its client read, plus one new line.
-        let mut lines = vec![(Version::default(), 0)];
+        // Count the updates in each stored version. A write contains every update that its client
+        // read, plus its own.
+        let mut update_counts = vec![(Version::default(), 0)];
         for event in &trace.events {
             if let EventKind::WriteAccepted { write, version } = event.kind {
-                let read = lines.iter().find(|(it, _)| *it == write.base_version).expect("base version should have been stored");
-                lines.push((version, read.1 + 1));
+                let read = update_counts.iter().find(|(it, _)| *it == write.base_version).expect("base version should have been stored");
+                update_counts.push((version, read.1 + 1));
             }
         }
-        let has_every_line = lines.last().is_some_and(|(_, count)| *count == outcome.accepted);
-        prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, !has_every_line);
+        let has_every_update = update_counts.last().is_some_and(|(_, count)| *count == outcome.accepted);
+        prop_assert_eq!(outcome.class() == OutcomeClass::Corrupted, !has_every_update);
         // A late write that is based on the latest value loses no data, but the run is still not
         // safe.
         prop_assert!(outcome.overwritten == 0 || outcome.class() != OutcomeClass::Safe);

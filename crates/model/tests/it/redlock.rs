@@ -29,7 +29,7 @@ fn admits_second_holder(trace: &Trace) -> bool {
 }
 
 #[test]
-fn second_holder_is_admitted_iff_unreachable_and_jumped_servers_form_majority() {
+fn second_client_acquires_lock_if_majority_is_unreachable_or_has_clock_jump() {
     for reached in 3..=5 {
         for jumped in 0..=reached {
             let trace = with_failing_servers(reached, jumped, |server| {
@@ -125,7 +125,8 @@ fn client_acquires_lock_after_partial_partition_heals() {
 
 #[test]
 fn acquisition_slower_than_validity_time_fails() {
-    // The validity time is 500 ms - 1% - 2 ms = 493 ms, which fits a round trip at 246 ms each way.
+    // The validity time is 500 ms - 1% - 2 ms = 493 ms, so the one-way latency can be at most 246
+    // ms.
     for (latency, expected) in [(246, true), (247, false), (300, false)] {
         let query = format!("service=redlock&scenario=normal&lease=0.5&latency={latency}");
         let trace = run_query(&query);

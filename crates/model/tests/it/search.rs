@@ -19,7 +19,7 @@ fn search(params: Params, bounds: Bounds) -> SearchResult {
     start_search(&resolved, bounds).finish()
 }
 
-/// Returns `params` adjusted to take fewer steps, so that searching it is fast.
+/// Returns `params` adjusted for a shorter run, to keep the search fast.
 fn shortened(params: Params) -> Params {
     let (lease, tick, retry) = (seconds(2), Duration::from_millis(500), seconds(1));
     Params { work: Duration::ZERO, lease, tick, retry, nodes: 3, ..params }
@@ -31,8 +31,8 @@ fn parse_params(text: &str) -> Params {
     query.params
 }
 
-/// Converts a counterexample of `searched` to a query string, and returns the outcome of running
-/// that query.
+/// Replays the counterexample `found` from its query string, and returns the outcome. `searched` is
+/// the run in which the search found it.
 fn replayed(searched: Params, found: Setup) -> Outcome {
     let query = searched.resolve().query_for(&found).expect("counterexample should have a URL");
     Outcome::of(*resolve_query(&query).setup())
@@ -55,8 +55,8 @@ fn one_fault_breaks_every_service_without_fencing() {
     }
 }
 
-/// If a single-fault scenario causes a violation, a search over that fault kind must find one too,
-/// regardless of start times, lease, latency and fault duration.
+/// If a scenario causes a violation with a single fault, a search for that kind of fault must also
+/// find the violation. This holds for any start times, lease, latency and fault duration.
 #[test]
 fn search_finds_violations_of_single_fault_scenarios() {
     const SERVICES: [&str; 7] = [

@@ -1,4 +1,4 @@
-//! Compares the search with brute-force enumeration of all schedules.
+//! Compares the search with a brute-force enumeration of all fault schedules.
 
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{Anchor, EventKind, Fault, Outcome, Property, Setup, Start, Trace, World};
@@ -11,7 +11,7 @@ use locksim_test_support::{
 use crate::support::brute_force::{Enumeration, enumerate_schedules, schedule_size};
 use crate::support::search_bases;
 
-/// Resolves a custom run, which should have few steps.
+/// Resolves `query` with the custom scenario. The run should be small enough for brute force.
 fn small(query: &str) -> Resolved {
     resolve_query(&format!("scenario=custom&{query}"))
 }
@@ -105,9 +105,9 @@ fn search_keeps_faults_of_base_run() {
     }
 }
 
-/// The search counts every schedule with one fixed-duration fault, for as long as the rest of the
-/// base run can affect the result. In a search for late writes, that is until the last write
-/// arrives.
+/// The search must count every schedule that has one fault of fixed duration, unless the fault
+/// starts too late to affect the result. In a search for late writes, a fault is too late once the
+/// last write has arrived.
 #[test]
 fn search_counts_every_schedule() {
     for query in [
@@ -134,8 +134,8 @@ fn search_counts_every_schedule() {
     }
 }
 
-/// Returns the larger of a run's step counts with and without the longest pause of A, measured
-/// independently of the search.
+/// Returns how many steps a run takes, either as it is or with the longest pause of A, whichever is
+/// more. It counts the steps without running the search.
 fn max_steps(resolved: &Resolved) -> usize {
     let duration = resolved.search_space(Bounds::default()).max_duration();
     let pause = Fault::pause(A, duration).with_start(Start::at_anchor(A, Anchor::Work));
@@ -149,9 +149,9 @@ fn max_steps(resolved: &Resolved) -> usize {
 }
 
 #[test]
-fn search_agrees_with_brute_force_for_every_key() {
-    // A leader with a short tick has over 100,000 schedules, and brute force runs each from the
-    // beginning. The model checker covers those runs instead.
+fn search_agrees_with_brute_force_for_random_parameters() {
+    // A leader with a short ZooKeeper tick has over 100,000 fault schedules, which is too many for
+    // brute force. The model checker covers those runs instead.
     let is_small = |run: &Resolved| max_steps(run) <= 400;
     for run in search_bases().filter(is_small).take(sweep::input_count(40)) {
         assert_agree_on(run, FaultKinds::ALL, 1);

@@ -28,7 +28,8 @@ prop_compose! {
     }
 }
 
-/// The budget of steps and world copies for each search, because some searches would take too long.
+/// The maximum number of steps and `World` copies in each search. Without a limit, some searches
+/// would take too long.
 const STEP_BUDGET: u64 = 45_000;
 
 /// Asserts that the faults added to `run` are within `bounds`.
@@ -94,7 +95,7 @@ fn counterexample_reproduces_violation_from_url() {
 }
 
 #[test]
-fn search_jumps_client_clock_when_clients_time_lease() -> Result<(), TestCaseError> {
+fn search_tries_client_clock_jump_if_lease_expires_by_client_clocks() -> Result<(), TestCaseError> {
     let run = resolve_query("service=shedlock&scenario=custom");
     let bounds = Bounds::parse("double:1:jump").expect("bounds should be valid");
     let found = start_search(&run, bounds)

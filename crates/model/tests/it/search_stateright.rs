@@ -91,7 +91,7 @@ fn benchmark_cases_have_expected_results() {
 }
 
 #[test]
-fn model_checker_agrees_for_every_key() {
+fn model_checker_agrees_for_random_parameters() {
     for (index, run) in search_bases().take(sweep::input_count(25)).enumerate() {
         let properties = applicable_properties(&run);
         let property = properties[index % properties.len()];

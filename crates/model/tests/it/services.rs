@@ -41,8 +41,8 @@ fn etcd_rejects_renewal_at_exact_ttl_before_revocation() {
     let scenario = Scenario::Pause;
     for (micros, renewed) in [(0, false), (1, true)] {
         // Client A acquires the lock at 0.04 s, starts work at 0.08 s and pauses at 0.33 s. Its
-        // lease is granted at 0.02 s and expires at 5.02 s. The renewal sent on resuming takes 0.02
-        // s to arrive.
+        // lease is granted at 0.02 s and expires at 5.02 s. When A resumes, it sends a renewal that
+        // takes 0.02 s to arrive.
         let pause = Duration::from_micros(4_670_000 - micros);
         let (renew, work) = (RenewalChoice::On, seconds(2));
         let trace = run(Params { scenario, pause, renew, work, ..Params::default() });

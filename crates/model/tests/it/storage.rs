@@ -60,9 +60,9 @@ proptest! {
         }
     }
 
-    // This also holds with `recheck=off`. A client that assumes the lock without a session still
-    // has a unique token from its queue position. Between its fenced read and its accepted write,
-    // storage accepts only writes with that token, which no other client has.
+    // This also holds with `recheck=off`. A client that wrongly believes that it holds the lock
+    // still has a unique token, which it received when it joined the queue. If storage accepts its
+    // write, no other client can have written since its fenced read.
     #[test]
     fn fencing_with_fenced_reads_never_loses_update(
         params in prop_oneof![update_setups(), custom_setups(services_with_tokens())],
@@ -129,7 +129,7 @@ proptest! {
 }
 
 #[test]
-fn late_write_between_next_holder_read_and_write_loses_update_unless_reads_are_fenced() {
+fn late_write_is_lost_while_next_holder_works_unless_reads_are_fenced() {
     // Client A's write arrives while B holds the lock and is working.
     for (service, pause) in
         [(ServiceKind::Etcd, 5_000), (ServiceKind::ZooKeeper, 5_700), (ServiceKind::Chubby, 4_700)]

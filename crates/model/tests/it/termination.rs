@@ -1,4 +1,5 @@
-//! A run ends when nothing new can happen, and a scenario is only shorthand for a custom run.
+//! Checks that a run ends only when nothing new can happen, and that each scenario is equivalent to
+//! a run with custom faults.
 
 use locksim_model::{
     Duration, Fault, Outcome, OutcomeClass, Property, RunEndReason, Start, Time, Trace,
@@ -10,7 +11,7 @@ use locksim_test_support::{
 };
 
 /// Returns random runs that end without being truncated. Runs with jitter or a connection pool are
-/// excluded, because each additional period can randomly produce a new outcome.
+/// excluded, because every further scheduled run can randomly produce a new outcome.
 fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
     let is_steady =
         |it: &Params| it.jitter.is_zero() && !it.resolve().setup().profile().is_pooled();
@@ -72,7 +73,7 @@ fn scenario_and_its_custom_query_produce_same_events() {
 }
 
 #[test]
-fn timers_fire_during_job_so_overrun_overlaps_successor() {
+fn next_job_starts_while_long_job_is_still_running() {
     let trace = run_query("library=shedlock&every=1m&lease=5m&work=10m&scenario=normal");
     assert_eq!(first_acquisition(&trace, B).0, at_millis(300_290));
     assert_eq!(trace.outcome.ending, RunEndReason::Complete);

@@ -12,12 +12,12 @@ use proptest::prelude::any;
 
 use super::limits::{loses_lock, tolerated_duration};
 
-/// How far a measured time may fall outside the model's range. The value was chosen before the
-/// comparison was made.
+/// How far a measured time may fall outside the model's range. This tolerance was chosen before the
+/// model was compared with the measurements.
 const TOLERANCE: Duration = Duration::from_millis(500);
 
-/// Returns one run per seed. The fault starts anywhere within a full renewal cycle, and B starts at
-/// a random earlier time.
+/// Returns one run per seed. The fault starts at a random point in the renewal cycle, and B starts
+/// at a random time before the fault.
 fn runs(lock: Params, fault: Fault, seeds: u32) -> impl Iterator<Item = (Time, SimulatedRun)> {
     (0..seeds).zip(sample(any::<[u64; 2]>())).map(move |(seed, [onset, start])| {
         let fault_start = at_millis(6_000) + Duration::from_micros(onset % 7_500_000);
@@ -43,8 +43,8 @@ fn leader_limits_hold_for_1000_seeds_on_every_service() {
             .outages
             .iter()
             .filter_map(|it| Some(it.mode.to_fault(tolerated_duration(it.limit)?)));
-        // The worst mode's limit must hold for every outage mode, including those that the limits
-        // omit.
+        // The shortest outage tolerance must hold in every outage mode, even in a mode that has no
+        // limit of its own.
         let worst = tolerated_duration(limits.worst_outage().limit).into_iter();
         let in_every_mode =
             worst.flat_map(|duration| OutageMode::ALL.iter().map(move |it| it.to_fault(duration)));
@@ -57,11 +57,13 @@ fn leader_limits_hold_for_1000_seeds_on_every_service() {
                 assert!(!loses_lock(&trace), "{}", query_string(trace.params()));
             }
         }
-        let witness =
-            lock.resolve().reproduce(&limits.failover.witness).expect("witness should have a URL");
-        let worst = Params { worst_backoff: false, ..*witness.params() };
+        let slowest_failover = lock
+            .resolve()
+            .reproduce(&limits.failover.witness)
+            .expect("worst-case run should have a URL");
+        let worst = Params { worst_backoff: false, ..*slowest_failover.params() };
         let Some(&Fault { start: Start::At(crash), .. }) = worst.faults.iter().next() else {
-            panic!("witness should start with a crash")
+            panic!("worst-case run should start with a crash")
         };
         let at_worst_time = (0..1_000).map(|seed| (crash, run(Params { seed, ..worst })));
         for (crash, trace) in runs(lock, Fault::crash(A), 1_000).chain(at_worst_time) {
@@ -83,7 +85,7 @@ fn kubernetes_failover_can_take_24_s_not_just_17_s() {
 }
 
 #[test]
-fn failover_after_last_renewal_takes_15_to_24_s_on_kubernetes_and_45_to_50_s_on_consul() {
+fn failover_takes_15_to_24_s_on_kubernetes_and_45_to_50_s_on_consul() {
     let (crash, pause) = (Fault::crash(A), Fault::pause(A, seconds(60)));
     for (service, fault, min, max) in
         [("kubernetes", crash, 15, 24), ("consul", crash, 45, 50), ("consul", pause, 45, 50)]
@@ -106,50 +108,50 @@ fn failover_after_last_renewal_takes_15_to_24_s_on_kubernetes_and_45_to_50_s_on_
     }
 }
 
-/// The event whose delay after a fault was measured.
+/// An event that was timed on real servers, measured from the start of a fault.
 #[derive(Clone, Copy, Debug)]
-enum Milestone {
+enum MeasuredEvent {
     Failover,
     StepDown,
 }
 
-/// The shortest and longest measured delays after a fault, in milliseconds, on Kubernetes 1.34,
-/// Consul 1.7, PostgreSQL 15, Redis 7.0 and ZooKeeper 3.8. An empty list means that the event never
-/// occurred.
+/// Measurements from Kubernetes 1.34, Consul 1.7, PostgreSQL 15, Redis 7.0 and ZooKeeper 3.8. Each
+/// row has a service, a fault, an event, and the shortest and longest times from the fault to the
+/// event, in milliseconds. An empty list means that the event never occurred.
 ///
 /// The table omits behavior that the profiles in `crates/model/src/service` do not model:
 /// kube-scheduler's hanging release (it exits up to 5 s later), a process killed during a query,
 /// and PostgreSQL's idle timeouts. A paused API server replies late rather than never, which had
 /// the same result as refused requests.
-const MEASURED: &[(&str, &str, Milestone, &[u64])] = &[
-    ("kubernetes", "crash:A:0", Milestone::Failover, &[15_100, 20_200]),
-    ("kubernetes", "stop:A:0", Milestone::Failover, &[15_300, 16_700]),
-    ("kubernetes&shutdown=release", "stop:A:0", Milestone::Failover, &[300, 2_900]),
-    ("kubernetes", "pause:A:0:5", Milestone::Failover, &[]),
-    ("kubernetes", "pause:A:0:12", Milestone::Failover, &[]),
-    ("kubernetes", "pause:A:0:12", Milestone::StepDown, &[]),
-    ("kubernetes", "pause:A:0:30", Milestone::Failover, &[14_300, 18_700]),
-    ("kubernetes", "pause:A:0:30", Milestone::StepDown, &[40_000]),
-    ("kubernetes", "refuse:service:0:5", Milestone::StepDown, &[]),
-    ("kubernetes", "refuse:service:0:8", Milestone::StepDown, &[]),
-    ("kubernetes", "refuse:service:0:11", Milestone::StepDown, &[10_600, 11_800]),
-    ("kubernetes", "refuse:service:0:11", Milestone::Failover, &[14_100, 17_000, 30_000]),
-    ("kubernetes", "refuse:service:0:14", Milestone::StepDown, &[10_000, 11_800]),
-    ("kubernetes", "refuse:service:0:14", Milestone::Failover, &[16_200, 18_300]),
-    ("kubernetes", "refuse:service:0:30", Milestone::StepDown, &[11_200, 12_000]),
-    ("kubernetes", "refuse:service:0:30", Milestone::Failover, &[30_100, 50_000]),
-    ("consul", "stop:A:0", Milestone::Failover, &[0, 100]),
-    ("consul", "crash:A:0", Milestone::Failover, &[38_900, 44_000]),
-    ("consul", "pause:A:0:60", Milestone::Failover, &[38_900, 44_000]),
-    ("consul", "pause:A:0:60", Milestone::StepDown, &[60_000]),
-    ("consul", "pause:A:0:20", Milestone::Failover, &[]),
-    ("consul", "refuse:service:0:90", Milestone::StepDown, &[3_000]),
-    ("consul", "outage:service:0:90", Milestone::StepDown, &[]),
-    ("postgres", "crash:A:0", Milestone::Failover, &[20]),
-    ("postgres", "pause:A:0:40", Milestone::Failover, &[]),
-    ("redis&lease=3&retry=100", "pause:A:0:5", Milestone::Failover, &[3_000, 3_300]),
-    ("zookeeper&lease=60", "pause:A:0:60", Milestone::Failover, &[40_000, 40_300]),
-    ("zookeeper&lease=10", "pause:A:0:20", Milestone::Failover, &[10_300, 11_700]),
+const MEASURED: &[(&str, &str, MeasuredEvent, &[u64])] = &[
+    ("kubernetes", "crash:A:0", MeasuredEvent::Failover, &[15_100, 20_200]),
+    ("kubernetes", "stop:A:0", MeasuredEvent::Failover, &[15_300, 16_700]),
+    ("kubernetes&shutdown=release", "stop:A:0", MeasuredEvent::Failover, &[300, 2_900]),
+    ("kubernetes", "pause:A:0:5", MeasuredEvent::Failover, &[]),
+    ("kubernetes", "pause:A:0:12", MeasuredEvent::Failover, &[]),
+    ("kubernetes", "pause:A:0:12", MeasuredEvent::StepDown, &[]),
+    ("kubernetes", "pause:A:0:30", MeasuredEvent::Failover, &[14_300, 18_700]),
+    ("kubernetes", "pause:A:0:30", MeasuredEvent::StepDown, &[40_000]),
+    ("kubernetes", "refuse:service:0:5", MeasuredEvent::StepDown, &[]),
+    ("kubernetes", "refuse:service:0:8", MeasuredEvent::StepDown, &[]),
+    ("kubernetes", "refuse:service:0:11", MeasuredEvent::StepDown, &[10_600, 11_800]),
+    ("kubernetes", "refuse:service:0:11", MeasuredEvent::Failover, &[14_100, 17_000, 30_000]),
+    ("kubernetes", "refuse:service:0:14", MeasuredEvent::StepDown, &[10_000, 11_800]),
+    ("kubernetes", "refuse:service:0:14", MeasuredEvent::Failover, &[16_200, 18_300]),
+    ("kubernetes", "refuse:service:0:30", MeasuredEvent::StepDown, &[11_200, 12_000]),
+    ("kubernetes", "refuse:service:0:30", MeasuredEvent::Failover, &[30_100, 50_000]),
+    ("consul", "stop:A:0", MeasuredEvent::Failover, &[0, 100]),
+    ("consul", "crash:A:0", MeasuredEvent::Failover, &[38_900, 44_000]),
+    ("consul", "pause:A:0:60", MeasuredEvent::Failover, &[38_900, 44_000]),
+    ("consul", "pause:A:0:60", MeasuredEvent::StepDown, &[60_000]),
+    ("consul", "pause:A:0:20", MeasuredEvent::Failover, &[]),
+    ("consul", "refuse:service:0:90", MeasuredEvent::StepDown, &[3_000]),
+    ("consul", "outage:service:0:90", MeasuredEvent::StepDown, &[]),
+    ("postgres", "crash:A:0", MeasuredEvent::Failover, &[20]),
+    ("postgres", "pause:A:0:40", MeasuredEvent::Failover, &[]),
+    ("redis&lease=3&retry=100", "pause:A:0:5", MeasuredEvent::Failover, &[3_000, 3_300]),
+    ("zookeeper&lease=60", "pause:A:0:60", MeasuredEvent::Failover, &[40_000, 40_300]),
+    ("zookeeper&lease=10", "pause:A:0:20", MeasuredEvent::Failover, &[10_300, 11_700]),
 ];
 
 /// Returns whether a client-go leader pauses while a renewal is in flight. This happens for about
@@ -171,7 +173,7 @@ fn pauses_during_renewal(fault_start: Time, trace: &SimulatedRun) -> bool {
 /// kube-controller-manager 1.34.3 produced each of these results in five out of five runs. To pause
 /// it during a renewal, the API server was stopped until the pause began.
 #[test]
-fn leader_paused_during_renewal_steps_down_like_real_one() {
+fn leader_paused_during_renewal_steps_down_like_kube_controller_manager() {
     for (millis, duration, is_in_renewal, stepdowns) in
         [(4_130, 11, true, 1), (4_130, 6, true, 0), (5_000, 11, false, 0)]
     {
@@ -185,18 +187,18 @@ fn leader_paused_during_renewal_steps_down_like_real_one() {
 #[test]
 fn measured_times_fall_within_model_range() {
     let mut outside = Vec::new();
-    for &(service, fault, milestone, real) in MEASURED {
+    for &(service, fault, measured_event, real) in MEASURED {
         // If a query repeats `lease`, the last value wins.
         let lock = Query::parse(&format!("workload=leader&scenario=custom&lease=15&work=2&latency=1&faults={fault}&service={service}")).0.params;
         let first = lock.faults[0];
         let mut model: Vec<Duration> = runs(lock, first, 300)
             .filter(|(fault_start, trace)| !pauses_during_renewal(*fault_start, trace))
             .filter_map(|(fault_start, trace)| {
-                let event = trace.events.iter().find(|it| match milestone {
-                    Milestone::Failover => {
+                let event = trace.events.iter().find(|it| match measured_event {
+                    MeasuredEvent::Failover => {
                         it.client() == Some(B) && matches!(it.kind, EventKind::Acquired { .. })
                     }
-                    Milestone::StepDown => {
+                    MeasuredEvent::StepDown => {
                         it.client() == Some(A) && matches!(it.kind, EventKind::Aborted { .. })
                     }
                 });
@@ -212,7 +214,8 @@ fn measured_times_fall_within_model_range() {
             !real.is_empty() && real.iter().all(|it| range.contains(&millis(*it)))
         });
         if !fits {
-            outside.push(format!("{service} {fault} {milestone:?}: {real:?}, model {range:?}"));
+            outside
+                .push(format!("{service} {fault} {measured_event:?}: {real:?}, model {range:?}"));
         }
     }
     assert!(outside.is_empty(), "{outside:#?}");

@@ -18,12 +18,12 @@ impl Unit {
         }
     }
 
-    /// Returns the granularity of recommended values.
+    /// Returns the step size to which recommended values are rounded.
     pub fn step(self) -> Duration {
         if self == Unit::Minutes { MINUTE } else { Duration::from_secs(1) }
     }
 
-    /// Returns the granularity of the values that the library accepts.
+    /// Returns the smallest increment that the library can represent in this unit.
     fn resolution(self) -> Duration {
         match self {
             Unit::Minutes | Unit::WholeSeconds => self.step(),
@@ -150,8 +150,8 @@ impl Field {
             (key.set)(&mut query, value);
             ((key.get)(&query.normalized()) == value).then_some(query.params)
         };
-        // Some keys do not accept a unit, so fall back to converting the duration to the key's
-        // format.
+        // Some URL parameters, such as those in milliseconds, do not accept a unit. For those,
+        // convert the duration to the parameter's own format and parse it again.
         let parse = |input: String| {
             let as_duration =
                 || key.kind.parse(&key.kind.print(Value::Duration(parse_duration(&input)?)));

@@ -27,12 +27,14 @@ impl LibraryId {
 }
 
 impl LibrarySpec {
-    /// Returns the field for `key` that applies with these parameters, if any.
+    /// Returns the library's setting for the URL parameter `key`, or `None` if the library uses no
+    /// such setting in this run.
     pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
         self.fields.iter().find(|field| field.key == key && field.applies(params))
     }
 
-    /// Returns whether the library's documentation suggests renewal before a longer lease.
+    /// Returns whether the library's documentation recommends renewing the lease before it
+    /// recommends a longer lease.
     pub fn prefers_renewal(&self) -> bool {
         let position = |key: &Key| {
             self.remedies.iter().position(|it| it.change.iter().any(|(changed, _)| *changed == key))
@@ -55,7 +57,8 @@ pub struct RuleViolation {
     pub value: Duration,
     /// The value of the rule's bound.
     pub bound: Duration,
-    /// The bound in the library's terms, unless it is a constant.
+    /// The library's name for the bound, such as `LeaseDuration`, or `None` if the bound is a
+    /// constant.
     pub bound_name: Option<&'static str>,
 }
 
@@ -65,7 +68,8 @@ impl Params {
         self.library.map(LibraryId::spec).filter(|it| it.service == self.service)
     }
 
-    /// Returns the selected library's field for `key`, if one applies with these parameters.
+    /// Returns the selected library's setting for the URL parameter `key`, or `None` if it uses no
+    /// such setting in this run.
     pub fn library_field(&self, key: &Key) -> Option<&'static Field> {
         self.library()?.field(key, self)
     }
@@ -83,8 +87,8 @@ impl Params {
         }
     }
 
-    /// Returns the first library rule that these settings violate. The model can still simulate
-    /// them.
+    /// Returns the first library rule that these settings violate. A violation does not prevent the
+    /// model from simulating the run.
     ///
     /// If the catalog has only one library for the service, as for Kubernetes and ShedLock, its
     /// rules apply even when no library is selected.

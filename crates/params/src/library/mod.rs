@@ -2,9 +2,10 @@
 //! example client.
 //!
 //! A library's `Settings` type holds its values under the library's own names. `from_params` reads
-//! them from the URL parameters, `rules` validates them, and `configure` applies them to the
-//! [`Setup`](locksim_model::Setup), together with the library's client rules and abort behavior.
-//! Which clients renew their lease is left to the scenario, because it can differ between clients.
+//! them from the URL parameters, and `rules` validates them. `configure` applies them to the
+//! [`Setup`](locksim_model::Setup), and also sets how the library's clients behave and when they
+//! abort. The scenario decides which clients renew their lease, because that can differ between
+//! clients.
 //!
 //! The [`LibrarySpec`] adds the URL defaults and the text that the checker shows.
 

@@ -12,15 +12,16 @@ pub(super) fn abort_on(setup: &mut Setup, level: AbortPolicy) {
     }
 }
 
-/// A bound that a library puts on one of its settings.
+/// A library's validation rule, which is an upper or lower bound on one of its settings.
 pub(super) struct Rule {
-    /// The URL key of the setting.
+    /// The URL parameter that the setting maps to.
     pub key: &'static Key,
     /// The value of the setting, or `None` if the rule does not apply.
     pub value: Option<Duration>,
     pub relation: Relation,
     pub bound: Duration,
-    /// The bound in the library's terms, unless it is a constant.
+    /// The library's name for the bound, such as `LeaseDuration`, or `None` if the bound is a
+    /// constant.
     pub bound_name: Option<&'static str>,
 }
 
@@ -34,7 +35,8 @@ impl Rule {
         Rule { key, value: value.into(), relation, bound, bound_name: None }
     }
 
-    /// Names a bound that depends on other settings.
+    /// Sets the name under which the bound is reported. Use this if the bound depends on other
+    /// settings.
     pub fn with_bound_name(self, bound_name: &'static str) -> Rule {
         Rule { bound_name: Some(bound_name), ..self }
     }

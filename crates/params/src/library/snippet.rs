@@ -10,7 +10,8 @@ use crate::{Key, Params, Query, schema};
 /// would not work on a much slower network.
 const MAX_LATENCY: Duration = Duration::from_millis(200);
 
-/// The keys that describe the client's code, as opposed to its environment and the faults.
+/// The URL parameters that describe the client's code, as opposed to its environment and the
+/// faults.
 static CLIENT_CODE_KEYS: &[&Key] = &[
     &schema::WORKLOAD,
     &schema::LEASE,
@@ -36,15 +37,17 @@ static CLIENT_CODE_KEYS: &[&Key] = &[
 /// An excerpt of an example client that matches a run's settings.
 #[derive(Clone, Debug)]
 pub struct Snippet {
-    /// The variant that the harness ran.
+    /// The variant of the example client that this excerpt shows. The harness has run it against
+    /// the real library.
     pub variant: &'static Variant,
-    /// The variant's regions of the example client, with the run's values filled in.
+    /// The source code of the excerpt, with the run's values filled in.
     pub code: String,
 }
 
 impl Params {
-    /// Returns the example code for the selected library. Returns `None` unless the harness has run
-    /// a variant that differs from these settings only in its numbers.
+    /// Returns the example code for the selected library. Only tested code is shown, so this
+    /// returns `None` unless the harness has run a variant with the same settings. Numeric values,
+    /// such as the lease duration, may differ.
     pub fn snippet(&self) -> Option<Snippet> {
         let (library, example, variant) = self.matching_variant()?;
         Some(Snippet {
@@ -53,9 +56,11 @@ impl Params {
         })
     }
 
-    /// Returns the lines of the example code that set `keys`, or `None` if no variant matches.
+    /// Returns the lines of the example code that configure the URL parameters `keys`, or `None` if
+    /// no tested variant matches the run.
     pub fn code_lines_for(&self, keys: &[&Key]) -> Option<Vec<String>> {
-        // No variant uses a lock without an expiry, but the same code supports one.
+        // No tested variant uses a lock without an expiry, but the same code supports such a lock.
+        // Look for a match with a finite lease instead.
         let finite =
             Params { lease: self.lease.finite().unwrap_or(self.profile().finite_lease()), ..*self };
         let (library, example, variant) = finite.matching_variant()?;
@@ -89,8 +94,8 @@ impl Params {
         Some((library, example, variant))
     }
 
-    /// Returns the keys that differ from the library's defaults but have no library setting, so
-    /// that the application must implement them itself.
+    /// Returns the URL parameters that the application must implement itself, because they differ
+    /// from the library's defaults and the library has no setting for them.
     pub fn application_level_keys(&self) -> impl Iterator<Item = &'static Key> {
         let defaults = self.library().map(|it| (it, it.id.default_params()));
         CLIENT_CODE_KEYS.iter().copied().filter(move |key| {
@@ -116,8 +121,8 @@ impl LibrarySpec {
         })
     }
 
-    /// Returns whether two runs agree on `key`, ignoring a number that the template has a
-    /// placeholder for.
+    /// Returns whether two runs have equivalent values for the URL parameter `key`. Different
+    /// numbers are equivalent if `template` has a placeholder for them.
     fn is_equivalent(&self, key: &Key, template: &str, one: &Params, other: &Params) -> bool {
         let is_same = |value: &dyn Fn(&Params) -> String| value(one) == value(other);
         match self.field(key, one) {
@@ -140,7 +145,8 @@ fn placeholder(key: &Key) -> String {
     format!("__{}__", key.name.replace('-', "").to_ascii_uppercase())
 }
 
-/// Returns the regions named `name`, joined and with their common indentation removed.
+/// Returns the lines of `text` between the comments `region: <name>` and `endregion`, with their
+/// common indentation removed. Several regions with the same name are joined.
 fn extract_regions(text: &str, name: &str) -> String {
     let (mut lines, mut is_inside) = (Vec::new(), false);
     for line in text.lines() {

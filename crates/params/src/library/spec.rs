@@ -25,27 +25,30 @@ pub struct LibrarySpec {
     pub behavior: &'static str,
     /// The lock service that the library uses.
     pub service: ServiceKind,
-    /// The URL keys whose default differs with this library, and their values as written in a URL.
-    /// Published URLs rely on them, because they omit default values.
+    /// The library's default settings, as pairs of a URL parameter and its value. Published URLs
+    /// omit default values, so changing a default would change their meaning.
     pub(super) defaults: &'static [(&'static Key, &'static str)],
-    /// Reads the library's settings from the parameters, and applies them and the library's client
-    /// behavior to the setup.
+    /// Configures a setup to behave like this library, using the settings in the parameters.
     pub(super) configure: fn(&Params, &mut Setup),
-    /// Returns the validation rules for the library's settings, in the order that it checks them.
+    /// Returns the validation rules for the library's settings, in the order in which the library
+    /// checks them.
     pub(super) rules: fn(&Params) -> Vec<Rule>,
     /// The library's settings, and how they are labeled, printed and parsed.
     pub fields: &'static [Field],
     /// Whether the library adjusts settings that violate its rules instead of rejecting them.
     pub adjusts_invalid_settings: bool,
-    /// Whether the lock holder is itself the storage, so that nothing downstream can check its writes.
+    /// Whether the lock holder is itself the storage, as with Patroni's PostgreSQL primary. In that
+    /// case, no separate system can check the holder's writes.
     pub manages_storage: bool,
     /// The messages that the library logs or throws on failure.
     pub messages: &'static [LogMessage],
-    /// The remedies, in the order of the library's documentation. The checker tries renewal and a
-    /// longer lease in this order, and the harness verifies its advice for the first problem
-    /// against the real library.
+    /// The fixes for common problems, in the order in which the library's documentation suggests
+    /// them.
+    ///
+    /// The order decides whether the checker first tries renewal or a longer lease. The harness
+    /// also verifies the checker's advice for the first entry's problem against the real library.
     pub remedies: &'static [Remedy],
-    /// A remedy for outages that the model cannot simulate.
+    /// A fix for outages that the checker recommends, although the model cannot simulate it.
     pub outage_remedy: Option<ManualRemedy>,
     /// Library-specific notes that the checker adds to its report.
     pub notes: &'static [Note],
@@ -64,20 +67,20 @@ impl Eq for LibrarySpec {}
 pub struct Field {
     /// The library's name for the setting.
     pub name: &'static str,
-    /// The URL key that the setting maps to. In the example client, the placeholder `__LEASE__` is
-    /// replaced by the value of the field for `lease`.
+    /// The URL parameter that the setting maps to. It also names the setting's placeholder in the
+    /// example client, such as `__LEASE__` for `lease`.
     pub key: &'static Key,
     /// The unit or format in which the library expects the value.
     pub unit: Unit,
-    /// The runs in which the library uses the setting.
+    /// The condition under which the library uses the setting.
     pub condition: FieldCondition,
-    /// Substrings that identify the setting's lines in the example client if they have no
-    /// placeholder.
+    /// Substrings that identify the setting's lines of code in the example client. They are needed
+    /// for lines that have no placeholder.
     pub line_markers: &'static [&'static str],
 }
 
 impl Field {
-    /// Creates a setting that the library uses whenever its key is relevant.
+    /// Creates a setting that the library uses whenever its URL parameter affects the run.
     pub(super) const fn new(name: &'static str, key: &'static Key, unit: Unit) -> Field {
         Field { name, key, unit, condition: FieldCondition::Always, line_markers: &[] }
     }
@@ -94,15 +97,15 @@ impl Field {
 /// The condition under which a library uses a setting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum FieldCondition {
-    /// In every run.
+    /// The setting is used in every run.
     Always,
-    /// Only if holders renew their lease.
+    /// The setting is used only if holders renew their lease.
     Renewing,
-    /// Only if holders do not renew their lease.
+    /// The setting is used only if holders do not renew their lease.
     NotRenewing,
-    /// Only for the leader workload.
+    /// The setting is used only for the leader workload.
     Leader,
-    /// For every workload except the leader.
+    /// The setting is used for every workload except the leader workload.
     NotLeader,
 }
 
@@ -125,12 +128,13 @@ pub enum Unit {
     Tries,
     /// A number of retries, which excludes the first attempt.
     Retries,
-    /// One of several values, each a pair of the URL keyword and the library's term. The first pair
-    /// is also the fallback for unlisted values.
+    /// One of several values. Each pair has a URL keyword and the library's term for it. A value
+    /// that is not listed is shown with the first pair's term.
     Choice(&'static [(&'static str, &'static str)]),
 }
 
-/// A message that a library logs or throws. It must appear in a recorded run.
+/// A message that a library logs or throws. It must have been seen in a recorded run of the real
+/// library.
 #[derive(Debug)]
 pub struct LogMessage {
     /// The message text, without its variable parts.
@@ -140,8 +144,8 @@ pub struct LogMessage {
 }
 
 keyword_enum! {
-    /// A symptom that users see when their lock fails. Its keyword is its anchor on the symptoms
-    /// page.
+    /// A symptom that users see when their lock fails. Its keyword is the ID of its section on the
+    /// symptoms page.
     SymptomId {
         /// A Kubernetes leader steps down.
         LeaderElectionLost = "leader-election-lost",
@@ -191,13 +195,13 @@ impl Note {
 /// The part of the checker's report to which a note is attached.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub enum NoteTopic {
-    /// The recommendation to change this key.
+    /// The recommendation to change this URL parameter.
     Change(&'static Key),
     /// The outage tolerance.
     Outage,
     /// The duration of a split brain after a network partition.
     Partition,
-    /// The hint for the failover time field, which must be only a few words.
+    /// The hint for the failover time input field. The note must be only a few words long.
     FailoverField,
     /// The failover time.
     Failover,
@@ -205,19 +209,19 @@ pub enum NoteTopic {
     Skew,
     /// The instructions for releasing a crashed client's lock manually.
     ManualUnlock,
-    /// The risks that no modeled setting eliminates.
+    /// The risks that remain with any of the settings that the model simulates.
     ResidualRisk,
 }
 
-/// A settings change that fixes a problem. The harness runs the problem with and without the
-/// change.
+/// A fix for a problem, expressed as a change of settings. The harness reproduces the problem with
+/// and without the change.
 #[derive(Debug)]
 pub struct Remedy {
     /// The action to take, in the library's terms.
     pub name: &'static str,
     /// A query string that reproduces the problem, with durations short enough for the harness.
     pub problem_query: &'static str,
-    /// The keys that fix the problem, with their values as written in a URL.
+    /// The URL parameters that fix the problem, with their new values.
     pub change: &'static [(&'static Key, &'static str)],
 }
 
@@ -229,7 +233,7 @@ impl Remedy {
     }
 }
 
-/// A remedy that the checker recommends without a run to verify it.
+/// A fix that the checker recommends but cannot verify in a simulated run.
 #[derive(Debug)]
 pub struct ManualRemedy {
     /// What to do, in one sentence.
@@ -266,11 +270,12 @@ pub enum Language {
     Python,
 }
 
-/// One way to use a library.
+/// One way to use a library, such as with or without renewal. The example client implements each
+/// variant.
 #[derive(Debug)]
 pub struct Variant {
-    /// The name of the variant's regions in the example client. The harness also selects the
-    /// variant by this name.
+    /// The name that marks the variant's code in the example client, in `region:` comments. The
+    /// harness also selects the variant by this name.
     pub name: &'static str,
     /// The variant's title on the conformance page.
     pub title: &'static str,

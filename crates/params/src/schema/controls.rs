@@ -1,12 +1,13 @@
-//! The controls of an embedded figure, and their text form as a list of names.
+//! The controls that an embedded simulator shows. A URL lists them by name, as in
+//! `controls=lease,pause`.
 
 use super::{KEYS, Key};
 use crate::alias::Scope;
 
-/// The controls that a figure can have in addition to those for URL keys.
+/// The names of the controls that do not correspond to a URL parameter.
 pub const EXTRA_CONTROLS: [&str; 2] = ["steps", "tools"];
 
-/// The controls of a figure whose URL has no `controls` key.
+/// The controls that are shown if the URL has no `controls` parameter.
 const DEFAULT_CONTROLS: [&str; 2] = ["lease", "pause"];
 
 /// The suffix that marks a control as visible but read-only.
@@ -15,18 +16,20 @@ const LOCKED_SUFFIX: &str = ":locked";
 /// The keyword for an empty list of controls.
 const NONE_KEYWORD: &str = "none";
 
-/// The set of controls that a figure shows. The default is `lease` and `pause`.
+/// The set of controls that an embedded simulator shows. The default is `lease` and `pause`.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Controls(Option<ControlSet>);
 
-/// Bit sets with one bit per control, in the order of [`names`].
+/// The controls that are shown and the controls that are read-only. Each field has one bit per
+/// control, in the order of [`names`].
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 struct ControlSet {
     shown: u64,
     locked: u64,
 }
 
-/// Returns all control names: the keys that have a control on the page, then [`EXTRA_CONTROLS`].
+/// Returns the names of all controls: first the URL parameters that have a control, then
+/// [`EXTRA_CONTROLS`].
 pub fn names() -> impl Iterator<Item = &'static str> {
     let keys = KEYS.iter().copied().filter(|key| key.has_control()).map(|key: &Key| key.name);
     keys.chain(EXTRA_CONTROLS)

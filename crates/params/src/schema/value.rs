@@ -1,4 +1,4 @@
-//! The values of URL keys: keywords, switches, numbers, durations and lists.
+//! The values of URL parameters: keywords, switches, numbers, durations and lists.
 
 use std::ops::RangeInclusive;
 
@@ -15,7 +15,7 @@ use crate::quiz::{Quiz, QuizSubject};
 use crate::start_times::StartTimes;
 use crate::{Keyword, faults, ranges};
 
-/// The parsed value of a URL key.
+/// The parsed value of a URL parameter.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[expect(clippy::large_enum_variant, reason = "values are short-lived")]
 pub enum Value {
@@ -31,7 +31,7 @@ pub enum Value {
     Faults(FaultList),
     /// The times at which the clients request the lock.
     Starts(StartTimes),
-    /// The controls of an embedded figure.
+    /// The controls that an embedded simulator shows.
     Controls(Controls),
     /// A quiz, or `None` for the keyword `none`.
     Quiz(Option<Quiz>),
@@ -80,13 +80,13 @@ impl Value {
         if let Value::Analysis(request) = self { Some(request) } else { None }
     }
 
-    /// Returns whether the switch is on if this is a [`Value::Switch`].
+    /// Returns the on/off state if this is a [`Value::Switch`].
     pub(crate) fn switch(self) -> Option<bool> {
         if let Value::Switch(on) = self { Some(on) } else { None }
     }
 }
 
-/// The type and range of the values that a key accepts.
+/// The type and range of the values that a URL parameter accepts.
 #[derive(Clone, Debug)]
 pub enum ValueKind {
     /// One of several keywords.
@@ -105,8 +105,8 @@ pub enum ValueKind {
     Switch,
     /// A list of faults.
     Faults,
-    /// The time at which each client requests the lock, starting with A. Omitted clients keep their
-    /// default time.
+    /// The time at which each client requests the lock, starting with client A. Clients that are
+    /// not listed keep their default time.
     Starts,
     /// A list of controls.
     Controls,
@@ -306,7 +306,7 @@ fn print_starts(starts: &StartTimes) -> String {
     printed.copied().map(print_duration).collect::<Vec<String>>().join(",")
 }
 
-/// The keyword for no quiz or no analysis.
+/// The keyword that turns off the quiz or the analysis.
 const NONE_KEYWORD: &str = "none";
 
 fn parse_quiz(text: &str) -> Option<Option<Quiz>> {

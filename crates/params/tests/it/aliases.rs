@@ -1,4 +1,4 @@
-//! The old spellings of keys and values are equivalent to the current ones.
+//! The old spellings of URL parameters and values are equivalent to the current spellings.
 
 use locksim_params::alias::{ALIASES, Scope};
 use locksim_params::search::parse_kinds;
@@ -40,12 +40,12 @@ fn search_accepts_old_fault_keyword() {
 }
 
 #[test]
-fn key_given_in_both_spellings_is_reported_as_duplicate() {
+fn parameter_given_in_both_spellings_is_reported_as_duplicate() {
     assert_eq!(Query::parse("obey=off&abort=on"), Query::parse("abort=off&abort=on"));
 }
 
 #[test]
-fn key_aliases_map_to_existing_keys_and_shadow_none() {
+fn aliases_refer_to_existing_parameters_and_do_not_shadow_any() {
     let is_key = |name| KEYS.iter().any(|key| key.name == name);
     for alias in ALIASES.iter().filter(|alias| alias.scope == Scope::Key) {
         assert!(is_key(alias.current) && !is_key(alias.old), "{alias:?}");

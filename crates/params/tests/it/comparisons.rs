@@ -22,8 +22,8 @@ fn any_setup() -> impl Strategy<Value = Params> {
     prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]
 }
 
-/// Returns the events of a run, without server clock adjustments if the service's leases do not
-/// depend on a wall clock.
+/// Returns the events of a run. Adjustments of a server's clock are left out if the service's
+/// leases do not depend on a wall clock.
 fn relevant_events(query: &Query) -> Vec<Event> {
     let setup = *query.params.resolve().setup();
     let mut events = Trace::of(setup).events;
@@ -56,7 +56,7 @@ proptest! {
 }
 
 proptest! {
-    // Use fewer cases because some runs take long to simulate.
+    // Use fewer cases because some runs are slow to simulate.
     #![proptest_config(ProptestConfig::with_cases(48))]
 
     #[test]
@@ -68,7 +68,7 @@ proptest! {
     }
 
     #[test]
-    fn target_preserves_first_run_and_double_swap_is_identity(
+    fn comparing_keeps_first_run_and_swapping_twice_restores_it(
         run in any_setup(),
         before in any_setup(),
     ) {
@@ -90,7 +90,7 @@ proptest! {
 }
 
 #[test]
-fn compare_key_round_trips() {
+fn compare_parameter_round_trips() {
     for url in [
         "compare=storage:fencing",
         "compare=service:redis;storage:value",
@@ -171,13 +171,14 @@ fn second_run_is_validated_like_first() {
 }
 
 #[test]
-fn reports_first_errors_in_comparison_and_counts_remainder() {
+fn reports_first_errors_in_comparison_and_counts_the_rest() {
     let (messages, printed) = round_trip(&["compare=", &"x:1;".repeat(100), "lease:6"].concat());
     assert_eq!(printed, "compare=lease:6");
     assert_eq!(messages.len(), 9, "{messages:?}");
 }
 
-/// Returns the value of `key` with the longest text, or the next longest if `taken` already has it.
+/// Returns the value of `key` that is longest when printed. If that value is `taken`, returns the
+/// next longest.
 fn long_value(key: &Key, taken: Option<Value>) -> Value {
     let step = if taken.is_some() { 2 } else { 1 };
     let below = |duration: &Duration| duration.saturating_sub(Duration::from_micros(step));
@@ -288,7 +289,7 @@ fn faults_are_abbreviated_only_in_long_urls() {
 }
 
 #[test]
-fn set_updates_both_runs_unless_key_already_differs() {
+fn set_updates_both_runs_unless_value_already_differs() {
     for (url, key, value, changed) in [
         // The second run has the same value, so it follows the change.
         (

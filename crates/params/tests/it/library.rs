@@ -6,7 +6,7 @@ use locksim_params::{KEYS, Keyword, Params, Query, swap_runs};
 use locksim_test_support::parse_query;
 
 #[test]
-fn keys_override_library_defaults_in_any_order() {
+fn url_parameters_override_library_defaults_in_any_order() {
     for library in LibrarySpec::all() {
         let url = format!("library={}", library.id.keyword());
         assert_eq!(
@@ -68,7 +68,7 @@ fn library_params(library: &LibrarySpec, keys: &[&str]) -> Params {
 }
 
 #[test]
-fn each_spec_matches_its_id_and_uses_only_schema_keys() {
+fn each_spec_matches_its_id_and_uses_only_known_url_parameters() {
     for &id in LibraryId::ALL {
         let library = id.spec();
         assert_eq!(

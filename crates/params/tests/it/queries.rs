@@ -9,8 +9,9 @@ use locksim_params::{
 use locksim_test_support::{custom_setups, update_setups};
 use proptest::prelude::*;
 
-/// Asserts the invariants that hold for any input: bounded notices and a stable round trip.
-fn check(text: &str) -> Result<(), TestCaseError> {
+/// Asserts the invariants that hold for any input: the notices are few and short, and printing and
+/// parsing the query again gives the same result.
+fn check_invariants(text: &str) -> Result<(), TestCaseError> {
     let (query, notices) = Query::parse(text);
     prop_assert!(notices.len() <= 12, "{} notices", notices.len());
     for notice in &notices {
@@ -67,7 +68,7 @@ fn values() -> impl Strategy<Value = String> {
     ]
 }
 
-/// Generates plausible values for the key `compare`.
+/// Generates plausible values for the URL parameter `compare`.
 fn differences() -> impl Strategy<Value = String> {
     let entry = prop_oneof![
         4 => (names(), keywords()).prop_map(|(name, value)| [name, value].join(":")),
@@ -138,24 +139,24 @@ proptest! {
     fn plausible_query_round_trips(
         url in query_strings(),
     ) {
-        check(&url)?;
+        check_invariants(&url)?;
     }
 
     #[test]
     fn parses_arbitrary_text(text in ".{0,2000}") {
-        check(&text)?;
+        check_invariants(&text)?;
     }
 
     #[test]
     fn parses_arbitrary_bytes(bytes in proptest::collection::vec(any::<u8>(), 0..3_000)) {
-        check(&String::from_utf8_lossy(&bytes))?;
+        check_invariants(&String::from_utf8_lossy(&bytes))?;
     }
 
     #[test]
     fn parses_fragment_repeated_to_max_length(piece in ".{1,12}", url in query_strings()) {
         for piece in [piece, url + "&"] {
             if !piece.is_empty() {
-                check(&piece.repeat(MAX_QUERY_LEN / piece.len()))?;
+                check_invariants(&piece.repeat(MAX_QUERY_LEN / piece.len()))?;
             }
         }
     }
@@ -179,7 +180,7 @@ proptest! {
         prop_assert_eq!(notices, Vec::new());
         prop_assert_eq!(*reparsed.run().params(), given);
         prop_assert_eq!(reparsed.view, query.view);
-        check(&query.print())?;
+        check_invariants(&query.print())?;
     }
 }
 
@@ -206,16 +207,16 @@ fn accepts_64_kib_and_rejects_one_more_byte() {
         "\u{0}",
     ] {
         let text = piece.repeat(MAX_QUERY_LEN / piece.len());
-        check(&text).expect(piece);
+        check_invariants(&text).expect(piece);
         assert!(!Query::parse(&text).1.contains(&Notice::TooLong), "{piece}");
         let longer = "a".repeat(MAX_QUERY_LEN + 1 - text.len()) + &text;
         assert_eq!(Query::parse(&longer).1, [Notice::TooLong], "{piece}");
-        check(&longer).expect(piece);
+        check_invariants(&longer).expect(piece);
     }
 }
 
 #[test]
-fn reports_first_errors_and_counts_remainder() {
+fn reports_first_errors_and_counts_the_rest() {
     let (query, notices) = Query::parse(&("pause=3&".to_string() + &"x=1&".repeat(100)));
     assert_eq!(query.print(), "pause=3");
     assert_eq!(notices.len(), 9);
@@ -224,7 +225,7 @@ fn reports_first_errors_and_counts_remainder() {
 }
 
 #[test]
-fn every_key_round_trips_default_and_describes_allowed_values() {
+fn every_parameter_is_documented_and_its_default_round_trips() {
     for key in KEYS {
         let default = key.default_value();
         assert_eq!(key.kind.parse(&key.kind.print(default)), Some(default), "{}", key.name);
@@ -254,7 +255,7 @@ fn every_choice_and_switch_value_round_trips() {
                     "service" => format!("service={keyword}"),
                     name => format!("service={service}&{name}={keyword}"),
                 };
-                check(&url).expect(&url);
+                check_invariants(&url).expect(&url);
                 let value = key.kind.parse(keyword).expect(&url);
                 assert_eq!(key.kind.print(value), *keyword, "{url}");
             }
@@ -343,7 +344,7 @@ fn notices_for_invalid_faults_are_capped() {
     {
         let start = "scenario=custom&faults=";
         let text = start.to_string() + &piece.repeat((MAX_QUERY_LEN - start.len()) / piece.len());
-        check(&text).expect(piece);
+        check_invariants(&text).expect(piece);
         let (query, notices) = Query::parse(&text);
         assert_eq!(query.params.scenario, Scenario::Custom);
         assert!(notices.len() <= 9, "{piece}: {} notices", notices.len());

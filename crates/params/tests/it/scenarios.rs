@@ -1,4 +1,4 @@
-//! Expansion of scenarios into custom faults.
+//! Tests that scenarios produce the expected setups, including after conversion to `custom`.
 
 use locksim_model::{Duration, Service, ServiceKind, Setup, Trace};
 use locksim_params::{Keyword, Params, Scenario};

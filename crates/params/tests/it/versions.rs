@@ -1,4 +1,4 @@
-//! Pins the meaning of `v1/` URLs, because external pages rely on them.
+//! Checks that the meaning of `v1/` URLs never changes, because external pages rely on them.
 
 use std::fmt::Write as _;
 
@@ -63,8 +63,8 @@ const V1_URLS: &[&str] = &[
     "service=redlock&nodes=1&tries=3",
 ];
 
-/// Describes what a URL means: each non-default key (every key for the empty URL) and the outcome
-/// of the run.
+/// Describes what a URL means: the parameters that differ from their defaults, and the outcome of
+/// the run. For the empty URL, all parameters are listed.
 fn meaning(url: &str) -> String {
     let (query, notices) = Query::parse(url);
     assert!(notices.is_empty(), "{url}: {notices:?}");
@@ -83,17 +83,18 @@ fn meaning(url: &str) -> String {
     text
 }
 
-/// Version 1.0.0, which is not released yet, will freeze these URLs. Until then, an incorrect
-/// meaning may be fixed here. After that, any change in meaning requires a `v2/`.
+/// The meaning of these URLs becomes final with version 1.0.0, which is not released yet. Until
+/// then, the snapshot may be updated to fix a mistake. After that, any change in meaning requires a
+/// `v2/`.
 #[test]
 fn v1_urls_keep_their_meaning() {
     let meanings: Vec<String> = V1_URLS.iter().map(|url| meaning(url)).collect();
     insta::assert_snapshot!("links_of_v1", meanings.join("\n"));
 }
 
-/// Every new key needs a URL in [`V1_URLS`].
+/// Every new URL parameter needs an example in [`V1_URLS`].
 #[test]
-fn every_key_appears_in_v1_urls() {
+fn every_parameter_appears_in_v1_urls() {
     let view_only = ["embed"];
     for key in KEYS.iter().filter(|key| !view_only.contains(&key.name)) {
         let has_key = |url: &&str| {

@@ -1,4 +1,5 @@
-//! Conversion of limit witnesses and search counterexamples back to URLs.
+//! Tests that the example runs (witnesses) found by the limit computation and the fault search can
+//! be converted back to URLs.
 
 use locksim_model::limits::Limits;
 use locksim_model::search::{Bounds, FaultKinds};
@@ -7,7 +8,7 @@ use locksim_params::library::LibraryId;
 use locksim_params::{Query, Resolved, ranges};
 use locksim_test_support::{any_setups, long_setups, sample, start_search, sweep};
 
-/// Returns the default run of every library, followed by random runs that vary every key.
+/// Returns the default run of every library, followed by random runs that vary every URL parameter.
 fn runs(count: usize) -> impl Iterator<Item = Resolved> {
     let libraries = LibraryId::ALL.iter().map(|library| library.default_params());
     libraries
@@ -15,8 +16,8 @@ fn runs(count: usize) -> impl Iterator<Item = Resolved> {
         .map(|params| params.resolve())
 }
 
-/// Returns whether `witness` has a value outside the range of its URL key.
-fn exceeds_a_range(witness: &Setup) -> bool {
+/// Returns whether `witness` has a value that is out of range for its URL parameter.
+fn has_out_of_range_value(witness: &Setup) -> bool {
     let (a, b) = (witness.clients[ClientId::A], witness.clients[ClientId::B]);
     let has_fault_out_of_range = witness.faults.iter().any(|fault| {
         let start = match fault.start {
@@ -32,12 +33,12 @@ fn exceeds_a_range(witness: &Setup) -> bool {
         || a.work != b.work && !ranges::PAUSE.contains(&a.work)
 }
 
-/// Asserts that `witness` either has an exact and minimal URL or exceeds a range, and returns whether
-/// it has a URL.
+/// Asserts that `witness` has a minimal URL that reproduces it exactly, unless one of its values is
+/// out of range. Returns whether it has a URL.
 fn assert_reproduced(run: &Resolved, witness: &Setup) -> bool {
     let Some(url) = run.query_for(witness) else {
         assert!(
-            exceeds_a_range(witness),
+            has_out_of_range_value(witness),
             "{} has a witness without a URL: {witness:?}",
             run.print()
         );
@@ -59,8 +60,9 @@ fn assert_reproduced(run: &Resolved, witness: &Setup) -> bool {
 }
 
 #[test]
-fn limit_witness_in_range_has_exact_minimal_url() {
-    // With an hours-long lease and several servers, a leader's limits can take a minute to compute.
+fn witness_of_each_limit_has_minimal_url_if_its_values_are_in_range() {
+    // With several servers and a lease of several hours, computing a leader's limits can take a
+    // minute. Use long durations only with a single server.
     let long = sample(long_setups()).take(30).map(|params| params.resolve());
     let long = long.filter(|run| run.setup().servers() == 1);
     let (mut total, mut reproduced) = (0, 0);
@@ -76,7 +78,7 @@ fn limit_witness_in_range_has_exact_minimal_url() {
 }
 
 #[test]
-fn search_counterexample_has_exact_minimal_url() {
+fn minimal_url_reproduces_each_counterexample() {
     let mut found = 0;
     for (run, &property) in runs(1_000).zip(Property::SEARCHABLE.iter().cycle()) {
         let bounds = Bounds { property, max_faults: 2, kinds: FaultKinds::ALL };

@@ -6,11 +6,12 @@ use locksim_params::{Query, ResolvedQuery};
 /// A lesson chapter: one idea and the runs that demonstrate it. The Next button, the slides, the
 /// article and the lecture notes are all derived from the chapter list.
 pub struct Chapter {
-    /// The anchor of the chapter's section in the article.
+    /// The HTML `id` of the chapter's section in the article.
     pub id: &'static str,
     /// The chapter's main idea, as a sentence without a final period.
     pub title: &'static str,
-    /// The steps, in order. There is at least one, and no two steps in the lesson share a query.
+    /// The chapter's steps, in order. There is at least one. No two steps in the lesson have the
+    /// same query string.
     pub steps: &'static [Step],
     /// The zero-based index of the step that is shown as a figure beside the article section.
     pub figure_step: usize,

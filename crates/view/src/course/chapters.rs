@@ -5,7 +5,7 @@ use super::chapter::{Chapter, Step};
 /// The number of chapters before the summary. The rest are optional, and the summary links to them.
 pub const NUMBERED_CHAPTERS: usize = 8;
 
-/// The points of the summary, each as a claim and its explanation.
+/// The main points of the lesson summary. Each is a statement followed by its explanation.
 pub const TAKEAWAYS: [(&str, &str); 3] = [
     (
         "A lease can expire without its holder knowing.",
@@ -63,7 +63,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Why does a lock expire?", "try Redis without expiry"],
                 query_string: "service=redis&scenario=crash&lease=none",
-                takeaway: "A crashed client never releases its lock, and the lock service cannot tell it from a slow client.",
+                takeaway: "A crashed client never releases its lock, and to the lock service it looks like a slow client.",
             },
             Step {
                 button_label: ["Let the lock expire", "use a 5\u{a0}s lease"],
@@ -117,12 +117,12 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Are tokens enough?", "A pauses for only 5.2\u{a0}s"],
                 query_string: "storage=fencing&pause=5.2",
-                takeaway: "This time A writes first, so storage has not seen 34 and accepts 33. B’s stale copy then overwrites A’s line.",
+                takeaway: "This time A writes first, so storage has not seen 34 and accepts 33. B’s stale copy then overwrites A’s data.",
             },
             Step {
                 button_label: ["Close this gap", "send the token with reads too"],
                 query_string: "storage=fencing&fence-reads=on&pause=5.2&retry-work=on",
-                takeaway: "Now storage sees 34 when B reads. It rejects A’s write, A retries, and both lines are stored.",
+                takeaway: "Now storage sees 34 when B reads. It rejects A’s write, A retries, and both updates are kept.",
             },
         ],
         figure_step: 0,
@@ -153,7 +153,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Can the lock service fail?", "Redis, with no pause"],
                 query_string: "service=redis&scenario=failover",
-                takeaway: "Redis copies each lock to a replica after a short delay. In this failover, the replica takes over before that.",
+                takeaway: "Redis copies each lock to a replica after a short delay. Here, the replica takes over before the copy arrives.",
             },
             Step {
                 button_label: ["What about etcd?", "the same failover"],
@@ -171,7 +171,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Redlock’s clocks", "a lock on five servers"],
                 query_string: "service=redlock&scenario=normal",
-                takeaway: "Client A tries to set a key on five servers. It holds the lock once a majority (three) succeed.",
+                takeaway: "Client A tries to set a key on five servers. It holds the lock once it has a majority (three).",
             },
             Step {
                 button_label: ["What if two are unreachable?", "A reaches only three"],
@@ -199,7 +199,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Hold the lock longer", "for at least 5\u{a0}s"],
                 query_string: "workload=cron&scenario=late&lease=30&pause=2&hold=5",
-                takeaway: "A minimum hold time covers a small scheduler skew. With a larger skew, the job still runs twice.",
+                takeaway: "A minimum hold time absorbs a small scheduler skew. With more skew, the job still runs twice.",
             },
             Step {
                 button_label: ["Cover longer delays", "use an idempotency key instead"],
@@ -222,7 +222,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Ride out this outage", "retry for 10\u{a0}s"],
                 query_string: "workload=leader&scenario=outage&lease=15&deadline=10",
-                takeaway: "A longer renewal deadline rides out the outage, but it must be shorter than the lease.",
+                takeaway: "A longer renewal deadline rides out the outage, but it must pass before the lease expires.",
             },
             Step {
                 button_label: ["Why not a very long lease?", "A crashes"],

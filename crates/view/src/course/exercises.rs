@@ -1,4 +1,5 @@
-//! The exercise definitions. `docs/teaching.md` lists a solution for each, which the tests grade.
+//! The exercise definitions. `docs/teaching.md` lists a sample solution for each exercise, and the
+//! tests check that those solutions pass.
 
 use locksim_model::FaultKind::{
     ClockJump, ClockRollback, Crash, Delay, Failover, Hang, MessageLoss, Outage, Partition, Pause,
@@ -12,7 +13,8 @@ use locksim_params::schema::{FENCE_READS, LEASE, STORAGE};
 use super::Exercise;
 use super::Goal::{Break, Defend, ShortestLease};
 
-/// Listed explicitly so that changing the search defaults does not change existing homework.
+/// The fault kinds that several exercises allow. They are listed here so that a change to the
+/// search defaults does not affect existing homework.
 const COMMON_FAULTS: &[FaultKind] = &[Pause, Crash, Delay, Partition, ClockJump, Restart, Failover];
 
 const fn bounds(property: Property, max_faults: u8, kinds: &[FaultKind]) -> Bounds {
@@ -35,7 +37,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Beat the check",
-        task: "Now each client checks its lease before it writes and aborts if the lease has expired. Lose data anyway, with one pause.",
+        task: "Now each client checks its lease before it writes and aborts if the lease has expired. Use a single pause to cause data loss anyway.",
         start_query: "check=on&abort=on&scenario=custom&faults=pause:A:work~0.25:2",
         editable_keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
@@ -47,7 +49,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "No pauses",
-        task: "The lock is a Redis key with a 5\u{a0}s lease. Lose data with one fault other than a pause.",
+        task: "The lock is a Redis key with a 5\u{a0}s lease. Cause data loss with a single fault that is not a pause.",
         start_query: "service=redis&scenario=normal",
         editable_keys: &[],
         goal: Break(bounds(
@@ -73,7 +75,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "The shortest lease",
-        task: "Client A works for 40\u{a0}s and renews its etcd lease each time a third of it has elapsed. Find the shortest lease, in whole seconds, that keeps the lock through any 12\u{a0}s pause.",
+        task: "Client A works for 40\u{a0}s and renews its etcd lease each time a third of it has elapsed. Find the shortest lease, in whole seconds, that lets A keep the lock through any 12\u{a0}s pause.",
         start_query: "scenario=normal&pause=12&work=40",
         editable_keys: &[&LEASE],
         goal: ShortestLease,
@@ -81,11 +83,11 @@ pub static EXERCISES: &[Exercise] = &[
             "In the worst case, the pause starts just before a renewal. How much of the lease is left then?",
             "Two thirds of the lease must be more than 12\u{a0}s. etcd grants leases in whole seconds.",
         ],
-        takeaway: "If a client renews every third of the lease, it can count on slightly less than two thirds, because a renewal takes time to arrive. A longer lease also means a longer failover time.",
+        takeaway: "If a client renews each time a third of the lease has elapsed, it tolerates a pause of just under two thirds, because a renewal takes time to arrive. A longer lease also means a longer failover time.",
     },
     Exercise {
         title: "Break the fence",
-        task: "Storage checks fencing tokens. Make it lose data with one pause.",
+        task: "Storage checks fencing tokens. Cause data loss with a single pause.",
         start_query: "storage=fencing&scenario=custom&faults=pause:A:work~0.25:8",
         editable_keys: &[],
         goal: Break(bounds(LostUpdate, 1, &[Pause])),
@@ -93,11 +95,11 @@ pub static EXERCISES: &[Exercise] = &[
             "Storage rejects token 33 only after it has seen 34. When does it first see 34?",
             "Client A must write after B reads but before B writes. Try a pause slightly longer than the lease.",
         ],
-        takeaway: "Tokens on writes keep the writes in order, but they do not stop a stale holder from writing after the new holder has read.",
+        takeaway: "Checking fencing tokens only on writes keeps the writes in order, but a stale holder can still write after the new holder has read.",
     },
     Exercise {
         title: "Fix the fence",
-        task: "Now you defend. A search attacks your lock with up to two faults. Configure storage so that no data is lost.",
+        task: "Now defend the lock. A search attacks it with up to two faults. Configure storage so that no data is lost.",
         start_query: "scenario=normal&storage=fencing",
         editable_keys: &[&STORAGE, &FENCE_READS],
         goal: Defend(bounds(LostUpdate, 2, COMMON_FAULTS)),
@@ -105,11 +107,11 @@ pub static EXERCISES: &[Exercise] = &[
             "In the attack, one client writes between the other client’s read and write.",
             "Storage could learn the new token sooner, or it could detect that the file has changed since the read.",
         ],
-        takeaway: "The check must cover the whole interval from read to write. Tokens on reads do this, and so do versions.",
+        takeaway: "The check must cover the whole interval from read to write. Sending the token with reads does this, and so does checking versions.",
     },
     Exercise {
         title: "Two holders with Redis",
-        task: "Redis has a replica that lags by 0.1\u{a0}s. A lease is valid for the 5\u{a0}s that were granted, or until it is released. With one fault, give A and B valid leases at the same time.",
+        task: "Redis has a replica that lags by 0.1\u{a0}s. A lease is valid for 5\u{a0}s after it is granted, or until it is released. Use a single fault to give A and B valid leases at the same time.",
         start_query: "service=redis&scenario=normal",
         editable_keys: &[],
         goal: Break(bounds(
@@ -125,7 +127,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Two holders with Redlock",
-        task: "Redlock has three servers here, and a client needs two of them to acquire a 5\u{a0}s lease. With up to two faults, give A and B valid leases at the same time.",
+        task: "Redlock has three servers here, and a client needs two of them to acquire a 5\u{a0}s lease. Use up to two faults to give A and B valid leases at the same time.",
         start_query: "service=redlock&scenario=normal&nodes=3",
         editable_keys: &[],
         goal: Break(bounds(LeaseOverlap, 2, COMMON_FAULTS)),
@@ -138,7 +140,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Two holders with etcd",
-        task: "Now the lock is in etcd. With up to two faults, give A and B valid leases at the same time. Start with an attack that works on Redis.",
+        task: "Now the lock is in etcd. Use up to two faults to give A and B valid leases at the same time. Start with an attack that works on Redis.",
         start_query: "scenario=normal",
         editable_keys: &[],
         goal: Break(bounds(LeaseOverlap, 2, COMMON_FAULTS)),
@@ -150,7 +152,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "A counter as the token",
-        task: "A Redis counter issues fencing tokens, and the replica lags by 0.1\u{a0}s. Storage checks tokens on both reads and writes. Lose data with one fault.",
+        task: "A Redis counter issues fencing tokens, and the replica lags by 0.1\u{a0}s. Storage checks tokens on both reads and writes. Cause data loss with a single fault.",
         start_query: "service=redis&scenario=normal&storage=fencing&fence-reads=on&token=incr",
         editable_keys: &[],
         goal: Break(bounds(
@@ -166,7 +168,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Send it twice",
-        task: "Once a minute, A and B both request the lock. The winner sends that minute’s email and holds the lock for at least 10\u{a0}s. With one pause, make both send the same email.",
+        task: "Once a minute, A and B both request the lock. The winner sends that minute’s email and holds the lock for at least 10\u{a0}s. Use a single pause to make both send the same email.",
         start_query: "service=redis&workload=cron&lease=30&hold=10&scenario=custom&faults=pause:A:work~0.25:8",
         editable_keys: &[],
         goal: Break(bounds(Duplicate, 1, &[Pause])),
@@ -174,11 +176,11 @@ pub static EXERCISES: &[Exercise] = &[
             "Client B requests the lock only once, at 0.25\u{a0}s. What if that request came later?",
             "Pause B from 0\u{a0}s until A has released the lock.",
         ],
-        takeaway: "A lock does not record that a job has run. The receiver can, if each job has a unique ID, called an idempotency key.",
+        takeaway: "A lock does not record that a job has run. The receiver can record it if each job has a unique ID, called an idempotency key.",
     },
     Exercise {
         title: "Block everyone",
-        task: "The lock has a 5\u{a0}s lease, which a background thread (the watchdog) renews. With one fault, make a client wait forever.",
+        task: "The lock has a 5\u{a0}s lease, which a background thread (the watchdog) renews. Use a single fault to make a client wait forever.",
         start_query: "service=redis&renew=on&scenario=custom&faults=crash:A:work~0.25",
         editable_keys: &[],
         goal: Break(bounds(Stuck, 1, &[Pause, Crash, Hang, Shutdown])),
@@ -190,7 +192,7 @@ pub static EXERCISES: &[Exercise] = &[
     },
     Exercise {
         title: "Unseat a healthy leader",
-        task: "Client A is the leader: it holds the lock and renews it every 10\u{a0}s. It steps down if renewal keeps failing for 4\u{a0}s. Make it step down with one etcd outage.",
+        task: "Client A is the leader: it holds the lock and renews it every 10\u{a0}s. It steps down if renewal keeps failing for 4\u{a0}s. Use a single etcd outage to make it step down.",
         start_query: "workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:6",
         editable_keys: &[],
         goal: Break(bounds(Stepdown, 1, &[Outage])),
@@ -198,6 +200,6 @@ pub static EXERCISES: &[Exercise] = &[
             "Client A does not notice an outage that falls between two renewals.",
             "Start the outage just before 10\u{a0}s.",
         ],
-        takeaway: "The renewal deadline determines a leader’s outage tolerance. It must be shorter than the lease, so tolerating longer outages requires a longer lease.",
+        takeaway: "The renewal deadline determines a leader’s outage tolerance. The deadline must come before the lease expires, so tolerating longer outages requires a longer lease.",
     },
 ];

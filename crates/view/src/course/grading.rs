@@ -20,9 +20,11 @@ pub struct Grade {
     pub title: String,
     /// The reason for the grade.
     pub reason: String,
-    /// The search bounds or assumptions, if the result depends on finding no counterexample.
+    /// The limits or assumptions of the search. Set only if the answer passed because the search
+    /// found no counterexample.
     pub bounds: Option<String>,
-    /// The strongest attack on the student's defense, which is shown instead of their own run.
+    /// The run that best challenges the student's settings. The page shows it instead of the
+    /// student's own run.
     pub counterexample: Option<Resolved>,
 }
 
@@ -33,15 +35,15 @@ impl Grade {
     }
 }
 
-/// A student's run and the property that it must violate.
+/// An answer that tries to break a lock: the student's run and the property that it must violate.
 pub struct Attack {
     run: Resolved,
     property: Property,
 }
 
 impl Attack {
-    /// Grades the attack from an existing run and verdict, so that a page that already shows them
-    /// does not simulate twice. Returns `None` if `run` is not the attack's run.
+    /// Grades the attack using a run and verdict that the caller already has, which avoids
+    /// simulating the run again. Returns `None` if `run` is not the student's run.
     pub fn grade_from_run(&self, run: &Run, verdict: &Verdict) -> Option<Grade> {
         (run.resolved == self.run).then(|| grade_attack(self.property, run, verdict))
     }
@@ -52,9 +54,10 @@ impl Attack {
 pub enum Grading {
     /// Grading has finished.
     Done(Box<Grade>),
-    /// The answer is correct if its own run violates the property.
+    /// The student's run has not been simulated yet. The answer is correct if that run violates the
+    /// property.
     Attacking(Box<Attack>),
-    /// The answer is correct if the search finds no violation.
+    /// A search for a counterexample is in progress. The answer is correct if it finds none.
     Searching {
         /// The goal of the exercise.
         goal: Goal,
@@ -138,7 +141,8 @@ fn grade_attack(property: Property, run: &Run, verdict: &Verdict) -> Grade {
     if property != Property::LeaseOverlap {
         return Grade::new(is_solved, &verdict.title, verdict.reason.clone());
     }
-    // The verdict's title would report a lost update, but this exercise asks about lease overlap.
+    // The verdict's title is about lost updates, but this exercise asks about overlapping leases,
+    // so it needs its own title.
     let title = if is_solved { "Two valid leases overlap." } else { "No valid leases overlap." };
     Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
 }
@@ -154,25 +158,25 @@ fn violates_with_redis(run: &Resolved, property: Property) -> bool {
 }
 
 fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
-    let found = search.result();
-    let is_claim = matches!(goal, Goal::Break(_));
-    let base = if is_claim { without_faults(answer) } else { *answer };
-    let summary = SearchSummary::new(&base, search.bounds(), &found);
-    if found.answer() == SearchAnswer::No {
-        if is_claim && !violates_with_redis(answer, search.bounds().property) {
+    let result = search.result();
+    let claims_impossible = matches!(goal, Goal::Break(_));
+    let base = if claims_impossible { without_faults(answer) } else { *answer };
+    let summary = SearchSummary::new(&base, search.bounds(), &result);
+    if result.answer() == SearchAnswer::No {
+        if claims_impossible && !violates_with_redis(answer, search.bounds().property) {
             let reason = "A guess does not count. Set up faults that would break a Redis lock, then make the claim again.";
             return Grade::new(false, "Show your best attempt.", reason.into());
         }
-        let title = if is_claim { "It cannot be done." } else { "Your defense holds." };
+        let title = if claims_impossible { "It cannot be done." } else { "Your defense holds." };
         let (tried, property) =
-            (format_run_count(found.runs), property_clause(search.bounds().property));
+            (format_run_count(result.runs), property_clause(search.bounds().property));
         let reason = format!("The search tried {tried} and found none in which {property}.");
         return Grade { bounds: Some(summary.bounds), ..Grade::new(true, title, reason) };
     }
     match summary.counterexample {
         // Omit the counterexample, because it would reveal the solution.
-        Some(_) if is_claim => {
-            Grade::new(false, "It can be done.", "The search found a way. Keep trying.".into())
+        Some(_) if claims_impossible => {
+            Grade::new(false, "It can be done.", "The search found a solution. Keep trying.".into())
         }
         Some(attack) => {
             let run = Run::of(&attack);
@@ -191,22 +195,22 @@ fn grade_lease(answer: &Resolved) -> Grade {
     let (lock, pause) = (answer.setup(), answer.params().pause);
     let limits = Limits::of(lock);
     let (lease, pause_text) = (format_duration(limits.lease), format_duration(pause));
-    let holds = format!(
+    let success_reason = format!(
         "With a lease of {lease}, A keeps the lock even if it pauses for {pause_text} at the worst time."
     );
     let shorter = lock.service.with_lease(limits.lease.saturating_sub(Duration::from_secs(1)));
     let grade = if !limits.tolerates_pause(pause) {
-        let [longest, ..] = limit_rows(&limits, lock).map(|row| row.answer);
+        let [tolerance, ..] = limit_rows(&limits, lock).map(|row| row.answer);
         let reason = format!(
-            "With a lease of {lease}, A loses the lock if it pauses for {pause_text} at this point. The pause tolerance is {longest}, slightly less than two thirds of the lease, because the next renewal still has to reach etcd."
+            "With a lease of {lease}, A loses the lock if it pauses for {pause_text} at this point. The pause tolerance is {tolerance}, slightly less than two thirds of the lease, because the next renewal still has to reach etcd."
         );
         Grade::new(false, "This run beats your lease.", reason)
     } else if Limits::of(&Setup { service: shorter, ..*lock }).tolerates_pause(pause) {
-        Grade::new(false, "A shorter lease also works.", holds)
+        Grade::new(false, "A shorter lease also works.", success_reason)
     } else {
         Grade {
             bounds: Some(ASSUMPTIONS.into()),
-            ..Grade::new(true, "No shorter lease works.", holds)
+            ..Grade::new(true, "No shorter lease works.", success_reason)
         }
     };
     let worst = ToleranceSearch::new(lock, Disruption::Pause).worst_injection().to_setup(pause);

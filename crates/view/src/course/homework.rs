@@ -13,10 +13,10 @@ const EXERCISE_PARAM: &str = "exercise=";
 pub struct Submission {
     /// The one-based line number of the URL.
     pub line: usize,
-    /// The name that precedes the URL on its line, or else the closest name above it. Empty if
-    /// there is none.
+    /// The student's name, taken from the text before the URL or from the nearest earlier line that
+    /// has a name. Empty if no name was found.
     pub student: String,
-    /// The parsed answer, or the error messages for its query.
+    /// The parsed answer, or the error messages if the URL's query string is invalid.
     pub answer: Result<ResolvedQuery, String>,
 }
 
@@ -52,30 +52,31 @@ fn is_url_char(ch: char) -> bool {
 fn find_urls(line: &str) -> Vec<(usize, &str)> {
     let mut urls = Vec::new();
     let mut rest = 0;
-    while let Some(key) = line[rest..].find(EXERCISE_PARAM).map(|offset| rest + offset) {
-        let token_start = line[rest..key].trim_end_matches(is_url_char).len() + rest;
+    while let Some(param_start) = line[rest..].find(EXERCISE_PARAM).map(|offset| rest + offset) {
+        let token_start = line[rest..param_start].trim_end_matches(is_url_char).len() + rest;
         // In a CSV file, only a comma separates a name from the URL that follows it.
-        let query = line[token_start..key].rfind('?').map(|mark| token_start + mark + 1);
-        let page = &line[token_start..query.unwrap_or(key)];
+        let query = line[token_start..param_start].rfind('?').map(|mark| token_start + mark + 1);
+        let page = &line[token_start..query.unwrap_or(param_start)];
         let start = page.rfind([',', ';']).map_or(token_start, |comma| token_start + comma + 1);
-        let after = &line[key + EXERCISE_PARAM.len()..];
+        let after = &line[param_start + EXERCISE_PARAM.len()..];
         let after = &after[..after.find(|ch| !is_url_char(ch)).unwrap_or(after.len())];
-        // Look for the separator before the next URL's `?`, because its query can contain commas
-        // too.
+        // If another answer URL follows, this URL ends at the last comma or semicolon before that
+        // URL's `?`. Any later comma is part of that URL's query string.
         let next = after.find(EXERCISE_PARAM).map(|next| after[..next].find('?').unwrap_or(next));
         let next = next.and_then(|next| after[..next].rfind([',', ';']));
-        rest = key + EXERCISE_PARAM.len() + next.unwrap_or(after.len());
+        rest = param_start + EXERCISE_PARAM.len() + next.unwrap_or(after.len());
         urls.push((start, &line[query.unwrap_or(start)..rest]));
     }
     urls
 }
 
-/// Parses a query that may be followed by more CSV fields. Fault lists also contain commas, so on
-/// an error this drops trailing fields until the query parses.
+/// Parses a query string that may be followed by more CSV fields. A comma does not always end the
+/// query string, because fault lists contain commas too. If the whole text does not parse, this
+/// drops trailing fields one at a time until it does.
 fn parse_answer(text: &str) -> Result<ResolvedQuery, String> {
     let parse = |text: &str| {
         let (query, notices) = Query::parse(text.trim_end_matches(['.', ',', ';', ':', '?']));
-        // Ignore unknown keys, because chat and email clients append their own parameters.
+        // Ignore unknown URL parameters, because chat and email clients append their own.
         let is_fatal = |it: &&Notice| it.is_error() && !matches!(it, Notice::UnknownKey { .. });
         let errors: Vec<String> = notices.iter().filter(is_fatal).map(|it| it.message()).collect();
         if errors.is_empty() { Ok(query) } else { Err(errors.join(" ")) }

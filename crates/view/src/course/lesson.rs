@@ -1,4 +1,5 @@
-//! Lesson navigation: finds a run in [`CHAPTERS`], and the steps before and after it.
+//! Lesson navigation. Finds the step in [`CHAPTERS`] that shows a given run, and the steps before
+//! and after it.
 
 use locksim_params::ResolvedQuery;
 

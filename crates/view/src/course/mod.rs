@@ -1,7 +1,7 @@
 //! The lesson, and the exercises in which students break or fix a lock.
 //!
-//! An [`Exercise`] is plain data. An answer is a query, which [`Grading`] evaluates by simulating
-//! it. Answers are not compared with a stored solution, so any valid solution passes.
+//! An [`Exercise`] is plain data. A student's answer is a URL query, which [`Grading`] evaluates by
+//! simulating it. Answers are not compared with a stored solution, so any valid solution passes.
 
 mod chapter;
 mod chapters;
@@ -31,7 +31,8 @@ pub struct Exercise {
     pub task: &'static str,
     /// The query of the run that students start from. It must differ from the default query.
     pub start_query: &'static str,
-    /// The keys that students may change. The goal determines whether they may also change faults.
+    /// The URL parameters that students may change. Whether they may also change the faults depends
+    /// on the goal.
     pub editable_keys: &'static [&'static Key],
     /// The condition for solving the exercise.
     pub goal: Goal,
@@ -44,13 +45,14 @@ pub struct Exercise {
 /// The condition for solving an exercise.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Goal {
-    /// Cause the violation with faults within the bounds, or correctly claim that this is
-    /// impossible. The claim counts only with faults that would cause the violation on a single
-    /// Redis server.
+    /// Inject faults within the bounds that violate the property, or correctly claim that this is
+    /// impossible. To rule out guessing, that claim is accepted only if the student's faults would
+    /// violate the property on a single Redis server.
     Break(Bounds),
     /// Choose settings for which a search within the bounds finds no violation.
     Defend(Bounds),
-    /// Find the shortest lease that tolerates a pause of duration `pause` at any point.
+    /// Find the shortest lease with which the client keeps the lock through a pause, no matter when
+    /// the pause starts. The `pause` URL parameter gives the duration.
     ShortestLease,
 }
 
@@ -70,8 +72,10 @@ impl Exercise {
         }
     }
 
-    /// Resolves an answer and fills in what it omits from the starting query: all parameters if it
-    /// sets none, or the scenario if the goal is to defend the lock.
+    /// Resolves a student's answer, filling in missing values from the exercise's starting query.
+    ///
+    /// An answer that sets no parameters gets all of the starting parameters. If the goal is to
+    /// defend the lock, an answer that sets no scenario gets the starting scenario.
     pub fn resolve_query(&self, query: &Query) -> ResolvedQuery {
         let (start, defaults) = (Query::parse(self.start_query).0.params, Params::default());
         let params = match self.goal {
@@ -84,25 +88,29 @@ impl Exercise {
         Query { params, ..*query }.resolve()
     }
 
-    /// Returns an error message if the answer changes a locked key or uses faults that the exercise
-    /// does not allow.
+    /// Returns an error message if the answer changes a URL parameter that is not editable, or uses
+    /// faults that the exercise does not allow.
     pub fn rule_violation(&self, answer: &Resolved) -> Option<String> {
         let start = *Query::parse(self.start_query).0.run();
-        // Compare the custom forms, because a scenario is only shorthand for a fault list.
-        let [locked, given] = [&start, answer].map(|it| *it.to_custom().params());
+        // Convert both runs to custom scenarios before comparing them, because a named scenario is
+        // only shorthand for a list of faults.
+        let [required, given] = [&start, answer].map(|it| *it.to_custom().params());
         let is_editable = |key: &'static Key| {
             self.editable_keys.contains(&key)
                 || *key == schema::CLIENT_A
                     && start.setup().clients[ClientId::A] == answer.setup().clients[ClientId::A]
                 || matches!(self.goal, Goal::Break(_))
-                    && (*key == schema::FAULTS || !(key.is_relevant)(&locked))
+                    && (*key == schema::FAULTS || !(key.is_relevant)(&required))
         };
         let is_changed =
-            |key: &&&'static Key| !is_editable(key) && locked.get(key) != given.get(key);
+            |key: &&&'static Key| !is_editable(key) && required.get(key) != given.get(key);
         if let Some(key) = KEYS.iter().find(is_changed) {
-            let [locked, given] = [locked, given].map(|it| key.kind.print(it.get(key)));
-            let locked = if locked.is_empty() { "none" } else { &locked };
-            return Some(format!("{0}={given}: this exercise locks {0} at {locked}.", key.name));
+            let [required, given] = [required, given].map(|it| key.kind.print(it.get(key)));
+            let required = if required.is_empty() { "none" } else { &required };
+            return Some(format!(
+                "{0}={given}: this exercise requires {0} to be “{required}”.",
+                key.name
+            ));
         }
         let Goal::Break(Bounds { max_faults, kinds, .. }) = self.goal else { return None };
         let injected = answer.setup().faults;

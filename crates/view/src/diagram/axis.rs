@@ -1,4 +1,4 @@
-//! Maps simulation time to x coordinates, compressing long idle periods with axis breaks.
+//! Maps simulation time to x coordinates, and shortens long idle stretches with axis breaks.
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
@@ -6,9 +6,10 @@ use locksim_model::Time;
 
 /// The width of an axis break, in pixels.
 const BREAK_WIDTH: f64 = 14.0;
-/// The width of the part of a compressed gap that follows its axis break, in pixels.
+/// The width of the axis section between a break and the next event, in pixels.
 const WIDTH_AFTER_BREAK: f64 = 14.0;
-/// A gap gets an axis break only if it exceeds its compressed duration by this factor.
+/// A gap between events gets an axis break only if it is more than this many times as long as it
+/// would be with the break.
 const MIN_BREAK_RATIO: f64 = 1.6;
 
 /// A horizontal time axis that spans from the start of a run to shortly after its end.
@@ -35,12 +36,14 @@ fn seconds(at: Time) -> f64 {
 }
 
 impl TimeAxis {
-    /// Creates an axis for one or more runs, scaled so that the shortest tenure is visible. The
-    /// axis extends to the end of the first lease unless that would require an axis break.
+    /// Creates an axis for one or more runs, scaled so that even the shortest tenure is visible.
+    ///
+    /// The axis also covers the end of the first lease, unless that would require an axis break.
     pub fn new(runs: &[&Run], width: f64) -> TimeAxis {
         let end = runs.iter().map(|run| seconds(run.end)).fold(0.0, f64::max);
         let leases = runs.iter().filter_map(|run| run.unused_lease());
-        // No space is needed for a final speech bubble after the end of a lease.
+        // No speech bubble follows the end of a lease, so the lease may extend into the space that
+        // is reserved for labels on the right.
         let lease = leases.map(|(_, until)| seconds(until) * 0.9).fold(end, f64::max);
         let scale = usable_width(width) / lease;
         match scale >= min_scale(runs, width) {
@@ -116,8 +119,11 @@ impl TimeAxis {
         TimeAxis::with_breaks(&breaks, self.scale / factor, self.width)
     }
 
-    /// Returns the axis for the next frame if a drag has reached the right edge. The farther the
-    /// pointer is past the edge, the faster the axis grows. `x` is in pixels from the axis origin.
+    /// Returns a zoomed-out axis for the next frame while the user drags a handle past the right
+    /// edge, and `None` otherwise.
+    ///
+    /// `x` is the pointer position, in pixels from the axis origin. The farther the pointer is past
+    /// the edge, the faster the axis zooms out.
     pub fn extended_for_drag(&self, x: f64) -> Option<TimeAxis> {
         let overshoot = x - self.width + 6.0;
         (overshoot > 0.0).then(|| self.zoomed_out(1.0 + (0.004 + overshoot / 5_000.0).min(0.012)))
@@ -176,7 +182,8 @@ impl TimeAxis {
     }
 }
 
-/// Returns the width available to the run, in pixels. The rest is reserved for trailing labels.
+/// Returns how many pixels of `width` the run may use. The rest is reserved for labels on the
+/// right.
 fn usable_width(width: f64) -> f64 {
     width - (width * 0.12).max((width * 0.18).min(106.0))
 }
@@ -210,8 +217,10 @@ fn min_scale(runs: &[&Run], width: f64) -> f64 {
     race.map_or(needed, |race| race_scale(race).max(needed))
 }
 
-/// Returns the minimum width of a compressed gap, in pixels. The gap must separate the events at
-/// its ends and, if space allows, fit a label. Gaps between job periods have no label.
+/// Returns the minimum width of a gap that has an axis break, in pixels.
+///
+/// The gap must be wide enough to separate the events on either side and, if space allows, to fit a
+/// label. The gaps between scheduled jobs have no label.
 fn min_compressed_width(runs: &[&Run], has_spare_width: bool) -> f64 {
     match (has_scheduled_jobs(runs), has_spare_width) {
         (true, _) => 28.0,
@@ -267,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn position_round_trips_through_time() {
+    fn converting_position_to_time_and_back_preserves_it() {
         for query in ["", "pause=300&lease=120", "service=redlock&scenario=clock-jump"] {
             let (_, axis) = axis(query, 900.0);
             for x in 0..=900 {

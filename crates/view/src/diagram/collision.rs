@@ -1,4 +1,4 @@
-//! Collision avoidance for diagram labels.
+//! Places diagram labels so that they do not overlap other elements.
 
 use super::metrics::text_width;
 
@@ -14,7 +14,7 @@ pub enum ObstacleKind {
 /// A rectangle, as `(left, top, right, bottom)`.
 pub type Rect = (f64, f64, f64, f64);
 
-/// A record of the occupied areas in a diagram.
+/// Tracks which areas of a diagram are occupied, in order to find free space for labels.
 #[derive(Clone, Debug, Default)]
 pub struct FreeSpace {
     obstacles: Vec<(Rect, ObstacleKind)>,
@@ -61,7 +61,7 @@ pub struct PlacedLabel {
     pub x: f64,
     /// The width, including the icon.
     pub width: f64,
-    /// The candidate text that fit.
+    /// The text to display, which is the longest candidate that fits.
     pub text: String,
 }
 
@@ -71,16 +71,19 @@ impl FreeSpace {
         self.obstacles.push((area, kind));
     }
 
-    /// Returns whether an area is free of obstacles. `Solid` checks only solid obstacles, while
-    /// `Line` checks both kinds.
+    /// Returns whether an area is free of obstacles.
+    ///
+    /// If `kind` is `Solid`, lines are ignored. If it is `Line`, every obstacle counts.
     pub fn is_free(&self, (left, top, right, bottom): Rect, kind: ObstacleKind) -> bool {
         !self.obstacles.iter().any(|&((l, t, r, b), other)| {
             other <= kind && left < r && right > l && top < b && bottom > t
         })
     }
 
-    /// Places the first candidate that fits as close to the anchor as possible, and reserves its
-    /// area. `candidates` must be ordered from longest to shortest.
+    /// Places a label as close to its preferred position as possible, and reserves its area.
+    ///
+    /// `candidates` lists alternative texts for the label, from longest to shortest. The first text
+    /// that fits is used.
     pub fn place(
         &mut self,
         candidates: &[String],
@@ -108,8 +111,7 @@ impl FreeSpace {
         None
     }
 
-    /// Returns the free position nearest to `preferred`, trying that position itself, both bounds
-    /// and the sides of each obstacle.
+    /// Returns the x coordinate nearest to `preferred` at which the label overlaps nothing.
     fn nearest_free_x(
         &self,
         preferred: f64,

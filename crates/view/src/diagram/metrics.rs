@@ -1,8 +1,8 @@
 //! Estimates text widths from a character table, so that layout is identical on every platform.
 //!
-//! The first diagram is prerendered without a browser to measure text, and measuring in a browser
-//! would force a page layout. Each width is the larger of that in Arial and in the wider DejaVu
-//! Sans, so that text fits in either font.
+//! Text is not measured because the first diagram is prerendered without a browser, and because
+//! measuring in a browser would force a reflow. The table holds each character's width in Arial or
+//! DejaVu Sans, whichever is larger, so that text fits in either font.
 
 /// The widths of the printable ASCII characters, in hundredths of the font size.
 #[rustfmt::skip]

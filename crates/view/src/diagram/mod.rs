@@ -30,7 +30,7 @@ pub use poster::{animation_frames, poster, titled_diagram};
 pub use question::Question;
 pub use scene::{HandleDrag, Placement, Scene, SceneOptions, SceneSpec, quick_verdict};
 pub use shape::{Point, Shape, Stroke, Style, Text};
-pub use slider::{snap_to_step, step_by_key};
+pub use slider::{snap_to_step, value_after_key_press};
 pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{

@@ -15,8 +15,10 @@ use super::timeline::Diagram;
 /// The CSS font family for all text.
 pub const FONT: &str = "system-ui, sans-serif";
 
-/// Backend pixels per CSS pixel. plotters uses integer coordinates, so shapes are drawn enlarged to
-/// move and rotate smoothly, and the result is scaled down for display.
+/// The number of backend pixels per CSS pixel.
+///
+/// plotters supports only integer coordinates, which would make animations jerky. Shapes are
+/// therefore drawn enlarged by this factor, and the result is scaled down for display.
 pub const SUBPIXEL_SCALE: f64 = 4.0;
 
 /// The SVG backend divides font sizes by this factor.

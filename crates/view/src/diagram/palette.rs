@@ -1,4 +1,4 @@
-//! The diagram's semantic color palette.
+//! The colors of the diagram, named by their purpose.
 
 use locksim_model::ClientId;
 
@@ -46,7 +46,7 @@ pub enum ColorRole {
     Foreground,
     /// Secondary text.
     Muted,
-    /// Control borders, which are subtle but must remain visible.
+    /// The borders of UI controls, which are subtle but must remain visible.
     Border,
     /// Thin guide lines.
     Hairline,

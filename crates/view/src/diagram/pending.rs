@@ -7,7 +7,7 @@ use locksim_params::Resolved;
 use super::scene::{Placement, Scene, SceneSpec, quick_verdict};
 use crate::text::Verdict;
 
-/// The total step budget for the runs of a quick scene.
+/// The maximum number of steps that [`Scene::try_quick`] simulates across all of a scene's runs.
 const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
 
 impl Scene {

@@ -20,22 +20,25 @@ const MARGIN: f64 = 20.0;
 /// The duration of an animation frame, in milliseconds.
 const FRAME_MS: u16 = 80;
 
-/// The duration of the verdict frame, in milliseconds.
+/// How long the animation shows the verdict, in milliseconds.
 const VERDICT_FRAME_MS: u16 = 3_000;
 
-/// Returns the diagram below the run's summary. With a quiz, the diagram stops at the question.
+/// Returns the diagram with the run's summary as its title. If there is a quiz, the diagram shows
+/// the run only up to the time of the question.
 pub fn titled_diagram(scene: &Scene, quiz: Option<Quiz>) -> Diagram {
     let diagram = scene.static_or_quiz_diagram(quiz, WIDTH);
-    let column = TextColumn::below_diagram(scene, &diagram);
+    let column = TextColumn::with_summary_and_diagram(scene, &diagram);
     with_background(column.shapes, column.y, diagram)
 }
 
-/// Returns the story as equally sized frames, each with its duration in milliseconds. The verdict
-/// comes first because previews show only the first frame.
+/// Returns the frames of the run's animation, each with its duration in milliseconds.
+///
+/// All frames have the same size. The first frame shows the verdict, because previews display only
+/// that frame.
 pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
     let (axis, end) = (scene.axis(WIDTH), scene.static_diagram(WIDTH));
     let captioned = |diagram: &Diagram, caption: &str, color| {
-        let mut column = TextColumn::below_diagram(scene, diagram);
+        let mut column = TextColumn::with_summary_and_diagram(scene, diagram);
         column.write_wrapped(caption, 22, true, color);
         column
     };
@@ -63,7 +66,7 @@ pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
 /// Returns a single image with the summary, diagram, verdict, captions and URL of a run.
 pub fn poster(scene: &Scene, url: &str) -> Diagram {
     let diagram = scene.static_diagram(WIDTH);
-    let mut column = TextColumn::below_diagram(scene, &diagram);
+    let mut column = TextColumn::with_summary_and_diagram(scene, &diagram);
     let color = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
     column.write_wrapped(&scene.verdict.title, 26, true, color);
     column.write_wrapped(&scene.verdict.reason, 16, false, ColorRole::Muted);
@@ -115,7 +118,7 @@ struct TextColumn {
 
 impl TextColumn {
     /// Creates a column that starts with the run's summary and diagram.
-    fn below_diagram(scene: &Scene, diagram: &Diagram) -> TextColumn {
+    fn with_summary_and_diagram(scene: &Scene, diagram: &Diagram) -> TextColumn {
         let mut column = TextColumn { y: MARGIN + 12.0, shapes: Vec::new() };
         column.write_wrapped(&run_summary(&scene.run), 17, true, ColorRole::Foreground);
         let top = column.y + 4.0;
@@ -157,7 +160,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn poster_fits_content_even_with_long_url() {
+    fn text_stays_within_poster_even_with_long_url() {
         let scene = Scene::new(Resolved::default());
         let poster = poster(&scene, &"https://your.host/locks/?faults=".repeat(20));
         let texts: Vec<&Text> = poster

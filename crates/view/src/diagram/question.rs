@@ -1,4 +1,4 @@
-//! Quiz questions. The diagram stops at the question and hides the answer.
+//! Quiz questions. The diagram shows the run up to the time of the question and hides the answer.
 
 use locksim_analysis::Run;
 use locksim_analysis::quiz::QuizQuestion;
@@ -14,7 +14,7 @@ use crate::text::token_or_version;
 pub struct Question {
     /// The prompt, choices and correct answer.
     pub puzzle: QuizQuestion,
-    /// The point at which the diagram stops, with the prompt as its caption.
+    /// The playback position at which the question is asked. Its caption is the prompt.
     pub playhead: Playhead,
     /// The run, with everything that would reveal the answer removed.
     pub redacted_run: Run,

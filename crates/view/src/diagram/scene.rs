@@ -11,17 +11,20 @@ use super::axis;
 use super::axis::TimeAxis;
 use super::question::Question;
 use super::story::{Playhead, Story};
-use super::timeline::{Diagram, DrawOptions, Handle, Layout, draw, handles, has_same_clients};
+use super::timeline::{
+    Diagram, DrawOptions, Handle, Layout, draw, handles, has_same_client_behavior,
+};
 use crate::text::{Verdict, client_view_verdict, verdict};
 
-/// The total step budget of the simulations behind a quick verdict. They record no events.
+/// The maximum number of steps that [`quick_verdict`] simulates to explain a run. These simulations
+/// record no events.
 const QUICK_VERDICT_MAX_STEPS: u64 = 100_000;
 
-/// A run with its story and verdict.
+/// A run together with its animation and verdict.
 pub struct Scene {
     /// The primary run.
     pub run: Run,
-    /// The story, computed on first use.
+    /// The animation of the primary run, computed on first use.
     story: OnceLock<Story>,
     /// The verdict on the primary run.
     pub verdict: Verdict,
@@ -51,7 +54,8 @@ impl SceneSpec {
         SceneSpec { primary: *query.run(), compared: other.copied(), is_client_view }
     }
 
-    /// Applies the client view, if enabled, so that nothing can be derived from hidden events.
+    /// If the client view is enabled, removes the events that client A cannot see, so that the page
+    /// cannot reveal them.
     pub(super) fn apply_client_view(&self, run: Run) -> Run {
         if self.is_client_view { run.client_view() } else { run }
     }
@@ -136,7 +140,7 @@ pub struct HandleDrag {
     pub handle: Handle,
     /// The duration that the handle currently represents.
     pub duration: Duration,
-    /// The axis, which is not refitted to the run during the drag.
+    /// The time axis during the drag. It does not rescale to fit the changing run.
     pub axis: TimeAxis,
 }
 
@@ -163,15 +167,17 @@ impl Scene {
         Scene { story: OnceLock::new(), run, verdict, compared, placement }
     }
 
-    /// Returns the story. It is built lazily, so that the diagram and verdict do not have to wait
-    /// for it or for its code to load.
+    /// Returns the [`Story`] that animates the run.
+    ///
+    /// It is built on first use, so that the diagram and verdict can appear before the animation
+    /// code has loaded.
     pub fn story(&self) -> &Story {
         self.story.get_or_init(|| Story::new(&self.run))
     }
 
     /// Chooses the layout. Two stacked diagrams use a more compact layout than a single diagram.
     fn layout(&self, width: f64) -> Layout {
-        let needs_own_diagram = |other: &Run| !has_same_clients(&self.run, other);
+        let needs_own_diagram = |other: &Run| !has_same_client_behavior(&self.run, other);
         match self.placement {
             Placement::Sidebar => Layout::Sidebar,
             Placement::Page if !self.compared.as_ref().is_some_and(needs_own_diagram) => {
@@ -192,9 +198,11 @@ impl Scene {
         axis(&runs, width, self.layout(width))
     }
 
-    /// Returns whether the diagram should keep an earlier run's scale. It should if only the lease
-    /// or pause duration changed, unless this run would be drawn too small.
-    pub fn keeps_scale_of(&self, earlier: &Run) -> bool {
+    /// Returns whether the diagram should keep the time scale that it used for the `earlier` run.
+    ///
+    /// The scale is kept if only the lease or pause duration changed, unless this run would then be
+    /// drawn too small.
+    pub fn should_keep_scale_of(&self, earlier: &Run) -> bool {
         let Params { lease, pause, .. } = *self.run.params();
         let duration = |run: &Run| run.end.since(Time::ZERO);
         !self.run.is_client_view
@@ -246,8 +254,8 @@ impl Scene {
         draw(&question.redacted_run, &DrawOptions { axis: Some(axis), playhead, ..defaults })
     }
 
-    /// Converts the fault durations that cause a lost update into the times at which the fault
-    /// ends.
+    /// Converts ranges of fault durations into ranges on the time axis, by adding the time at which
+    /// the fault starts.
     fn loss_times(&self, losses: &[Interval], drag: &HandleDrag) -> Vec<Interval> {
         let dragged = Some(drag.handle).filter(Handle::is_fault);
         let fault = dragged.or_else(|| handles(&self.run).into_iter().find(Handle::is_fault));

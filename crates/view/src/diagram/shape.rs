@@ -82,7 +82,8 @@ pub struct Stroke {
 pub struct Text {
     /// The text to display.
     pub content: String,
-    /// The anchor: the vertical center of the text, at its left edge or horizontal center.
+    /// The position of the text. `y` is its vertical center, and `x` is its left edge unless
+    /// `is_centered` is set.
     pub at: Point,
     /// Whether `at` is the horizontal center rather than the left edge.
     pub is_centered: bool,

@@ -1,12 +1,14 @@
-//! Keyboard stepping and snapping for duration sliders.
+//! Handles key presses on duration sliders, and rounds their values to the step size.
 
 use std::ops::RangeInclusive;
 
 use locksim_model::Duration;
 
-/// Returns a slider's value after a key press, which moves it by a step, by a page or to a limit.
-/// Returns `None` for keys that do not move a slider.
-pub fn step_by_key(
+/// Returns a slider's new value after the user presses `key`, or `None` if the key has no effect.
+///
+/// The arrow keys move the slider by `step`, Page Up and Page Down move it by `page`, and Home and
+/// End move it to its limits.
+pub fn value_after_key_press(
     key: &str,
     current: Duration,
     [step, page]: [Duration; 2],

@@ -5,14 +5,14 @@ use locksim_analysis::comparison::Difference;
 use locksim_model::{Fault, FaultList, StorageCheckKind};
 use locksim_params::faults::print_fault;
 use locksim_params::{
-    ComparisonTarget, Query, Resolved, ResolvedQuery, Value, alternative_policy, schema,
+    ComparisonTarget, Query, Resolved, ResolvedQuery, Value, alternative_storage_check, schema,
 };
 
 use super::log::step_log;
-use super::names::{format_instant, nowrap_duration, policy_name, service_name};
+use super::names::{format_instant, nowrap_duration, service_name, storage_check_name};
 use super::settings;
 
-/// Returns a label for each of two runs that lists the settings in which they differ.
+/// Returns one label per run. Each label lists the settings that differ from the other run.
 pub fn run_labels(this: &Resolved, that: &Resolved) -> [String; 2] {
     [run_label(this, that), run_label(that, this)]
 }
@@ -37,7 +37,8 @@ fn run_label(this: &Resolved, that: &Resolved) -> String {
     if parts.is_empty() { "Otherwise identical".into() } else { parts.join(", ") }
 }
 
-/// Lists the faults unique to `these` or, if there are none, "without" and those unique to `those`.
+/// Lists the faults that are only in `these`. If there are none, lists the faults that are only in
+/// `those`, prefixed with "without".
 fn describe_fault_diff(these: &FaultList, those: &FaultList) -> String {
     let only = |these: &FaultList, those: &FaultList| {
         let is_missing = |fault: &&Fault| !those.iter().any(|other| other == *fault);
@@ -66,7 +67,8 @@ pub fn describe_divergence(difference: Difference, runs: [&Run; 2]) -> String {
     description
 }
 
-/// Returns a label for the lower run, shown in parentheses after "Below".
+/// Returns a label for the comparison run, such as "with Redis". It is shown in parentheses after
+/// "Below".
 pub fn comparison_label(against: ComparisonTarget, query: &ResolvedQuery) -> String {
     match against {
         ComparisonTarget::StorageCheck => other_check_label(query),
@@ -81,11 +83,12 @@ pub fn comparison_label(against: ComparisonTarget, query: &ResolvedQuery) -> Str
     }
 }
 
-/// Returns a label for the alternative storage check, which completes "Compare with the same run".
+/// Returns a label for the alternative storage check, such as "with fencing tokens". It follows the
+/// words "Compare with the same run".
 pub fn other_check_label(query: &ResolvedQuery) -> String {
-    match alternative_policy(query.run().params()) {
+    match alternative_storage_check(query.run().params()) {
         StorageCheckKind::Unchecked => "without a check".into(),
-        check => format!("with {}", policy_name(check)),
+        check => format!("with {}", storage_check_name(check)),
     }
 }
 
@@ -136,7 +139,7 @@ mod tests {
     }
 
     #[test]
-    fn alternative_check_is_versions_without_token_support() {
+    fn alternative_check_depends_on_service_and_current_check() {
         let redlock = Query::parse("service=redlock").0;
         assert_eq!(other_check_label(&redlock), "with versions");
         assert_eq!(other_check_label(&ResolvedQuery::default()), "with fencing tokens");

@@ -18,13 +18,13 @@ pub fn target_name(target: Node, setup: &Setup) -> String {
     }
 }
 
-/// Returns a label for each fault available for `target`, as a predicate that follows its name.
+/// Returns a label, such as "pauses" or "crashes", for each fault that can be added to `target`.
 pub fn fault_option_labels(target: Node, times: &FaultTimes) -> Vec<String> {
     available_faults(target, times).iter().map(fault_option_label).collect()
 }
 
-/// Returns the label for the anchor at which a fault starts. Without an anchor, the label is "at"
-/// and the caller appends a time.
+/// Returns a label for the event that triggers a fault, such as "just before A writes". If the
+/// fault starts at a fixed time instead, the label is "at" and the caller appends the time.
 pub fn anchor_label(anchor: Option<(ClientId, Anchor)>) -> String {
     match anchor {
         None => "at".into(),

@@ -1,11 +1,11 @@
-//! Facts about a run, each citing the log steps that prove it.
+//! Sentences that state what happened in a run, with references to the step log as evidence.
 
 use locksim_model::{Amount, Proof, Property, Trace};
 
 use super::log::LogLine;
 use super::names::{format_exact, join_with_and};
 
-/// Returns one sentence per fact, most severe first.
+/// Returns one sentence per fact, such as "Lost updates: 1 (steps 9 and 12).", most severe first.
 pub fn facts(trace: &Trace, lines: &[LogLine]) -> Vec<String> {
     let mut facts: Vec<String> =
         trace.proofs().iter().map(|proof| describe_proof(trace, lines, proof)).collect();
@@ -23,12 +23,13 @@ pub fn facts(trace: &Trace, lines: &[LogLine]) -> Vec<String> {
     facts
 }
 
-/// Returns a clause for a property that completes "Can it happen that …?".
+/// Describes a property, such as "data is lost". The text completes "Can it happen that …?".
 pub fn property_clause(property: Property) -> &'static str {
     property_text(property).0
 }
 
-/// Returns a property's clause and the heading that introduces its count or duration.
+/// Returns a property's description ("data is lost") and the heading for its count or duration
+/// ("Lost updates").
 fn property_text(property: Property) -> (&'static str, &'static str) {
     match property {
         Property::LostUpdate => ("data is lost", "Lost updates"),
@@ -79,7 +80,8 @@ fn describe_proof(trace: &Trace, lines: &[LogLine], Proof { property, events }: 
     [&amount, prefix, &join_with_and(&steps), ")."].concat()
 }
 
-/// Returns the number of the log step for an event or, if it has none, of the preceding step.
+/// Returns the number of the log step that describes an event. If the log omits the event, returns
+/// the number of the step before it.
 fn step_number(lines: &[LogLine], event: usize) -> String {
     let after = lines.partition_point(|line| line.event_index <= event);
     let step = after.checked_sub(1).and_then(|index| lines.get(index)).or(lines.first());

@@ -8,15 +8,16 @@ use locksim_model::{
 use super::names::{backend_name, format_exact, format_thousands, server_name, service_name};
 use super::phrases::format_duration;
 
-/// The names of a fault kind.
+/// The phrases that describe a fault kind in the explanation of a search.
 pub struct FaultNames {
     /// A noun phrase for one such fault, including the article.
     pub noun: &'static str,
-    /// The start of a sentence about the fault's extent. `None` if the extent does not vary.
+    /// The start of the sentence that gives the fault's duration or size, such as "A pause ends".
+    /// `None` if the fault has neither.
     pub extent_prefix: Option<&'static str>,
 }
 
-/// Returns the names used for a fault kind in search bounds.
+/// Returns the phrases that describe a fault kind in the explanation of a search.
 pub fn fault_names(kind: FaultKind) -> FaultNames {
     let (noun, extent_prefix) = match kind {
         FaultKind::Pause => ("a client pause", Some("A pause ends")),
@@ -48,7 +49,8 @@ pub fn fault_names(kind: FaultKind) -> FaultNames {
     FaultNames { noun, extent_prefix }
 }
 
-/// The tense of a fault clause, which also determines the precision of its numbers.
+/// Whether a fault is described in the present or past tense. This also decides whether numbers are
+/// rounded.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub enum Tense {
     /// Present tense with exact numbers, for reproducing a fault.
@@ -57,7 +59,7 @@ pub enum Tense {
     Past,
 }
 
-/// Describes a fault as a clause: "A pauses for 8 s", "A paused for 8 s".
+/// Describes a fault in the given tense: "A pauses for 8 s", "A paused for 8 s".
 pub fn fault_clause(fault: &Fault, setup: &Setup, tense: Tense) -> String {
     let is_past = tense == Tense::Past;
     let verb = |present, past| if is_past { past } else { present };
@@ -139,7 +141,7 @@ pub fn fault_clause(fault: &Fault, setup: &Setup, tense: Tense) -> String {
     }
 }
 
-/// Returns a fault's label in the editor, as a predicate that follows the target's name.
+/// Returns a fault's label in the editor, such as "pauses". The label follows the target's name.
 pub fn fault_option_label(fault: &Fault) -> String {
     let peer = fault
         .target
@@ -170,7 +172,8 @@ pub fn fault_option_label(fault: &Fault) -> String {
         FaultKind::Shutdown => "is shut down".into(),
         FaultKind::Revoke => "has its lock revoked".into(),
     };
-    // The editor lists each extent of a kind separately. The first extent is the default.
+    // The editor lists the permanent form of a fault as a separate option. The first entry in
+    // `extents` is the default form, so any other must be the permanent one.
     let is_permanent = fault
         .kind
         .rules()
@@ -225,7 +228,8 @@ pub fn message_name(client: ClientId, route: Route, topic: MessageTopic, setup: 
     }
 }
 
-/// Names the given lock server or, if there is none, all of the service's servers.
+/// Returns the name of `server`. `None` stands for the whole service, which is called "each server"
+/// if it has several.
 fn endpoint_name(server: Option<ServerId>, setup: &Setup) -> String {
     match server {
         None if setup.servers() > 1 => "each server".into(),

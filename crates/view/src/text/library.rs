@@ -12,7 +12,7 @@ use super::settings::describe_setting;
 pub struct LibraryConfig {
     /// A code snippet or, if none is available, one line per setting.
     pub text: String,
-    /// A statement of whether we tested the configuration, and with which library version.
+    /// A sentence that says whether we tested the configuration, and with which library version.
     pub provenance: String,
     /// Whether `text` is tested code rather than a list of settings.
     pub is_code: bool,
@@ -69,7 +69,8 @@ pub fn validation_error(run: &Resolved) -> Option<String> {
     ))
 }
 
-/// Describes the circumstances of a library's log message, given the first fault of its run.
+/// Says when a library logged a message, such as "after a pause". `fault` is the first fault of the
+/// run that produced the message.
 pub fn message_trigger(fault: Option<FaultKind>) -> &'static str {
     match fault {
         None => "without any fault",

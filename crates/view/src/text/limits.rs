@@ -6,7 +6,7 @@ use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
 use super::names::{format_exact, nowrap_duration};
 use super::services::service_text;
 
-/// The assumptions behind all limits.
+/// The assumptions that apply to the limits of every lock.
 pub const ASSUMPTIONS: &str = "These limits assume a single fault at the worst possible time. Each \
     client acquires the lock once. After a crash, the next client keeps retrying and is not busy \
     with a job of its own.";
@@ -15,9 +15,9 @@ pub const ASSUMPTIONS: &str = "These limits assume a single fault at the worst p
 pub struct LimitRow {
     /// The row's heading.
     pub question: &'static str,
-    /// The formatted value. Durations are rounded conservatively.
+    /// The formatted value. Tolerances are rounded down, and the failover time is rounded up.
     pub answer: String,
-    /// A run that demonstrates the limit.
+    /// An example run that demonstrates the limit.
     pub witness: Option<Setup>,
 }
 
@@ -30,7 +30,7 @@ fn format_limit(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) 
     }
 }
 
-/// Returns a conditional clause for an outage mode, such as "if requests hang".
+/// Describes an outage mode as a condition, such as "if requests hang".
 pub fn outage_condition(mode: OutageMode) -> &'static str {
     match mode {
         OutageMode::Hang => "if requests hang",
@@ -39,7 +39,7 @@ pub fn outage_condition(mode: OutageMode) -> &'static str {
     }
 }
 
-/// Returns the step to which a limit is rounded, so that it has at most two units.
+/// Returns the precision to which a limit is rounded: 0.1 s, 1 s or 1 min, depending on its size.
 fn precision(duration: Duration) -> Duration {
     Duration::from_millis(match duration.as_millis() / 1_000 {
         0..120 => 100,
@@ -48,12 +48,12 @@ fn precision(duration: Duration) -> Duration {
     })
 }
 
-/// Rounds a duration down to at most two units.
+/// Rounds a duration down for display, to a multiple of 0.1 s, 1 s or 1 min depending on its size.
 pub fn round_down(duration: Duration) -> Duration {
     precision(duration) * (duration.as_millis() / precision(duration).as_millis())
 }
 
-/// Rounds a duration up to at most two units.
+/// Rounds a duration up for display, to a multiple of 0.1 s, 1 s or 1 min depending on its size.
 pub fn round_up(duration: Duration) -> Duration {
     duration.round_up(precision(duration))
 }

@@ -1,5 +1,5 @@
-//! All user-facing text about a run. This module describes the findings of
-//! [`analysis`](locksim_analysis) and cannot run the model itself.
+//! All user-facing text about a run. This module only puts the findings of
+//! [`analysis`](locksim_analysis) into words. It never runs the simulation.
 //!
 //! The step log and the captions narrate the same events in two styles (see [`describe_event`]).
 //! They share their vocabulary with the [`verdict()`] and the [`labels`].
@@ -31,14 +31,15 @@ pub use facts::{facts, property_clause};
 pub use faults::{fault_names, fault_option_label, message_name};
 pub use log::{LogLine, log_text, step_log};
 pub use names::{
-    actor_name, capitalize, class_description, class_name, elapsed_rounded, format_exact,
-    format_instant, join_clients, join_with_and, nowrap_duration, nowrap_units, policy_name,
-    policy_short_name, receiver_name, renewal_description, scenario_name, server_name,
-    server_software_name, service_name, stored_value_name, unsupported_reason, workload_name,
+    actor_name, capitalize, elapsed_rounded, format_exact, format_instant, join_clients,
+    join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
+    receiver_name, renewal_description, scenario_name, server_name, server_software_name,
+    service_name, storage_check_name, storage_check_short_name, stored_value_name,
+    unsupported_reason, workload_name,
 };
 pub use phrases::{
     describe_lines, format_approx, format_duration, format_times, join_possessives,
-    never_acquires_clause, policy_clause, spell_number, token_or_version,
+    never_acquires_clause, spell_number, storage_check_clause, token_or_version,
 };
 pub use services::service_text;
 pub use status::status_at;

@@ -43,7 +43,7 @@ pub fn server_software_name(service: ServiceKind) -> &'static str {
 pub fn unsupported_reason(policy: StorageCheckKind, params: &Params) -> Option<&'static str> {
     let text = service_text(params.service);
     match policy {
-        _ if params.supports_policy(policy) => None,
+        _ if params.supports_storage_check(policy) => None,
         StorageCheckKind::Fencing => text.no_token_reason,
         StorageCheckKind::LockValue => text.no_value_reason,
         StorageCheckKind::Transaction => Some("This lock is not stored in a SQL database."),
@@ -74,8 +74,8 @@ pub fn scenario_name(scenario: Scenario) -> &'static str {
     }
 }
 
-/// Returns the name of a storage check, as the object of "storage checks".
-pub fn policy_name(policy: StorageCheckKind) -> &'static str {
+/// Returns the name of what storage checks, such as "fencing tokens" or "nothing".
+pub fn storage_check_name(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "nothing",
         StorageCheckKind::Fencing => "fencing tokens",
@@ -91,8 +91,8 @@ pub fn quoted_value(stored: Option<ClientId>) -> String {
     format!("“{}”", stored_value_name(stored))
 }
 
-/// Returns the CSS class for an outcome class. The stylesheet defines an icon for each.
-pub fn class_name(class: OutcomeClass) -> &'static str {
+/// Returns the one-word label of an outcome class. It is also a CSS class that selects an icon.
+pub fn outcome_label(class: OutcomeClass) -> &'static str {
     match class {
         OutcomeClass::Corrupted => "lost",
         OutcomeClass::AtRisk => "at-risk",
@@ -106,8 +106,8 @@ pub fn class_name(class: OutcomeClass) -> &'static str {
     }
 }
 
-/// Describes an outcome class as a lowercase clause.
-pub fn class_description(class: OutcomeClass) -> &'static str {
+/// Describes an outcome class in a few words, such as "data is lost".
+pub fn outcome_description(class: OutcomeClass) -> &'static str {
     match class {
         OutcomeClass::Corrupted => "data is lost",
         OutcomeClass::AtRisk => "data survives only by luck",
@@ -168,8 +168,8 @@ pub fn capitalize(text: &str) -> String {
     })
 }
 
-/// Formats how early a lease can expire on a clock that runs fast by `rate` until it has gained
-/// `by`.
+/// Formats how much too early a lease can expire on a fast clock. The clock runs fast by `rate`
+/// until it is ahead by `by`.
 pub fn format_early_expiry(lease: Duration, rate: Ppm, by: Duration) -> String {
     let early = rate.gain(lease).min(by);
     if early < Duration::from_millis(10) {
@@ -196,8 +196,8 @@ pub fn format_exact(duration: Duration) -> String {
         .map_or("unlimited time".into(), |duration| humanize_duration(round_to_millis(duration)))
 }
 
-/// Joins each number in a formatted duration to its unit with a non-breaking space. A line can
-/// still break between the pairs.
+/// Joins each number in a formatted duration to its unit with a non-breaking space. For example, "1
+/// h 5 min" can then wrap only after "h".
 pub fn nowrap_duration(duration: &str) -> String {
     let words: Vec<&str> = duration.split(' ').collect();
     words.chunks(2).map(|pair| pair.join("\u{a0}")).collect::<Vec<String>>().join(" ")
@@ -258,7 +258,7 @@ pub fn join_clients(clients: &[ClientId]) -> String {
 }
 
 /// Returns the shortest name of a storage check, for narrow diagrams.
-pub fn policy_short_name(policy: StorageCheckKind) -> &'static str {
+pub fn storage_check_short_name(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "no check",
         StorageCheckKind::Fencing => "token",

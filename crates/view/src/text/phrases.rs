@@ -1,4 +1,4 @@
-//! Phrases shared by the diagram and the narration, such as rounded durations.
+//! Formatting helpers and phrases that diagram labels, captions and verdicts share.
 
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration, Setup, StorageCheckKind, Write};
@@ -6,19 +6,20 @@ use locksim_params::MINUTES_THRESHOLD;
 
 use super::names::{format_exact, join_clients, join_with_and, nowrap_duration};
 
-/// Formats a duration with its unit, with up to two decimals below 10 s and one above.
+/// Formats a duration with up to two decimals below 10 s ("4.95 s") and one above ("49.7 s").
 pub fn format_duration(duration: Duration) -> String {
     let step_millis = if duration < Duration::from_secs(10) { 10 } else { 100 };
     format_rounded(duration, step_millis)
 }
 
-/// Formats a measured duration, with fewer decimals than [`format_duration`] gives a setting.
+/// Formats an approximate duration, such as "5.1 s". Use it for measured times, and use
+/// [`format_duration`] for settings.
 pub fn format_approx(duration: Duration) -> String {
     format_rounded(duration, if duration < Duration::from_secs(1) { 10 } else { 100 })
 }
 
 /// Rounds a duration to the nearest `step_millis` and formats it. Long durations are rounded more
-/// coarsely, so that they have at most two units.
+/// coarsely, so that they need at most two units, as in "1 h 5 min".
 fn format_rounded(duration: Duration, step_millis: u64) -> String {
     let step_millis = match duration {
         _ if duration >= Duration::from_secs(3_600) => 60_000,
@@ -45,7 +46,8 @@ pub fn join_possessives(clients: &[ClientId]) -> String {
     join_with_and(&clients.iter().map(|client| format!("{client}’s")).collect::<Vec<String>>())
 }
 
-/// Describes a file's contents, given the author of each line: "A’s line", "three lines".
+/// Describes the contents of the shared file, to which each client adds a line of text: "A’s line",
+/// "three lines". `authors` has one entry per line.
 pub fn describe_lines(authors: &[ClientId]) -> String {
     match authors {
         [one] => format!("{one}’s line"),
@@ -53,8 +55,8 @@ pub fn describe_lines(authors: &[ClientId]) -> String {
     }
 }
 
-/// Returns a capitalized clause: `clients` never acquire the lock. The wording differs if they held
-/// it earlier, or if the service granted it without their knowledge.
+/// Returns "Client A never acquires the lock". The verb is "regains" if one of `clients` held the
+/// lock earlier, or "uses" if the service granted it without the client knowing.
 pub fn never_acquires_clause(run: &Run, clients: &[ClientId]) -> String {
     let verb = if run.attempts().any(|it| clients.contains(&it.id) && it.acquired_at.is_some()) {
         "regain"
@@ -67,8 +69,8 @@ pub fn never_acquires_clause(run: &Run, clients: &[ClientId]) -> String {
     format!("{noun} {} never {verb}{ending} the lock", join_clients(clients))
 }
 
-/// Returns a two-word predicate for a storage check, such as "checks tokens".
-pub fn policy_clause(policy: StorageCheckKind) -> &'static str {
+/// Returns a two-word description of what storage checks, such as "checks tokens".
+pub fn storage_check_clause(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "checks nothing",
         StorageCheckKind::Fencing => "checks tokens",
@@ -79,8 +81,8 @@ pub fn policy_clause(policy: StorageCheckKind) -> &'static str {
     }
 }
 
-/// Formats the fencing token or base version that storage checks on a write. Returns an empty
-/// string if there is neither.
+/// Formats the fencing token ("33") or version ("v2") that storage checks on a write. Returns an
+/// empty string if storage checks neither.
 pub fn token_or_version(write: &Write, setup: &Setup) -> String {
     match setup.check.kind() {
         StorageCheckKind::Conditional => format!("v{}", write.base_version),

@@ -1,4 +1,4 @@
-//! Text for search results and search bounds.
+//! Text that describes the result of a fault search and what the search covered.
 
 use locksim_model::search::{
     Bounds, FaultKinds, SearchAnswer, SearchObstacle, SearchResult, SearchSpace,
@@ -10,20 +10,22 @@ use locksim_params::Resolved;
 
 use super::facts::property_clause;
 use super::faults::{Tense, fault_clause, fault_names};
-use super::names::{format_exact, format_instant, format_thousands, policy_name, service_name};
+use super::names::{
+    format_exact, format_instant, format_thousands, service_name, storage_check_name,
+};
 use super::phrases::spell_number;
 
 /// A textual summary of a search result.
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct SearchSummary {
-    /// The settings that were searched: the service, storage check and main durations.
+    /// The settings that the search ran with: the service, storage check, lease and so on.
     pub settings: String,
-    /// The search's answer.
+    /// Whether the search found a violation.
     pub answer: SearchAnswer,
-    /// The violation and the faults that cause it, the number of runs explored without finding one,
-    /// or the reason that nothing was searched.
+    /// A sentence that explains the answer. It lists the faults that cause the violation, gives the
+    /// number of runs explored, or says why nothing was searched.
     pub description: String,
-    /// The search bounds if the answer is `No` or `Incomplete`, and otherwise empty.
+    /// A description of what the search covered. Empty unless the answer is `No` or `Incomplete`.
     pub bounds: String,
     /// The run that violates the property, if one was found and a URL can express it.
     pub counterexample: Option<Resolved>,
@@ -104,7 +106,7 @@ fn added_faults<'a>(
     faults.take(total.saturating_sub(base_count))
 }
 
-/// Describes a fault and its start time as a clause.
+/// Describes a fault and when it starts: "at 0.25 s, B crashes".
 fn describe_fault(fault: &Fault, setup: &Setup) -> String {
     let clause = fault_clause(fault, setup, Tense::Present);
     match fault.start {
@@ -139,7 +141,7 @@ fn describe_settings(run: &Resolved, base: &Setup) -> String {
     format!(
         "{}, storage checks {}, {}, {} of work, {clients} clients{faults}",
         service_name(service),
-        policy_name(storage),
+        storage_check_name(storage),
         base.granted_lease()
             .finite()
             .map_or("no expiry".into(), |it| format!("{} lease", format_exact(it))),
@@ -152,7 +154,7 @@ fn omits_scenario_faults(run: &Resolved) -> bool {
     run.search_base().faults != run.setup().faults
 }
 
-/// Describes the bounds of a search in full.
+/// Describes in full what a search covers: which faults it adds, when, and for how long.
 pub fn describe_bounds(run: &Resolved, bounds: Bounds) -> String {
     let space = run.search_space(bounds);
     let run = match omits_scenario_faults(run) {
@@ -193,7 +195,7 @@ pub fn describe_bounds(run: &Resolved, bounds: Bounds) -> String {
 fn describe_extents(space: &SearchSpace, kind: FaultKind) -> Option<String> {
     let (prefix, rules, max) =
         (fault_names(kind).extent_prefix?, kind.rules(), format_exact(space.max_duration()));
-    let either = |durations: &[Duration]| {
+    let alternatives = |durations: &[Duration]| {
         let durations: Vec<String> = durations.iter().copied().map(format_exact).collect();
         join_with_or(&durations)
     };
@@ -209,8 +211,8 @@ fn describe_extents(space: &SearchSpace, kind: FaultKind) -> Option<String> {
         SearchExtent::AnyDuration => {
             format!("{prefix} at any later step, within {max}{never}.")
         }
-        SearchExtent::Downtimes => format!("{prefix} for {}.", either(&space.downtimes())),
-        SearchExtent::ClockJumps => format!("{prefix} by {}.", either(&space.clock_jumps())),
+        SearchExtent::Downtimes => format!("{prefix} for {}.", alternatives(&space.downtimes())),
+        SearchExtent::ClockJumps => format!("{prefix} by {}.", alternatives(&space.clock_jumps())),
         SearchExtent::Fixed(_) => format!("{prefix} until the run ends."),
     })
 }
@@ -219,8 +221,11 @@ fn describe_extents(space: &SearchSpace, kind: FaultKind) -> Option<String> {
 /// always starts when the write is sent.
 fn describe_start_times(kinds: FaultKinds, horizon: Duration) -> Option<String> {
     let delay = kinds.contains(FaultKind::Delay);
-    let subject =
-        if delay { "A write is delayed when it is sent. Any other fault" } else { "A fault" };
+    let subject = if delay {
+        "A write is delayed from the moment it is sent. Any other fault"
+    } else {
+        "A fault"
+    };
     let at_write = match kinds.contains(FaultKind::Pause) || kinds.contains(FaultKind::Crash) {
         true => ", or just before a client’s first write",
         false => "",
@@ -262,7 +267,7 @@ pub fn summarize_bounds(space: &SearchSpace) -> String {
         format!("{} {noun}{}", spell_number(count), if count == 1 { "" } else { "s" })
     };
     format!(
-        "Injects up to {} of {} at any step, until {}.",
+        "Injects up to {} ({}) at any step to see if {}.",
         count(max_faults.into(), "fault"),
         count(kinds.iter().count(), "type"),
         property_clause(property)
@@ -306,7 +311,7 @@ mod tests {
     }
 
     #[test]
-    fn overlap_counterexample_is_only_at_risk() {
+    fn overlap_counterexample_reproduces_without_data_loss() {
         let settings = "scenario=normal&storage=fencing";
         let counterexample = summarize(settings, "overlap:1")
             .counterexample

@@ -1,4 +1,5 @@
-//! Text for a run's settings and their choices, shared by the page's controls and all other text.
+//! Labels and descriptions for a run's settings and their values. The page's controls use them, and
+//! so does the text about a run.
 
 use locksim_model::{
     OutageMode, ReleaseMode, ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
@@ -10,10 +11,10 @@ use locksim_params::{
 };
 
 use super::names::{
-    format_exact, format_instant, policy_name, scenario_name, service_name, workload_name,
+    format_exact, format_instant, scenario_name, service_name, storage_check_name, workload_name,
 };
 
-/// Formats the value of `key` in a run for display.
+/// Formats the value that the URL parameter `key` has in a run, for display.
 pub fn format_value(key: &Key, run: &Resolved) -> String {
     let printed = key.kind.print(run.params().get(key));
     match (key.name, run.params().get(key)) {
@@ -97,14 +98,15 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         name::KEEPALIVE => return format!("An unresponsive host is dropped after {value}"),
         name::LAG => return format!("The replica lags by {value}"),
         name::SLEW => return format!("A slewed clock runs fast by {value}"),
-        // A switch's label is already a complete sentence.
+        // The label of an on/off setting is already a complete sentence.
         _ if matches!(run.params().get(key), Value::Switch(_)) => key.label.unwrap_or(key.name),
         _ => return format!("{} {value}", key.label.unwrap_or(key.name)),
     };
     fixed.into()
 }
 
-/// Returns the label for one of a key's keywords, or the keyword itself if it has no label.
+/// Returns the label for one possible value of a URL parameter, or the value itself if it has no
+/// label.
 pub fn choice_label(key: &str, keyword: &'static str) -> &'static str {
     find_choice_label(key, keyword).unwrap_or(keyword)
 }
@@ -113,7 +115,7 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
     Some(match key {
         name::SERVICE => service_name(ServiceKind::from_keyword(keyword)?),
         name::SCENARIO => scenario_name(Scenario::from_keyword(keyword)?),
-        name::STORAGE => policy_name(StorageCheckKind::from_keyword(keyword)?),
+        name::STORAGE => storage_check_name(StorageCheckKind::from_keyword(keyword)?),
         name::RENEW => match RenewalChoice::from_keyword(keyword)? {
             RenewalChoice::Auto => "Library default",
             RenewalChoice::On => "Yes",

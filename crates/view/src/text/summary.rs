@@ -12,10 +12,10 @@ use locksim_params::{
 
 use super::faults::{Tense, fault_clause};
 use super::names::{backend_name, join_with_and, nowrap_units, receiver_name, service_name};
-use super::phrases::{format_duration, policy_clause, spell_number};
+use super::phrases::{format_duration, spell_number, storage_check_clause};
 use super::settings::describe_setting;
 
-/// Introduces the workload and the kind of lock to a first-time user.
+/// Returns the sentences that introduce the workload and the kind of lock to a first-time user.
 pub fn premise(setup: &Setup) -> String {
     let work = match setup.workload.kind() {
         WorkloadKind::Update => "Each client reads a file, adds a line, and writes it back.",
@@ -30,7 +30,7 @@ pub fn premise(setup: &Setup) -> String {
     format!("{work} It first acquires {lock}.")
 }
 
-/// Returns the summary's clause for a scenario, such as "A pauses".
+/// Returns the part of the summary that describes a scenario, such as "A pauses".
 pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
     let params = run.params();
     match scenario {
@@ -63,12 +63,13 @@ pub fn scenario_clause(scenario: Scenario, run: &Resolved) -> String {
     .into()
 }
 
-/// Returns whether the sentence for the scenario `custom` begins with the duration of A's work.
+/// Returns whether the summary of a custom scenario starts with how long A works ("A works for 8
+/// s").
 fn starts_with_work(params: &Params) -> bool {
     Params { scenario: Scenario::Custom, ..*params }.pause_meaning() == Some(PauseMeaning::Work)
 }
 
-/// Joins the faults of a custom run into one clause.
+/// Lists the faults of a custom scenario: "A pauses for 8 s and B crashes".
 fn custom_faults_clause(setup: &Setup) -> String {
     let others = setup.faults.iter().filter(|it| !is_permanent_partition(it));
     let clauses = reachable_servers_clause(setup)
@@ -106,13 +107,14 @@ fn reachable_servers_clause(setup: &Setup) -> Option<String> {
     }
 }
 
-/// Returns whether a scenario's clause is a list of faults, which can be too long for a control.
+/// Returns whether a scenario is described by a list of faults, which can be too long for a
+/// `<select>`.
 fn is_fault_list(scenario: Scenario, params: &Params) -> bool {
     scenario == Scenario::Custom && !params.faults.is_empty() && !starts_with_work(params)
 }
 
-/// Returns a scenario's label in the summary's `<select>`. [`scenario_suffix`] returns the rest of
-/// its clause.
+/// Returns a scenario's label in the summary's `<select>`. If the label leaves out the faults,
+/// [`scenario_suffix`] lists them.
 pub fn scenario_option_label(scenario: Scenario, run: &Resolved) -> String {
     if is_fault_list(scenario, run.params()) {
         "this happens".into()
@@ -124,7 +126,8 @@ pub fn scenario_option_label(scenario: Scenario, run: &Resolved) -> String {
     }
 }
 
-/// Returns the faults of a custom run, as text that follows the scenario selector and duration.
+/// Lists the faults of a custom scenario. The summary shows this text after the scenario's
+/// `<select>` and duration.
 pub fn scenario_suffix(run: &Resolved) -> String {
     match is_fault_list(run.params().scenario, run.params()) {
         true => [": ", &custom_faults_clause(run.setup())].concat(),
@@ -132,8 +135,8 @@ pub fn scenario_suffix(run: &Resolved) -> String {
     }
 }
 
-/// Returns the faults of a custom run whose summary starts with A's work, as text that follows the
-/// work duration. Returns an empty string for any other run.
+/// Lists the faults that follow "A works for 8 s" in the summary of a custom scenario, such as "
+/// and B crashes". Returns an empty string if the summary does not start that way.
 pub fn extra_faults_suffix(run: &Resolved) -> String {
     let params = run.params();
     if params.scenario != Scenario::Custom || !starts_with_work(params) || params.faults.is_empty()
@@ -144,7 +147,8 @@ pub fn extra_faults_suffix(run: &Resolved) -> String {
     [" and ", faults.strip_prefix("A ").unwrap_or(&faults)].concat()
 }
 
-/// Returns the short form of a scenario's clause, which follows "A has a lease of 5 s".
+/// Returns a short description of a scenario, such as " and pauses". It is appended to "A has a
+/// lease of 5 s".
 pub fn short_scenario_suffix(scenario: Scenario, run: &Resolved) -> String {
     let suffix = match scenario {
         Scenario::Normal => " and does its work",
@@ -166,13 +170,14 @@ pub fn short_scenario_suffix(scenario: Scenario, run: &Resolved) -> String {
     suffix.into()
 }
 
-/// Returns the preposition between a scenario's clause and its duration, padded with spaces.
+/// Returns " for " or " by ", whichever fits between a scenario and its duration, as in "A pauses
+/// for 8 s".
 pub fn duration_preposition(params: &Params) -> &'static str {
     if params.pause_meaning() == Some(PauseMeaning::Skew) { " by " } else { " for " }
 }
 
-/// Returns the summary's clause for a workload, or `None` for a single update. For a scheduled job,
-/// the caller appends the period.
+/// Returns the part of the summary that describes a workload, or `None` for a single update. For a
+/// scheduled job, the caller appends how often the job runs.
 pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
     match workload {
         WorkloadKind::Update => None,
@@ -181,8 +186,8 @@ pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
     }
 }
 
-/// Returns the granted lease as a parenthetical with a leading space, or an empty string if it
-/// equals the requested lease.
+/// Returns a note such as " (etcd grants 2 s)" if the service grants a different lease than the
+/// client requested. Otherwise, returns an empty string.
 pub fn granted_lease_suffix(setup: &Setup) -> String {
     let (profile, service) = (setup.profile(), service_name(setup.service.kind()));
     match setup.service.requested_lease().is_none_or(|lease| lease == profile.granted_lease) {
@@ -191,10 +196,10 @@ pub fn granted_lease_suffix(setup: &Setup) -> String {
     }
 }
 
-/// Describes the remaining non-default settings, including those implied by the scenario. Each
-/// sentence starts with a space.
+/// Describes the non-default settings that the rest of the summary does not mention, including
+/// those that the scenario implies. Each sentence starts with a space.
 pub fn describe_non_defaults(run: &Resolved) -> String {
-    // The scenario's clause already states the outage mode.
+    // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE);
     describe_implied_settings(run)
         + &options
@@ -202,7 +207,8 @@ pub fn describe_non_defaults(run: &Resolved) -> String {
             .collect::<String>()
 }
 
-/// Describes the settings that a scenario implies, and any behavior of A that no control shows.
+/// Describes the settings that a scenario changes implicitly, and any special behavior of client A
+/// that the page's controls do not show.
 fn describe_implied_settings(run: &Resolved) -> String {
     let (params, custom, setup) = (run.params(), *run.to_custom().params(), run.setup());
     let must_renew = params.renewal() == RenewalChoice::Off && setup.has_renewals();
@@ -263,7 +269,7 @@ pub fn run_summary(run: &Run) -> String {
         "With {service}, {workload}{scenario}{duration}{lease}{}. The {} {}.{}{}",
         granted_lease_suffix(setup),
         receiver_name(params.workload),
-        policy_clause(params.storage),
+        storage_check_clause(params.storage),
         reads.unwrap_or_default(),
         describe_non_defaults(run)
     )
@@ -277,6 +283,6 @@ fn client_view_summary(setup: &Setup) -> String {
         service_name(setup.service.kind()),
         lease.map_or("the lock".into(), |it| format!("a lease of {}", format_duration(it))),
         receiver_name(setup.workload.kind()),
-        policy_clause(setup.check.kind())
+        storage_check_clause(setup.check.kind())
     )
 }

@@ -17,7 +17,7 @@ use crate::app::state::url::Change;
 use crate::app::tasks::requests::{PENDING_TEXT, VerdictRequest};
 use crate::app::tasks::worker::WorkerResource;
 
-/// The choice of the second run, and the verdicts of both.
+/// The comparison panel, which lets the user choose a second run and shows both verdicts.
 #[component]
 pub fn Compare() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
@@ -36,8 +36,9 @@ pub fn Compare() -> impl IntoView {
     Effect::new(move || timeline.set_divergence(divergence.get().and_then(|(at, _)| at)));
     let selected =
         Memo::new(move |_| ComparisonTarget::current(&url.query(), url.previous_params()));
-    // Two services can lose the same data even though only one offers fencing tokens.
-    let tokens = move || {
+    // Point out when only one of the services has fencing tokens, because the two runs may lose the
+    // same data and hide that difference.
+    let fencing_note = move || {
         let query = url.query();
         let (params, other) = (query.params, *query.compared()?.params());
         let without = |params| unsupported_reason(StorageCheckKind::Fencing, params);
@@ -54,11 +55,11 @@ pub fn Compare() -> impl IntoView {
     view! {
         <fieldset class="compare-options">
             <legend>"Compare with the same run"</legend>
-            <Baseline is_selected=move || selected.get() == Some(ComparisonTarget::StorageCheck) on_select=move || select(ComparisonTarget::StorageCheck)>
+            <ComparisonOption is_selected=move || selected.get() == Some(ComparisonTarget::StorageCheck) on_select=move || select(ComparisonTarget::StorageCheck)>
                 {move || other_check_label(&url.query())}
-            </Baseline>
+            </ComparisonOption>
             <OtherService selected select />
-            <Baseline
+            <ComparisonOption
                 is_selected=move || selected.get() == Some(ComparisonTarget::Previous)
                 on_select=move || select(ComparisonTarget::Previous)
                 is_enabled=Signal::derive(move || {
@@ -67,10 +68,10 @@ pub fn Compare() -> impl IntoView {
                 })
             >
                 "before my last change"
-            </Baseline>
+            </ComparisonOption>
         </fieldset>
         <Verdicts selected />
-        <p class="small">{move || divergence.get().map(|(_, text)| text)} " " {tokens}</p>
+        <p class="small">{move || divergence.get().map(|(_, text)| text)} " " {fencing_note}</p>
         <p class="row">
             <button class="txt line" on:click=swap>"Swap runs"</button>
             <button class="txt line" on:click=move |_| navigator.stop_comparing()>"Stop comparing"</button>
@@ -78,9 +79,9 @@ pub fn Compare() -> impl IntoView {
     }
 }
 
-/// A radio button for one choice of the second run.
+/// A radio button that selects what to compare the current run with.
 #[component]
-fn Baseline(
+fn ComparisonOption(
     is_selected: impl Fn() -> bool + Send + Sync + 'static,
     on_select: impl Fn() + 'static,
     #[prop(default = true.into())] is_enabled: Signal<bool>,
@@ -100,7 +101,7 @@ fn Baseline(
     }
 }
 
-/// The choice to compare with another lock service.
+/// The radio button and dropdown for comparing the run with another lock service.
 #[component]
 fn OtherService(
     selected: Memo<Option<ComparisonTarget>>,
@@ -127,7 +128,7 @@ fn OtherService(
         others.map(option).collect_view()
     };
     view! {
-        <Baseline
+        <ComparisonOption
             is_selected=move || matches!(selected.get(), Some(ComparisonTarget::Service(_)))
             on_select=move || select(ComparisonTarget::Service(service()))
         >
@@ -139,7 +140,7 @@ fn OtherService(
             >
                 {options}
             </select>
-        </Baseline>
+        </ComparisonOption>
     }
 }
 

@@ -25,9 +25,9 @@ use crate::app::state::url::Change;
 #[derive(Clone, Copy)]
 struct Editor {
     navigator: Navigator,
-    /// The faults of the run, with their resolved times.
+    /// The faults of the run, with the time at which each one starts.
     times: Memo<FaultTimes>,
-    /// The validation errors of the last input.
+    /// The validation errors for the user's most recent edit.
     errors: RwSignal<Vec<String>>,
 }
 
@@ -42,7 +42,7 @@ impl Editor {
         self.apply(change, self.times.with_untracked(|times| apply_edit(times, index, edit)));
     }
 
-    /// Adds a fault, unless the limit is reached.
+    /// Adds a fault, unless the run already has the maximum number of faults.
     fn add(self, fault: Fault) {
         if let Some(run) = self.times.with_untracked(|times| times.with_fault(fault)) {
             self.apply(Change::Step, run);
@@ -74,7 +74,7 @@ pub fn Faults(
         Some(before) if !panels.is_open(Panel::Faults) => before.clone(),
         Some(_) | None => limited(FaultTimes::of(&url.run())),
     });
-    // Faults are edited on the whole run.
+    // Stop playback, because faults can only be edited while the whole run is displayed.
     Effect::new(move || {
         if panels.is_open(Panel::Faults) {
             player.show_whole_run();
@@ -84,7 +84,8 @@ pub fn Faults(
     let editor = Editor { navigator, times, errors };
     let count = Memo::new(move |_| times.with(|times| times.faults().count()));
     let is_full = move || times.with(|times| times.with_fault(next_default_fault(times)).is_none());
-    // Move the focus, because adding the last allowed fault disables or hides the button.
+    // Focus the new fault, because this button is disabled or hidden once no more faults can be
+    // added.
     let add = move |_| {
         editor.add(times.with_untracked(next_default_fault));
         request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
@@ -111,7 +112,7 @@ pub fn Faults(
     }
 }
 
-/// One fault as an editable sentence.
+/// A row in the fault list, which describes one fault as a sentence with editable parts.
 #[component]
 fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     let run = use_run();
@@ -197,7 +198,8 @@ fn FaultRow(editor: Editor, index: usize) -> impl IntoView {
     }
 }
 
-/// The start of a fault: either a time or a point in a client's work.
+/// The input for when a fault starts: either at a fixed time or at a given point in a client's
+/// work.
 #[component]
 fn StartInput(editor: Editor, index: usize, fault: Memo<Option<FaultFields>>) -> impl IntoView {
     let anchors = move || editor.times.with(|times| start_options(times, index));
@@ -297,7 +299,7 @@ fn SecondsInput(
     }
 }
 
-/// A text area with all faults in query string syntax.
+/// A text area for editing all faults, in the same syntax as in the URL.
 #[component]
 fn FaultTextArea(editor: Editor) -> impl IntoView {
     let Editor { times, errors, .. } = editor;

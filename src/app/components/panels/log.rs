@@ -30,7 +30,7 @@ pub fn Log() -> impl IntoView {
     }
 }
 
-/// The log entries of one run, and the facts that they establish.
+/// The log entries of a run, followed by a summary of its most important facts.
 #[component]
 fn Entries(scene: Arc<Scene>) -> impl IntoView {
     let (timeline, playback) = (use_timeline(), use_playback());

@@ -25,7 +25,7 @@ static GROUPS: [(&str, &[&Key]); 4] = [
     ("Network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
-/// Resets all settings that are not part of the sentence.
+/// Resets the settings in this panel to their defaults.
 fn reset(url: UrlState, navigator: Navigator) {
     let keys: Vec<&Key> = changed_options(url.query_untracked().run()).collect();
     navigator.edit(Change::Step, |params| {
@@ -33,7 +33,7 @@ fn reset(url: UrlState, navigator: Navigator) {
     });
 }
 
-/// The settings that affect the current run.
+/// The options panel, which shows only the settings that affect the current run.
 #[component]
 pub fn Options() -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
@@ -76,7 +76,7 @@ fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> 
     keys.map(|key| key.name).collect()
 }
 
-/// A labeled control for one key.
+/// A labeled control for one setting.
 #[component]
 pub fn Setting(key: &'static Key) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());

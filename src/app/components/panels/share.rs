@@ -42,7 +42,7 @@ impl Format {
         (Format::Log, "Steps (text)", "txt"),
     ];
 
-    /// Creates the file. The error is a message for the user.
+    /// Creates a file in this format. On failure, returns a message for the user.
     async fn export(
         self,
         scene: &Scene,
@@ -65,7 +65,7 @@ impl Format {
     }
 }
 
-/// The URL of the current run and playback position, and the export buttons.
+/// The share panel, with a link to the current run and buttons to export or import a run.
 #[component]
 pub fn Share() -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
@@ -100,7 +100,8 @@ pub fn Share() -> impl IntoView {
             <input type="text" readonly prop:value=run_url aria-label="Link to this run" />
             <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy link"</button>
         </p>
-        // An embedded figure may be offline or unable to reach the site.
+        // Offer embedding only on the main page, because an embedded figure may be unable to reach
+        // the site.
         {(url.place() == Placement::Page).then(|| view! { <Embed shown is_changing status /> })}
         <div class="share" role="group" aria-label="Download" inert=move || run.is_pending()>
             <div><GifExport /></div>
@@ -111,7 +112,8 @@ pub fn Share() -> impl IntoView {
     }
 }
 
-/// Imports a run saved as JSON, from a selected or dropped file or from pasted text.
+/// The controls for importing a run that was saved as JSON. The user can select a file, drop a file
+/// or paste the text.
 #[component]
 fn ImportRun(status: RwSignal<String>) -> impl IntoView {
     let (url, playback, navigator) = (use_url(), use_playback(), use_navigator());

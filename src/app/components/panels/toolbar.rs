@@ -11,13 +11,13 @@ use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
 use crate::app::state::url::UrlState;
 
-/// Returns whether an embedded figure enables any toolbar button.
+/// Returns whether at least one toolbar button is enabled for an embedded figure.
 pub fn has_toolbar(url: UrlState) -> bool {
     let names = ["steps", "tools", schema::FAULTS.name];
     names.into_iter().chain(options().map(|key| key.name)).any(|name| url.offers(name))
 }
 
-/// The toolbar and its panels. The author of an embedded figure selects the buttons.
+/// The toolbar and its panels. In an embedded figure, the author chooses which buttons appear.
 #[component]
 pub fn Toolbar() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
@@ -37,7 +37,8 @@ pub fn Toolbar() -> impl IntoView {
         <div class="toolbar">
             {(steps && !is_page).then(|| view! { <Toggle id="Steps" is_open=shows_steps on_click=toggle_steps>"Steps"</Toggle> })}
             {tools.then(|| view! { <ClientViewSwitch /> })}
-            // These would reveal what client A cannot know.
+            // Hide these tools in the client view, because they would reveal what client A cannot
+            // know.
             <span class="tools" hidden=move || url.is_client_view()>
                 {tools.then(|| view! { <PanelToggle panel=Panel::Compare>"Compare"</PanelToggle> })}
                 {faults.then(|| view! { <PanelToggle panel=Panel::Faults>"Faults"</PanelToggle> })}
@@ -61,7 +62,7 @@ pub fn Toolbar() -> impl IntoView {
     }
 }
 
-/// The switch that restricts the display to what client A can observe.
+/// The switch for the client view, which shows only what client A can observe.
 #[component]
 fn ClientViewSwitch() -> impl IntoView {
     let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
@@ -77,7 +78,7 @@ fn ClientViewSwitch() -> impl IntoView {
     }
 }
 
-/// A disclosure button.
+/// A button that expands or collapses a section.
 #[component]
 fn Toggle(
     #[prop(into)] id: String,
@@ -122,7 +123,8 @@ fn TeachingButtons() -> impl IntoView {
     let guess = move |_| {
         navigator.start_quiz();
         browser::scroll_to_run();
-        // In a short viewport, the question matters more than the top of the timeline.
+        // On a small screen, make sure that the question is visible, even if that hides the top of
+        // the timeline.
         request_animation_frame(|| browser::scroll_into_view("#simulator .strip"));
     };
     view! {

@@ -8,10 +8,11 @@ use crate::app::context::{use_quiz, use_run, use_timeline, use_url};
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 
-/// The printed width in pixels: A4 without margins.
+/// The width of the timeline when printed, in pixels. This is the width of an A4 page minus its
+/// margins.
 const PRINT_WIDTH: f64 = 718.0;
 
-/// Paints the current frame at the device's pixel ratio, in the page's theme.
+/// The canvas that displays the timeline's current frame.
 #[component]
 pub fn Canvas(
     /// The scale factor from layout pixels to CSS pixels.
@@ -21,7 +22,7 @@ pub fn Canvas(
     let (quiz, timeline) = (use_quiz(), use_timeline());
     let canvas = NodeRef::<leptos::html::Canvas>::new();
     let theme = use_theme();
-    // Printing uses the whole run in the light theme, without handles.
+    // A printed page shows the whole run in the light theme, without drag handles.
     let is_printing = RwSignal::new(false);
     Effect::new(move || {
         for (event, is_print) in [("beforeprint", true), ("afterprint", false)] {

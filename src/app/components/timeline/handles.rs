@@ -1,7 +1,7 @@
 //! The draggable handles for the lease and pause durations.
 
 use leptos::prelude::*;
-use locksim_view::diagram::{HandleKind, HandlePosition, step_by_key};
+use locksim_view::diagram::{HandleKind, HandlePosition, value_after_key_press};
 
 use crate::app::browser;
 use crate::app::context::{use_drag, use_resizer, use_timeline, use_url};
@@ -61,13 +61,15 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
         let current = duration_of(&url.query_untracked().params, kind);
-        let Some(next) = step_by_key(&event.key(), current, [step, step * 4], &(min..=max)) else {
+        let Some(next) =
+            value_after_key_press(&event.key(), current, [step, step * 4], &(min..=max))
+        else {
             return;
         };
         event.prevent_default();
         event.stop_propagation();
-        // The handle stays grabbed until it loses the focus, so that it remains visible even if the
-        // new run has no such handle.
+        // Keep the drag active until the handle loses the focus. Otherwise, the handle could
+        // disappear when the new duration changes the run.
         if let Some(position) = position().filter(|_| !is_dragged()) {
             resizer.grab(position);
         }

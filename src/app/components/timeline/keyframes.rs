@@ -1,10 +1,11 @@
-//! The keyframe strip below the timeline.
+//! The progress bar below the timeline, which has one segment per keyframe.
 
 use leptos::prelude::*;
 
 use crate::app::context::{use_player, use_quiz, use_run};
 
-/// One button per keyframe. The style sheet fills them up to the playback position.
+/// The progress bar, which has one button per keyframe. CSS fills the buttons up to the playback
+/// position.
 #[component]
 pub fn Keyframes() -> impl IntoView {
     let (run, player, quiz) = (use_run(), use_player(), use_quiz());

@@ -16,19 +16,19 @@ use crate::app::context::{use_lesson, use_run, use_timeline};
 /// The layout width of a slide in pixels, before it is scaled to the screen.
 const SLIDE_WIDTH: f64 = 760.0;
 
-/// The prerendered widths on the main page, in pixels, with their CSS classes.
+/// The widths at which the main page's timeline is prerendered, in pixels, each with its CSS class.
 #[cfg(feature = "ssr")]
 const PAGE_WIDTHS: &[(f64, &str)] = &[(358.0, "phone"), (712.0, "tablet"), (1_080.0, "wide")];
 
-/// The prerendered widths of an embedded figure.
+/// The widths at which an embedded figure is prerendered.
 #[cfg(feature = "ssr")]
 const EMBEDDED_WIDTHS: &[(f64, &str)] = &[(336.0, "phone"), (676.0, "wide")];
 
-/// The prerendered width of an inline figure.
+/// The width at which an inline figure is prerendered.
 #[cfg(feature = "ssr")]
 const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "sidebar")];
 
-/// The timeline of the run, with its handles.
+/// The timeline of the run, with its drag handles.
 #[component]
 pub fn Timeline() -> impl IntoView {
     let (run, lesson, timeline) = (use_run(), use_lesson(), use_timeline());
@@ -79,13 +79,14 @@ fn track_width(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
                 width.set(current);
             }
         };
-        // An embedded figure reports its height before the observer first fires.
+        // Measure immediately, because an embedded figure reports its height to the host page
+        // before the resize observer first fires.
         update();
         browser::on_resize(&stage, update);
     });
 }
 
-/// Renders the timeline as SVG in several widths, of which the style sheet displays one.
+/// Renders the timeline as SVG at several widths. CSS displays the version that fits the screen.
 #[cfg(feature = "ssr")]
 fn prerendered() -> impl IntoView {
     use locksim_view::diagram::{Placement, svg};

@@ -1,4 +1,5 @@
-//! The fault-free runs that cover every situation of the holder, which is always client A.
+//! Builds the fault-free runs into which a pause or outage is injected. The holder is always client
+//! A.
 
 use crate::event::{Event, EventKind};
 use crate::fault::Fault;
@@ -11,17 +12,18 @@ use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
 use crate::world::World;
 
-/// Returns runs that cover each client behavior in `lock`, each queue position, and the worst-case
-/// offsets from the service's ticks.
+/// Returns runs that cover every situation that the holder can be in. They vary the holder's
+/// behavior, its position in the wait queue, and its timing relative to the service's expiry scans.
 pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let (mut run, profile) = (with_max_latency(lock), lock.profile());
     let is_leader = run.workload.kind().is_leader();
-    // Neither disruption affects storage, so a leader's many writes would only add steps.
+    // Pauses and outages do not affect storage, so simulating a leader's many writes would only add
+    // steps.
     if is_leader {
         run = run.with_work(profile.finite_lease());
     }
-    // A lease check can coincide with any local expiry: a leader checks often, and jitter can shift
-    // a single check.
+    // Assume that a lease check catches every local lease expiry. A leader checks often, and jitter
+    // can move a single check to any time.
     if (is_leader || !lock.jitter.is_zero()) && run.clients[A].checks_lease {
         run = run.map_clients(|_, it| ClientSetup { abort: AbortPolicy::OnLocalExpiry, ..it });
     }
@@ -30,11 +32,12 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     if profile.is_random && has_queue {
         run.seed = WORST_BACKOFF_SEED;
     }
-    let behaviors = [run].into_iter().chain(with_b_behavior_for_a(&run));
-    let tenures = behaviors.flat_map(|run| hold_as_work(&run).into_iter().chain([run]));
+    let behaviors = [run].into_iter().chain(with_a_behaving_like_b(&run));
+    let tenures = behaviors.flat_map(|run| with_min_hold_as_work(&run).into_iter().chain([run]));
     let may_wait = has_queue && is_outage;
-    let tenures =
-        tenures.flat_map(|run| [run].into_iter().chain(wait_as_work(&run).filter(|_| may_wait)));
+    let tenures = tenures.flat_map(|run| {
+        [run].into_iter().chain(with_queue_wait_as_work(&run).filter(|_| may_wait))
+    });
     let positions = tenures.flat_map(|run| queue_positions(run, has_queue));
     let mut runs: Vec<Setup> = positions.flat_map(|run| worst_offsets(run, is_outage)).collect();
     runs.dedup();
@@ -42,7 +45,7 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
 }
 
 /// Returns the run in which A behaves like the other clients, unless it already does.
-fn with_b_behavior_for_a(run: &Setup) -> Option<Setup> {
+fn with_a_behaving_like_b(run: &Setup) -> Option<Setup> {
     let like_b = run.map_clients(|id, own| match id {
         A => ClientSetup { start: own.start, ..run.clients[B] },
         _ => own,
@@ -59,8 +62,9 @@ fn all_renew_until_release(run: &Setup) -> bool {
     run.clients.iter().all(|client| client.renewal == RenewalPolicy::Always)
 }
 
-/// Returns the run with its minimum hold converted to extra work, if both are renewed the same way.
-fn hold_as_work(run: &Setup) -> Option<Setup> {
+/// Returns an equivalent run in which the minimum hold time is replaced by extra work. Returns
+/// `None` if the two are not renewed in the same way.
+fn with_min_hold_as_work(run: &Setup) -> Option<Setup> {
     let hold = run.workload.min_hold();
     (all_renew_until_release(run) && !run.profile().enforces_min_hold() && !hold.is_zero()).then(
         || {
@@ -70,17 +74,18 @@ fn hold_as_work(run: &Setup) -> Option<Setup> {
     )
 }
 
-/// Returns the run with a queue wait converted to extra work. A waiter also renews its session, so
-/// it can acquire the lock just before a renewal is due. An outage then begins with that much of
-/// the lease already used.
-fn wait_as_work(run: &Setup) -> Option<Setup> {
+/// Returns a run with extra work that stands in for time spent in the wait queue. A waiter also
+/// renews its session, so it can acquire the lock just before a renewal is due. An outage then
+/// begins when part of the lease has already elapsed.
+fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
     let work = run.clients[B].work;
     let longer = |it: ClientSetup| ClientSetup { work: work + run.renewal_interval(), ..it };
     (all_renew_until_release(run) && !run.workload.kind().repeats() && work < run.granted_lease())
         .then(|| run.map_clients(|_, it| if it.work == work { longer(it) } else { it }))
 }
 
-/// Returns the run with A first, and the runs with A behind one or more of the others.
+/// Returns one run in which A acquires the lock first, and runs in which A waits behind one or more
+/// other clients.
 fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
     // Waiting uses up part of the session's lease, but no more than long work does. It also shifts
     // a lease check relative to the renewals.
@@ -97,21 +102,23 @@ fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
     [run.with_first_clients(2)].into_iter().chain(behind)
 }
 
-/// Returns the run shifted twice: so that A's first lease, and then its last, expires just before a
-/// tick.
+/// Returns two copies of `run` with shifted start times. In one, A's first lease expires just
+/// before the service's expiry scan. In the other, A's last lease does.
 fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     let profile = run.profile();
     let first = run.clients[A].start + profile.finite_lease();
-    // During an outage, the client library detects the expiry, and it measures from the reply.
+    // During an outage, it is the client library that detects the expiry, and it times the lease
+    // from when the reply arrived.
     let transit = run.latency * if is_outage { 2 } else { 1 };
     let last = (run.has_renewals() && !profile.scan_period.is_zero()).then(|| last_expiry(&run));
     [first, last.flatten().unwrap_or(first)]
         .map(|expiry| align_to_tick(run, expiry.since(Time::ZERO) + transit + MICROSECOND))
 }
 
-/// Returns when the lease of A's last renewal expires.
+/// Returns the time at which A's lease expires after its last renewal.
 fn last_expiry(run: &Setup) -> Option<Time> {
-    // A holder that retries has lost its lock, and a leader may do that for hours.
+    // Stop at A's first retry: A has lost its lock by then, and a leader may keep retrying for
+    // hours.
     let (mut world, mut events) = (World::new(without_waiter(run)), Vec::new());
     let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Retrying;
     let mut seen = 0;
@@ -131,8 +138,8 @@ pub fn without_waiter(run: &Setup) -> Setup {
     if is_waiter { run.with_faults([Fault::crash(B)]) } else { *run }
 }
 
-/// Returns a run in which another client acquires or releases the holder's lock regardless of the
-/// lease, if there is one.
+/// Returns a run in which another client acquires or releases the holder's lock even though the
+/// lease is still valid, or `None` if that cannot happen.
 pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
     if run.profile().is_pooled() {
         return Some(with_shared_connection(run));
@@ -141,8 +148,8 @@ pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
         .then(|| run.with_start(B, Time::ZERO).with_start(A, Time::ZERO + MICROSECOND))
 }
 
-/// Returns whether each holder releases only after its lease has expired, thereby releasing its
-/// successor's lock.
+/// Returns whether each holder sends its release after its own lease has expired, and so releases
+/// the next holder's lock instead.
 fn is_released_by_predecessor(run: &Setup) -> bool {
     let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.enforces_min_hold);
     let successor = run.granted_lease().max(run.workload.period().unwrap_or_default());

@@ -41,7 +41,7 @@ pub struct ConnectionLock {
     state_entered_at: Time,
     /// When the connection was opened.
     connected_at: Time,
-    /// When the current state's request is next sent.
+    /// When the client next sends or resends its request.
     send_at: Option<Time>,
     /// When the outstanding lock check started.
     pending_check_started_at: Option<Time>,
@@ -101,12 +101,12 @@ impl ConnectionLock {
         }
     }
 
-    /// Returns whether the connection still holds the lock, as far as the client knows.
+    /// Returns whether the open connection keeps the lock alive, as far as the client knows.
     pub fn keeps_lock_alive(&self) -> bool {
         self.state == ConnectionState::Holding
     }
 
-    /// Returns whether a check that started after `at` confirmed that the lock is held.
+    /// Returns whether a check that started after `at` verified that the client holds the lock.
     pub fn was_verified_since(&self, at: Time) -> bool {
         self.last_verified_at > Some(at)
     }

@@ -21,7 +21,7 @@ struct Peer {
     has_locked: bool,
     /// When TCP keepalive times out, if the client is partitioned.
     keepalive_deadline: Option<Time>,
-    /// The number of old primaries that are still serving this client.
+    /// The number of former primaries that still serve this client because of a split brain.
     old_primaries: u8,
 }
 
@@ -29,7 +29,7 @@ struct Peer {
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct ConnectionService {
     rules: ConnectionRules,
-    /// Whether clients wait for the lock. Otherwise they call `pg_try_advisory_lock`.
+    /// Whether clients queue for the lock. Otherwise, they call `pg_try_advisory_lock`.
     has_queue: bool,
     peers: Vec<Peer>,
     /// The client that acquired the lock last, or `None` if the lock is free.
@@ -62,7 +62,7 @@ impl ConnectionService {
     ) {
         let peer = &mut self.peers[client.index()];
         let is_new = peer.connected_at.replace(opened_at) != Some(opened_at);
-        // A client has no competitors on an old primary, so it always holds the lock there.
+        // No other client can reach the old primary, so this client always holds the lock there.
         let is_holder = peer.has_locked || peer.old_primaries > 0;
         let reply = match request {
             Request::Acquire(_) if is_holder => Reply::Granted(None),
@@ -88,7 +88,8 @@ impl ConnectionService {
         self.reply(client, reply, context);
     }
 
-    /// Starts the keepalive timer when a client is partitioned, and cancels it on healing.
+    /// Starts the keepalive timer when a client is partitioned, and cancels it when the partition
+    /// heals.
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
         let deadline = &mut self.peers[client.index()].keepalive_deadline;
         if !context.network.is_partitioned(client, ServerId::FIRST) {
@@ -174,7 +175,7 @@ impl ConnectionService {
         self.queue.contains(&client)
     }
 
-    /// Returns whether the session that sent `write` still holds the lock.
+    /// Returns whether `write` can commit, which requires that its session still holds the lock.
     pub fn can_commit(&self, write: &Write) -> bool {
         let peer = self.peers[write.client.index()];
         peer.has_locked && peer.connected_at <= Some(write.sent_at)

@@ -1,8 +1,9 @@
 //! The client side of a key-based lock, which has no queue.
 //!
-//! The client sends its request to all servers in parallel, needs a majority of grants, and
-//! subtracts the elapsed time from its lease. After a failure, it releases the key on all servers
-//! and retries after a random delay. A single server is a majority of one.
+//! The client sends its request to all servers in parallel, and acquires the lock if a majority of
+//! them grant it. It subtracts the time that this took from its lease. If the attempt fails, the
+//! client deletes its lock key on all servers and retries after a random delay. The same algorithm
+//! is used with a single server.
 
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind};
@@ -23,7 +24,7 @@ enum Operation {
     Release,
 }
 
-/// One request, sent to all servers in parallel.
+/// A round of requests: the same request, sent to all servers in parallel.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Round {
     operation: Operation,
@@ -33,7 +34,7 @@ struct Round {
     succeeded: u8,
     /// The servers that returned an error. They do not count as having replied.
     failed: u8,
-    /// The token that was issued with the key.
+    /// The fencing token that the server issued with the grant.
     token: Option<Token>,
 }
 
@@ -53,7 +54,8 @@ pub struct KeyLock {
     renew_at: Option<Time>,
     /// The number of attempts remaining, if they are limited.
     attempts_left: Option<u32>,
-    /// The job period claimed along with the key, if the lock is granted only once per period.
+    /// The scheduled run that the client claims when it acquires the lock. It is set only if the
+    /// lock is granted once per scheduled run.
     claimed_period: Option<Period>,
 }
 
@@ -82,12 +84,12 @@ impl KeyLock {
         }
     }
 
-    /// Returns the key's TTL minus the clock drift allowance.
+    /// Returns the lock's validity time: its TTL minus the allowance for clock drift.
     fn validity(&self) -> Duration {
         self.options.lease.saturating_sub(self.rules.drift_allowance)
     }
 
-    /// Sets the job period that the next attempt is for.
+    /// Sets the scheduled run for which the client next requests the lock.
     pub fn begin_period(&mut self, period: Period) {
         self.claimed_period = self.rules.is_once_per_period.then_some(period);
     }
@@ -105,7 +107,7 @@ impl KeyLock {
         self.start_round(Operation::Release, context);
     }
 
-    /// Returns whether a round of requests is outstanding.
+    /// Returns whether the client is still waiting for replies to its last request.
     pub fn awaits_reply(&self) -> bool {
         self.round.is_some()
     }
@@ -174,7 +176,7 @@ impl KeyLock {
                 round.succeeded |= bit
             }
             (Operation::Acquire, Reply::Denied) | (Operation::Renew, Reply::Lost) => {}
-            // A release ignores errors, so it is retried only after its timeout.
+            // Errors are ignored during a release, which is retried only after it times out.
             (Operation::Acquire | Operation::Renew, Reply::Unavailable) => round.failed |= bit,
             _ => return None,
         }
@@ -200,9 +202,8 @@ impl KeyLock {
                 Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Operation::Acquire => {
-                // A server that did not reply may still have stored the key, and one that granted
-                // it has stored it even if the reply came too late. ShedLock does not clean up
-                // after a timeout.
+                // Delete the lock key if any server may have stored it: the server either did not
+                // reply, or granted the lock too late. ShedLock does not clean up after a timeout.
                 if self.servers > 1
                     || !all_replied && self.rules.releases_after_timeout
                     || grants > 0
@@ -258,10 +259,12 @@ impl KeyLock {
         min_delay + if worst_case_backoff { spread } else { context.random.duration_up_to(spread) }
     }
 
-    /// Handles a full lease granted in response to the request sent at `sent_at`.
+    /// Schedules the next renewal after the request sent at `sent_at` has acquired or renewed the
+    /// lease.
     fn on_lease_granted(&mut self, sent_at: Time, context: &mut Context) {
         self.deadline.clear();
-        // With no renewal deadline, the client stops at lease expiry, like node-redlock's `using`.
+        // A leader without a renewal deadline steps down when its lease expires, as with
+        // node-redlock's `using`.
         if self.options.holds_until_canceled && self.options.renewal_deadline.is_none() {
             self.deadline.set(self.id, sent_at + self.validity(), context);
         }

@@ -1,7 +1,7 @@
 //! The server side of a key-based lock: Redis, Redlock and ShedLock's database row.
 //!
 //! The servers are independent of each other. A client holds the lock while a majority of them
-//! store its value. A single server is a majority of one.
+//! store its lock value. The same rule applies to a single server.
 
 mod expiry;
 
@@ -21,7 +21,8 @@ struct StoredKey {
     value: LockValue,
     /// The first wall-clock reading at which the key has expired.
     expires_at: Time,
-    /// The clock reading before which a release does not free the key.
+    /// The clock reading at which the minimum hold time ends. An earlier release does not delete
+    /// the key.
     min_hold_until: Time,
     /// The reason to report when the key expires.
     expiry_reason: LockEndReason,
@@ -35,13 +36,13 @@ struct Server {
     active_crashes: u8,
 }
 
-/// The replicated state of a single server.
+/// A snapshot of the state that the primary sends to its replica.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 struct Snapshot {
     key: Option<StoredKey>,
     /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
-    /// The last job period that was claimed.
+    /// The last scheduled run that a client has claimed.
     last_claimed_period: Option<Period>,
 }
 
@@ -71,18 +72,18 @@ impl Replica {
     }
 }
 
-/// One or more key servers, and the lock holder according to their majority.
+/// A key-based lock service with one or more servers.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct KeyService {
     servers: Vec<Server>,
     ttl: Duration,
     min_hold: Duration,
-    /// Each client's clock if keys expire by client clocks, and empty otherwise.
+    /// The clients' clocks. Empty unless they determine when the lock expires.
     client_clocks: Vec<ClientClock>,
     holder: Option<ClientId>,
     /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
-    /// The last job period that was claimed.
+    /// The last scheduled run that a client has claimed.
     last_claimed_period: Option<Period>,
     release: ReleaseMode,
     renew_mode: RenewMode,
@@ -93,7 +94,7 @@ pub struct KeyService {
 }
 
 impl KeyService {
-    /// Creates `servers` servers with no keys.
+    /// Creates a service with `servers` servers and a free lock.
     pub fn new(
         rules: KeyRules,
         servers: u8,
@@ -281,7 +282,7 @@ impl KeyService {
         }
     }
 
-    /// Installs a replicated key on a server, even if its client has since released it.
+    /// Restores the lock key that the replica had, even if its owner has since released the lock.
     fn restore_key(&mut self, id: ServerId, key: Option<StoredKey>, context: &mut Context) {
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key = key;
@@ -329,7 +330,8 @@ impl KeyService {
         self.replicate(context);
     }
 
-    /// Resets the state stored alongside the lock: the token counter and the claimed period.
+    /// Resets the keys that are stored next to the lock key: the token counter and the last claimed
+    /// scheduled run.
     fn reset_auxiliary_keys(&mut self) {
         (self.next_token, self.last_claimed_period) = (self.next_token.map(|_| Token::FIRST), None);
     }

@@ -1,4 +1,5 @@
-//! The client side of a compare-and-set record. The client polls it and times the lease locally.
+//! The client side of a lock that is stored as a compare-and-set record. Each client polls the
+//! record and uses its own clock to decide when the lease has expired.
 
 use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
@@ -16,7 +17,8 @@ use crate::time::{Duration, Time};
 enum Role {
     Candidate,
     Holder,
-    /// Past the renewal deadline, but still leading while it reads the record before its release.
+    /// The renewal deadline has passed. The client keeps leading while it reads the record in order
+    /// to release it.
     SteppingDown {
         until: Time,
     },
@@ -29,7 +31,8 @@ enum Role {
 struct ObservedRecord {
     holder: Option<LockValue>,
     version: Version,
-    /// One full lease after the client first observed this version.
+    /// When the client considers the lease expired: one lease duration after it first read this
+    /// version.
     expiry: LeaseDeadline,
 }
 
@@ -83,7 +86,8 @@ impl RecordLock {
         self.read(context);
     }
 
-    /// Makes one attempt to clear the holder, if the last observed record named this client.
+    /// Releases the lock if the client was the holder when it last saw the record. The request is
+    /// not retried.
     pub fn release(&mut self, context: &mut Context) {
         let is_canceled = self.options.holds_until_canceled || self.role == Role::SteppedDown;
         let releases = !is_canceled || self.options.releases_on_cancel;
@@ -273,8 +277,9 @@ impl RecordLock {
         }
     }
 
-    /// Returns a backoff that spaces attempts evenly so that one starts 1 µs before `expiry`. Falls
-    /// back to the maximum backoff if that spacing is outside the jitter range.
+    /// Returns the backoff that delays a takeover the most. It spaces the attempts evenly, so that
+    /// one of them starts 1 µs before `expiry` and just misses the lock. If the jitter does not
+    /// allow that spacing, returns the maximum backoff.
     fn worst_case_backoff(&self, expiry: Time, now: Time) -> Duration {
         let (max_backoff, round_trip) = (
             self.options.renewal_interval + RecordRules::max_jitter(self.options.renewal_interval),

@@ -93,7 +93,8 @@ impl RecordService {
         ELECTION_DURATION
     }
 
-    /// Completes an election. Once none is in progress, handles the buffered requests.
+    /// Completes a leader election. If no other election is in progress, handles the buffered
+    /// requests.
     pub fn elect_leader(&mut self, context: &mut Context) {
         self.active_elections = self.active_elections.saturating_sub(1);
         if self.active_elections == 0 {

@@ -37,11 +37,11 @@ pub struct SessionLock {
     state: SessionState,
     /// The token that was assigned when the client joined the queue.
     token: Option<Token>,
-    /// When the current state's request is resent if no reply arrives.
+    /// When the client resends its request if no reply arrives.
     retry_at: Option<Time>,
-    /// When the last acknowledged request that extended the session was sent.
+    /// When the client sent the last request that is known to have extended the session.
     last_acked_sent_at: Time,
-    /// When the last such acknowledgment was received.
+    /// When the client last received a reply that confirmed an extension of the session.
     last_ack_received_at: Time,
     /// When the last renewal was sent.
     renewal_sent_at: Option<Time>,
@@ -56,7 +56,7 @@ pub struct SessionLock {
     connected_at: Time,
     /// When the client reconnects, if it is disconnected.
     reconnect_at: Option<Time>,
-    /// When the current series of refused requests began.
+    /// When the service started refusing the client's requests, if it still refuses them.
     refused_since: Option<Time>,
 }
 
@@ -84,7 +84,8 @@ impl SessionLock {
         }
     }
 
-    /// Sends or resends the acquire or confirm request, depending on the current state.
+    /// Sends or resends the request for the lock. A client that is already in the queue asks
+    /// whether it has reached the head.
     pub fn acquire(&mut self, context: &mut Context) {
         if self.retry_at.is_some_and(|at| at > context.now) || self.reconnect_at.is_some() {
             return;
@@ -222,8 +223,8 @@ impl SessionLock {
         context: &mut Context,
     ) -> Option<LockEvent> {
         match (reply, self.state) {
-            // Chubby's library blocks calls while the client is in jeopardy, because the session,
-            // and therefore the lock, may already have expired.
+            // The client is in jeopardy: its local lease has expired, so it may already have lost
+            // its session and the lock. Chubby's library blocks calls in this state.
             (Reply::Granted(_), SessionState::Queued)
                 if self.last_acked_sent_at + self.options.lease <= context.now =>
             {
@@ -307,7 +308,8 @@ impl SessionLock {
         context: &mut Context,
     ) -> Option<LockEvent> {
         self.on_session_alive(self.last_acked_sent_at.max(sent_at), context);
-        // Only the latest renewal's reply schedules the next one, to avoid concurrent renewals.
+        // Schedule the next renewal only if this reply is for the latest renewal, so that renewals
+        // never overlap.
         if self.renewal_sent_at == Some(sent_at) {
             self.schedule_renewal(context);
         }
@@ -315,7 +317,8 @@ impl SessionLock {
         if self.state == SessionState::Queued && is_holder {
             self.begin_takeover(context);
         }
-        // If a retried acquire arrived after the lock was lost, the client is back in the queue.
+        // The session is alive but no longer holds the lock. This happens if a resent acquire
+        // request arrives after the lock was lost, and puts the client back in the queue.
         if self.state == SessionState::Holding && !is_holder && sent_at >= self.held_since {
             return self.on_session_lost(false, context);
         }
@@ -323,8 +326,8 @@ impl SessionLock {
         (self.state == SessionState::Holding).then_some(LockEvent::Renewed { until })
     }
 
-    /// Records that the service acknowledged a request, sent at `sent_at`, that extended the
-    /// session.
+    /// Records that the session is alive, because the service has acknowledged the request sent at
+    /// `sent_at`.
     fn on_session_alive(&mut self, sent_at: Time, context: &mut Context) {
         (self.last_acked_sent_at, self.last_ack_received_at, self.refused_since) =
             (sent_at, context.now, None);
@@ -366,7 +369,8 @@ impl SessionLock {
             .map_or(from_last_ack, |since| since + self.options.lease)
     }
 
-    /// Marks a holder's session as in doubt, and reports that only the first time.
+    /// Marks a holder's session as in doubt, meaning that it may have expired. Returns an event
+    /// only the first time.
     fn mark_in_doubt(&mut self, context: &mut Context) -> Option<LockEvent> {
         if self.state != SessionState::Holding || self.in_doubt_since.is_some() {
             return None;
@@ -379,8 +383,8 @@ impl SessionLock {
         Some(LockEvent::InDoubt)
     }
 
-    /// Returns whether the connection has been silent for too long, for a library that monitors it.
-    /// A client that resumes from a pause detects this timeout before it handles anything else.
+    /// Returns whether the library has received nothing on its connection for too long. A client
+    /// that resumes from a pause detects this timeout before it handles anything else.
     fn has_connection_timed_out(&self, now: Time) -> bool {
         let closes_connections =
             matches!(self.rules.on_leader_loss, ConnectionPolicy::Close { .. });
@@ -447,7 +451,8 @@ impl SessionLock {
         }
     }
 
-    /// Starts confirming ownership, after the library's takeover delay.
+    /// Begins to take over the lock. After the library's takeover delay, the client asks the
+    /// service to confirm that it is the holder.
     fn begin_takeover(&mut self, context: &mut Context) {
         let delay = self.options.client_rules.sessions().takeover_delay;
         if delay.is_zero() {

@@ -27,8 +27,8 @@ struct Session {
     deadline: Time,
     /// When the client joined the queue, by the service's clock.
     joined_at: Time,
-    /// The send time of a renewal that arrived after the deadline. That renewal fails once the
-    /// session is removed.
+    /// When the client sent a renewal that arrived after the deadline. The service rejects that
+    /// renewal when it removes the session.
     late_renewal_sent_at: Option<Time>,
 }
 
@@ -37,13 +37,13 @@ struct Session {
 pub struct SessionService {
     rules: SessionRules,
     lease: Duration,
-    /// The monotonic clock that times sessions.
+    /// The monotonic clock that determines when sessions expire.
     clock: Clock,
     queue: Vec<Session>,
     next_token: Token,
     /// When the current lock-delay ends, by the service's clock.
     lock_delay_until: Option<Time>,
-    /// The `(watcher, watched)` pairs whose watcher is no longer in the queue.
+    /// The watches of clients that are no longer in the queue, as `(watcher, watched)` pairs.
     watches: Vec<(ClientId, ClientId)>,
     /// The number of leader elections in progress.
     active_elections: u8,
@@ -401,7 +401,8 @@ impl SessionService {
         }
     }
 
-    /// Makes the head of the queue the holder, and assigns its token if that comes with the grant.
+    /// Grants the lock to the head of the queue, and assigns a token if the service issues tokens
+    /// at this point.
     fn grant(&mut self, context: &mut Context) {
         let gets_token = self.rules.token_comes_with_grant;
         let next = self.next_token;
@@ -416,8 +417,8 @@ impl SessionService {
         context.emit(SERVICE_NODE, granted);
     }
 
-    /// Notifies the successor of a removed client, and any of its watchers that have left the
-    /// queue.
+    /// Notifies the clients that watch `removed`: its successor in the queue, and any watchers that
+    /// have already left the queue.
     fn notify_watchers(&mut self, removed: ClientId, index: usize, context: &mut Context) {
         let successor = self.queue.get(index).map(|session| session.client);
         let watching = |&&(_, watched): &&(ClientId, ClientId)| watched == removed;

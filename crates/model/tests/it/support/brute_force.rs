@@ -1,5 +1,6 @@
-//! A brute-force oracle for the search. It enumerates every fault schedule and runs each from the
-//! beginning as a list of faults, without sharing state or pruning.
+//! A brute-force reference implementation of the search. It enumerates every fault schedule, which
+//! is a list of faults with their times, and simulates each schedule from the beginning. It neither
+//! shares state between runs nor prunes any.
 
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{
@@ -61,12 +62,13 @@ pub fn enumerate_schedules(base: Resolved, kinds: FaultKinds, faults: usize) -> 
     enumerator.results
 }
 
-/// A fault in a schedule. While it is open, no end has been chosen and it has its maximum duration.
+/// A fault that was added to a schedule. It is open until its end time is chosen, and has its
+/// maximum duration until then.
 #[derive(Clone, Copy)]
 struct AddedFault {
     fault: Fault,
     is_open: bool,
-    /// The fault's extent before it was closed, and the chosen end time.
+    /// The fault's original duration and its chosen end time, once it is closed.
     closed: Option<(Extent, Time)>,
 }
 
@@ -145,8 +147,8 @@ impl Enumerator {
         record
     }
 
-    /// Explores every continuation of a schedule in which no further fault starts or ends before
-    /// `from`.
+    /// Explores every way to extend the schedule `added` by `remaining` faults. Faults start and
+    /// end no earlier than `from`.
     fn explore(&mut self, added: &[AddedFault], from: Time, remaining: usize) {
         if remaining == 0 && added.iter().all(|added| !added.is_open) {
             self.evaluate(added);
@@ -220,8 +222,9 @@ impl Enumerator {
         }
     }
 
-    /// Returns whether all faults start at steps of the run. A fault anchored to a write can
-    /// precede another fault and remove the step at which that fault was to start.
+    /// Returns whether every fault starts at a step of the run. A fault that is triggered by a
+    /// write can change the run, so that the step at which a later fault should start never
+    /// happens.
     fn starts_at_steps(&self, added: &[AddedFault]) -> bool {
         added.iter().enumerate().all(|(fault_index, entry)| match entry.fault.start {
             Start::At(at) => {
@@ -233,13 +236,13 @@ impl Enumerator {
         })
     }
 
-    /// Returns whether all faults end at steps of the run. A fault that starts later can remove the
-    /// step at which an earlier fault was to end.
+    /// Returns whether every fault ends at a step of the run. Adding a fault can change the run, so
+    /// that the step at which an earlier fault should end never happens.
     fn ends_at_steps(&self, added: &[AddedFault]) -> bool {
         let mut ends = added.iter().filter_map(|entry| entry.closed).map(|(_, end)| end);
         ends.all(|end| {
-            // Reopening the faults that end at or after `end` keeps the earlier steps, and removes
-            // the steps that those ends would add.
+            // The end of a fault is itself a step, so first reopen the faults that end at or after
+            // `end`. This does not change the earlier steps.
             let reopened = added.iter().map(|entry| match entry.closed {
                 Some((extent, fault_end)) if fault_end >= end => {
                     AddedFault { fault: Fault { extent, ..entry.fault }, ..*entry }
@@ -275,8 +278,8 @@ impl Enumerator {
         self.base.search_space(Bounds::default())
     }
 
-    /// Returns every fault that can be injected. Unlike the search, it includes every clock that
-    /// can be adjusted.
+    /// Returns every fault that can be injected. Unlike the search, this function includes a fault
+    /// for every clock that can be adjusted.
     fn faults(&self, max_duration: Duration) -> Vec<Fault> {
         let (setup, space) = (self.base.setup(), self.search_space());
         let by_wall_clock =

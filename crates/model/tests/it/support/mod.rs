@@ -1,4 +1,4 @@
-//! Helpers and independent oracles for the tests of the model.
+//! Helpers for the model's tests, and reference implementations of the search.
 
 pub mod brute_force;
 pub mod model_checker;
@@ -12,11 +12,11 @@ use locksim_test_support::{
     FAST_EXPIRY_SERVICES, at_millis, first_event_time, sample, seconds, small_setups_with,
 };
 
-/// Returns random runs that vary the keys of the schema and are short enough for an exhaustive
-/// search.
+/// Returns base runs for a search. They have random URL parameters, and are short enough to search
+/// exhaustively.
 pub fn search_bases() -> impl Iterator<Item = Resolved> {
-    // A search drops the scenario's fault, and with it the outage mode. `search_agrees.rs` has its
-    // own queries for the library-specific keys.
+    // Skip `outage-mode`, because it configures the scenario's fault, which a search removes.
+    // `search_agrees.rs` has its own queries for the library-specific parameters.
     let is_drawn = |key: &Key| !["outage-mode", "max-session", "tries", "once"].contains(&key.name);
     let bases = sample(small_setups_with(is_drawn)).map(|params| {
         let run = params.resolve();
@@ -51,7 +51,7 @@ pub fn services_and_policies() -> impl Iterator<Item = Params> {
             ..Params::default()
         })
     });
-    all.filter(|params| params.supports_policy(params.storage))
+    all.filter(|params| params.supports_storage_check(params.storage))
 }
 
 /// Returns the time of a client's first event of the given kind.

@@ -1,9 +1,9 @@
 //! A model of the search's fault schedules for the stateright model checker.
 //!
-//! This model independently decides when faults can start and end, without the search's pruning. It
-//! shares everything else with the search: the set of faults, their maximum durations, their effect
-//! on a running world, and the outcome tracker. A bug in the shared parts would go unnoticed here,
-//! which is why `brute_force.rs` runs its faults from lists instead.
+//! This model decides for itself when faults can start and end, and prunes nothing. It shares
+//! everything else with the search: the set of faults, their maximum durations, their effect on a
+//! running simulation, and the outcome tracker. A bug in that shared code would go unnoticed here,
+//! so `brute_force.rs` simulates each list of faults from the beginning instead.
 
 use locksim_model::search::Bounds;
 use locksim_model::{
@@ -43,9 +43,10 @@ pub struct State {
     open: Vec<OpenFault>,
     /// The current injection point, if faults can start or end here.
     point: Option<InjectionPoint>,
-    /// The clients that have reached their write.
+    /// The writes that clients have been about to send so far, as `(client, write number)` pairs.
     at_write: Vec<(ClientId, u32)>,
-    /// The number of actions at this injection point that have already been taken or skipped.
+    /// The index of the next action to consider. Earlier actions at this injection point have been
+    /// taken or skipped.
     next_action: usize,
 }
 
@@ -157,7 +158,7 @@ impl Model for ScheduleModel {
             }
             (Action::End(index), Some(InjectionPoint::Step(at))) => {
                 state.end(index, at);
-                // Removing the fault shifted the later ones down by one index.
+                // Removing the fault has shifted each later fault down by one index.
                 state.next_action = self.faults.len() + index;
             }
             (Action::Start(_) | Action::End(_), _) => return None,

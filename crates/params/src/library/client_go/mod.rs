@@ -1,7 +1,7 @@
 //! Leader election in client-go, which controller-runtime also uses.
 //!
-//! This library defines the protocol, so its timing is in `crates/model/src/service/kubernetes.rs`.
-//! The validation rules come from `NewLeaderElector`.
+//! The model's Kubernetes service is based on this library, so the timing is implemented in
+//! `crates/model/src/service/kubernetes.rs`. The validation rules come from `NewLeaderElector`.
 
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
@@ -105,7 +105,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Note {
             topic: NoteTopic::Change(&STORAGE),
             text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
-                you write nothing else, set “Storage checks” to “a version”.",
+                you write nothing else, set “It protects” to “data I write” and “Storage checks” to “a version”.",
         },
         Note {
             topic: NoteTopic::Change(&LEASE),
@@ -115,7 +115,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Note {
             topic: NoteTopic::Outage,
             text: "A hung request consumes half of RenewDeadline, so the deadline must be twice \
-                as long as the outage. With ReleaseOnCancel, add half a deadline to the lease.",
+                as long as the outage. With ReleaseOnCancel, add half of RenewDeadline to the \
+                lease.",
         },
     ],
 };

@@ -2,9 +2,9 @@
 //!
 //! The ZooKeeper client sleeps for a second before it retries the same server
 //! (`StaticHostProvider`). A latch gives up leadership when the connection is suspended, but keeps
-//! its znode (`LeaderLatch`, `handleStateChange`). The LOST state follows SUSPENDED by a full
-//! session timeout (`ConnectionStateManager`), so work that continues until LOST overlaps with the
-//! next holder's.
+//! its znode (`LeaderLatch`, `handleStateChange`). Curator reports LOST only a full session timeout
+//! after SUSPENDED (`ConnectionStateManager`), so a client that keeps working until LOST overlaps
+//! with the next holder.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup,
@@ -21,7 +21,7 @@ use crate::schema::{LEASE, MAX_SESSION, TICK};
 /// The client's session timeout, and the settings in `zoo.cfg` that limit it.
 struct Settings {
     session_timeout: Duration,
-    /// `None` means 20 ticks.
+    /// The longest session timeout that the server grants. `None` means 20 ticks.
     max_session_timeout: Option<Duration>,
     tick_time: Duration,
 }

@@ -1,8 +1,9 @@
 //! The mutex and the election in etcd's Go client.
 //!
-//! A renewal is due a third of the TTL after the last reply, and is sent at the next 500 ms tick
-//! (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does not check that its own key
-//! still exists after waiting (`concurrency/election.go`), so the example client does.
+//! The client schedules the next renewal a third of the TTL after the last reply. It checks for due
+//! renewals only every 500 ms (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does
+//! not check that its own lock key still exists after waiting (`concurrency/election.go`), so the
+//! example client makes that check itself.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup,
@@ -19,7 +20,8 @@ use crate::schema::{LEASE, RECHECK};
 /// The session options, and how the application campaigns.
 struct Settings {
     ttl: Duration,
-    /// Whether a waiter checks that its key still exists, as `Proclaim` does after `Campaign`.
+    /// Whether a waiter checks that its lock key still exists, by calling `Proclaim` after
+    /// `Campaign`.
     checks_own_key: bool,
 }
 

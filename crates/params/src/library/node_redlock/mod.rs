@@ -1,8 +1,8 @@
 //! The `redlock` package for Node.js.
 //!
-//! `using` extends a lock `automaticExtensionThreshold` before it expires. It measures the lease
-//! from its first attempt (`src/index.ts`), so the example client makes a separate call for each
-//! attempt.
+//! `using` extends a lock when only `automaticExtensionThreshold` of its lease remains. It measures
+//! the lease from its first attempt (`src/index.ts`), so the example client makes a separate call
+//! for each attempt.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
@@ -22,7 +22,7 @@ struct Settings {
     /// The number of attempts after the first. `None` means unlimited.
     retry_count: Option<u32>,
     retry_delay: Duration,
-    /// The remaining lease at which `using()` renews the lock. It has no URL key.
+    /// How much of the lease remains when `using()` renews the lock. No URL parameter sets this.
     automatic_extension_threshold: Duration,
     /// Whether the application calls `using()`, which renews the lock, instead of `acquire()`.
     calls_using: bool,
@@ -79,7 +79,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/mike-marcacci/node-redlock",
     behavior: BEHAVIOR,
     service: ServiceKind::Redlock,
-    // `duration` is a required argument, so its default is the simulator's own.
+    // The library has no default for `duration`, so the simulator's default lease is used.
     defaults: &[(&LEASE, "5"), (&TRIES, "11"), (&RETRY, "200"), (&NODES, "1")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |params| Settings::from_params(params).rules(),

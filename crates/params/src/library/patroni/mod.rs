@@ -1,11 +1,14 @@
 //! Patroni, which uses a leader key in etcd to determine which PostgreSQL instance is the primary.
 //!
-//! Patroni renews once per loop and demotes the primary if etcd fails for `retry_timeout` (`ha.py`,
-//! `_handle_dcs_error`). It sleeps for up to 1.8 s between attempts, and does not start one with
-//! less than 1 s left (`dcs/etcd.py`, `api_execute`). In real runs it also demotes after a pause
-//! that starts during a renewal and outlasts that timeout. Before a replica acquires the key, it
-//! waits up to 2 s for the old primary's API (`ha.py`, `fetch_node_status`). The validation rules
-//! come from `_validate_and_adjust_timeouts` in `config.py`.
+//! Patroni renews once per loop, and demotes the primary if etcd is unavailable for `retry_timeout`
+//! (`ha.py`, `_handle_dcs_error`). It sleeps for up to 1.8 s between attempts, and makes no further
+//! attempt if less than 1 s of that timeout is left (`dcs/etcd.py`, `api_execute`). In real runs,
+//! it also demotes the primary after a process pause that starts during a renewal and outlasts the
+//! timeout.
+//!
+//! Before a replica acquires the leader key, it waits up to 2 s for the old primary's API (`ha.py`,
+//! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
+//! `config.py`.
 
 use locksim_model::{AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup};
 
@@ -127,8 +130,9 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         Note {
             topic: NoteTopic::ResidualRisk,
-            text: "If only PostgreSQL crashes, Patroni first tries to restart it for \
-                primary_start_timeout (300 s by default). Lower that to fit your failover time.",
+            text: "If only PostgreSQL crashes, Patroni first tries to restart it and waits up to \
+                primary_start_timeout (300 s by default). Lower that timeout to fit your failover \
+                time.",
         },
         Note {
             topic: NoteTopic::ResidualRisk,

@@ -1,7 +1,7 @@
 //! redis-py's `Lock`.
 //!
-//! A waiter retries after exactly `sleep` (`lock.py`, `acquire`). The example client renews from a
-//! separate thread.
+//! A waiter retries at a fixed interval, `sleep`, without jitter (`lock.py`, `acquire`). The
+//! example client renews from a separate thread.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
@@ -17,7 +17,7 @@ use crate::schema::{LEASE, RENEW, RETRY};
 
 /// The arguments of `Redis.lock()`.
 struct Settings {
-    /// With `None`, the lock never expires.
+    /// The lease duration. With `None`, the lock never expires.
     timeout: Option<Duration>,
     sleep: Duration,
 }
@@ -44,8 +44,8 @@ impl Settings {
 
 const BEHAVIOR: &str = "Without a timeout, the lock never expires. It is renewed only when you \
     call reacquire(), which requires thread_local=False if you call it from another thread. A \
-    scheduled job needs blocking=False, or the second instance waits and then runs the job too. A \
-    waiter raises an exception while Redis is unavailable; the model assumes that you retry.";
+    scheduled job needs blocking=False. Otherwise, the second instance waits and then runs the job \
+    too. A waiter raises an exception while Redis is unavailable; the model assumes that you retry.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::RedisPy,

@@ -1,9 +1,10 @@
 //! Redisson's `RLock`.
 //!
-//! The watchdog runs on a timer with 100 ms ticks. A failed command is retried four times, up to 2
-//! s apart (`BaseConfig`), after which the watchdog waits another third of the lease. The model
-//! relies only on that next renewal, not on the retries. A real run shows that after a process
-//! pause, a renewal can time out and be retried up to a second later.
+//! The watchdog runs on a timer with 100 ms ticks. Redisson retries a failed command four times,
+//! waiting up to 2 s each time (`BaseConfig`). The watchdog then waits another third of the lease
+//! before it renews again. The model relies only on that next renewal, not on the retries. A real
+//! run shows that after a process pause, a renewal can time out and be retried up to a second
+//! later.
 
 use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup};
 
@@ -24,7 +25,8 @@ struct Settings {
 
 impl Settings {
     fn from_params(params: &Params) -> Settings {
-        // The URL key `lease` holds whichever of the two is in effect.
+        // The URL parameter `lease` is the watchdog timeout if the client renews, and the fixed
+        // lease time otherwise.
         let lease_time = (!params.renews()).then_some(params.lease);
         Settings { lease_time, lock_watchdog_timeout: params.lease }
     }

@@ -2,7 +2,7 @@
 //!
 //! A waiter makes 32 attempts, 50 to 250 ms apart (`redsync.go`, `NewMutex`). The example client
 //! renews from a separate goroutine and retries a failed renewal after 0.5 s. After many failures,
-//! go-redis dials only once per second (`internal/pool`, `tryDial`).
+//! go-redis tries to reconnect only once per second (`internal/pool`, `tryDial`).
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup,
@@ -19,7 +19,7 @@ use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
 /// The options of `NewMutex`, and the number of Redis servers.
 struct Settings {
     expiry: Duration,
-    /// `None` means unlimited.
+    /// The maximum number of attempts. `None` means unlimited.
     tries: Option<u32>,
     /// The mean of the random delay between two attempts.
     retry_delay: Duration,

@@ -1,8 +1,9 @@
 //! ShedLock for Spring, with the lock stored as a row in PostgreSQL.
 //!
-//! This library defines the protocol, so its timing is in `crates/model/src/service/shedlock.rs`.
-//! An exception terminates the renewal task (`KeepAliveLockProvider`). The validation rules come
-//! from that class and from `LockConfiguration`.
+//! The model's ShedLock service is based on this library, so the timing is implemented in
+//! `crates/model/src/service/shedlock.rs`. An exception terminates the renewal task
+//! (`KeepAliveLockProvider`). The validation rules come from that class and from
+//! `LockConfiguration`.
 
 use locksim_model::{
     ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Workload,
@@ -64,8 +65,8 @@ impl Settings {
 
 const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires. Only \
     KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
-    usingDbTime(), or a fast clock can expire the lock early. The model assumes that a statement \
-    fails within a second if the database is unavailable.";
+    usingDbTime(). Otherwise, a fast clock can expire the lock early. The model assumes that a \
+    statement fails within a second if the database is unavailable.";
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ShedLock,

@@ -3,35 +3,36 @@
 use locksim_params::keyword_enum;
 
 keyword_enum! {
-    /// A platform that can host a figure. Its keyword is the name that authors know it by.
+    /// A platform on which a figure can be embedded. Each variant's keyword is its display name.
     Host {
         /// Any page that is allowed to load a script.
         Html = "plain HTML",
-        /// Markdown, MDX or a component.
+        /// An Astro page in Markdown or MDX, or an Astro component.
         Astro = "Astro",
-        /// MDX, where `style` must be an object.
+        /// A Docusaurus page. It uses MDX, where `style` must be an object.
         Docusaurus = "Docusaurus",
-        /// Hugo strips HTML from Markdown, so it needs a shortcode.
+        /// A Hugo page. Hugo strips HTML from Markdown, so the snippet uses a shortcode.
         Hugo = "Hugo",
-        /// Markdown with Liquid.
+        /// A Jekyll page, which uses Markdown with Liquid templates.
         Jekyll = "Jekyll",
-        /// A notebook cell.
+        /// A Jupyter notebook.
         Jupyter = "Jupyter",
-        /// A Markdown book.
+        /// An mdBook chapter.
         MdBook = "mdBook",
-        /// A Markdown site.
+        /// An MkDocs page.
         MkDocs = "MkDocs Material",
-        /// Moodle strips scripts, so it needs an iframe.
+        /// A Moodle page. Moodle strips scripts, so the snippet uses an iframe.
         Moodle = "Moodle",
-        /// JSX, where a custom element needs a type declaration.
+        /// A Next.js page. It uses JSX, where a custom element needs a type declaration.
         Next = "Next.js with TypeScript",
-        /// A slide.
+        /// A reveal.js slide.
         Reveal = "reveal.js",
-        /// Vue rejects script tags and unknown elements unless they are written as `<component>`.
+        /// A VitePress page. Vue rejects script tags and unknown elements there, so the snippet
+        /// writes them as `<component>`.
         VitePress = "VitePress",
         /// Any page that is not allowed to load a script.
         Iframe = "an iframe",
-        /// Markdown without HTML.
+        /// A README, or any other Markdown file that cannot contain HTML.
         Readme = "a README",
     }
 }
@@ -72,7 +73,7 @@ impl Host {
                 "Paste it into your JSX (React 19). Add the file below to your site once."
             }
             Host::Reveal => {
-                "Paste it between your slides. It also works in Marp with the --html flag."
+                "Paste it into your deck as a new slide. It also works in Marp with the --html flag."
             }
             Host::Moodle => {
                 "Paste it into the editor’s source view, or save the figure as a single HTML file and upload it."

@@ -5,8 +5,11 @@ use std::borrow::Cow;
 use locksim_params::Query;
 use locksim_params::alias::Scope;
 
-/// Returns a figure's query after the author changes it from `before` to `after`. The user's
-/// changes in `shown` are kept, except for keys that the author also changed.
+/// Returns the query that a figure should show after the page's author changes its parameters from
+/// `before` to `after`.
+///
+/// `shown` is the current query, which includes the user's changes. Those changes are kept, unless
+/// the author changed the same parameter.
 pub fn merge_queries(before: &str, after: &str, shown: &Query) -> String {
     // An answer to one exercise does not apply to another.
     if value(before, "exercise") != value(after, "exercise") {
@@ -22,7 +25,8 @@ pub fn merge_queries(before: &str, after: &str, shown: &Query) -> String {
         .finish()
 }
 
-/// Returns the key-value pairs of a query string, with aliases replaced by canonical keys.
+/// Returns the name and value of each parameter in a query string. Aliases are replaced with the
+/// canonical names.
 fn pairs(query: &str) -> impl Iterator<Item = (String, Cow<'_, str>)> {
     form_urlencoded::parse(query.as_bytes())
         .map(|(key, value)| (Scope::Key.canonical(&key).to_owned(), value))
@@ -41,7 +45,7 @@ mod tests {
     }
 
     #[test]
-    fn keeps_user_changes_unless_author_changes_same_key() {
+    fn keeps_user_changes_unless_author_changes_same_parameter() {
         assert_eq!(merge("", "storage=fencing", "pause=3"), "storage=fencing&pause=3");
         assert_eq!(merge("pause=3", "pause=3&lease=2", ""), "lease=2");
         assert_eq!(merge("pause=3", "pause=4", "pause=9"), "pause=4");
@@ -50,12 +54,12 @@ mod tests {
     }
 
     #[test]
-    fn author_change_overrides_user_change_when_key_is_an_alias() {
+    fn author_change_overrides_user_change_even_through_alias() {
         assert_eq!(merge("down=hang", "down=forget", "outage-mode=refuse"), "outage-mode=forget");
     }
 
     #[test]
-    fn keeps_previously_invalid_author_value() {
+    fn keeps_author_value_that_failed_validation() {
         assert_eq!(
             merge("service=redis&storage=fencing", "storage=fencing", "service=redis"),
             "storage=fencing"

@@ -8,7 +8,7 @@ use locksim_params::{
 use super::host::Host;
 use crate::text::{scenario_clause, service_name};
 
-/// The keys that have controls in the summary sentence above the diagram.
+/// The URL parameters that users can edit in the summary sentence above the diagram.
 const SENTENCE_KEYS: [&str; 6] =
     ["service", "scenario", "storage", "fence-reads", "lease", "pause"];
 
@@ -43,7 +43,7 @@ pub enum EditScope {
 }
 
 impl EditScope {
-    /// Every scope with its label.
+    /// Every edit scope, paired with its label in the UI.
     pub const ALL: [(EditScope, &str); 4] = [
         (EditScope::Numbers, "the numbers"),
         (EditScope::Sentence, "the whole sentence"),
@@ -51,7 +51,7 @@ impl EditScope {
         (EditScope::Nothing, "nothing"),
     ];
 
-    /// Returns the `controls` query value for this scope.
+    /// Returns the value of the `controls` URL parameter for this scope.
     fn controls(self) -> Controls {
         let names: Vec<&str> = match self {
             EditScope::Nothing => Vec::new(),

@@ -11,7 +11,7 @@ use crate::diagram::palette::Theme;
 use crate::diagram::scene::{Placement, Scene};
 use crate::text::{describe_non_defaults, scenario_suffix};
 
-/// The directory that contains everything embedding pages depend on, relative to the site URL.
+/// The directory of the files that other sites load to embed a figure, relative to the site URL.
 const VERSION_DIR: &str = "v1/";
 
 /// A file that must be added to the embedding site for a snippet to work.
@@ -59,8 +59,10 @@ pub fn support_file(site: &str, options: &EmbedOptions) -> Option<SupportFile> {
     Some(SupportFile { name, text: fill_template(template, site, &Query::default(), options) })
 }
 
-/// Returns a figure as a single HTML file. `shell` must be the contents of the site's
-/// `v1/single.html`; returns `None` for any other page.
+/// Returns a figure as a self-contained HTML file.
+///
+/// `shell` must be the contents of the site's `v1/single.html`. Returns `None` if it is any other
+/// page.
 pub fn single_file(shell: &str, site: &str, run: &Query, options: &EmbedOptions) -> Option<String> {
     let (start, rest) = shell.split_once("<title>")?;
     let (middle, end) = rest.split_once("</title>")?.1.split_once("<!--diagram-->")?;
@@ -113,8 +115,10 @@ fn script_url(site: &str, options: &EmbedOptions) -> String {
 /// Returns the height that a figure needs at any width, in pixels. The result is at least
 /// `MIN_HEIGHT`, which fits the default run.
 pub fn figure_height(query: &ResolvedQuery) -> u32 {
-    /// For a wide and a narrow figure: the width, the height of the content above and below the
-    /// diagram (both in pixels), and the number of characters per line of small text.
+    /// The measurements of a wide figure and of a narrow figure.
+    ///
+    /// Each tuple holds the figure's width and its height without the diagram, both in pixels, and
+    /// the number of characters that fit on a line of small text.
     const BREAKPOINTS: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
     const MIN_HEIGHT: u32 = 420;
     let (scene, controls) = (Scene::of(query, Placement::Embedded), query.view.controls);

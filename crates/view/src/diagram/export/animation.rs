@@ -1,4 +1,4 @@
-//! Encodes the frames of a story as a GIF.
+//! Encodes the animation of a run as a GIF.
 
 use std::collections::BTreeMap;
 
@@ -74,8 +74,9 @@ impl Gif {
     }
 }
 
-/// Returns a fixed palette of every color role, plus lighter shades for antialiased edges. A
-/// quantizer would shift the colors from frame to frame.
+/// Returns the GIF's palette: every diagram color, plus lighter shades for antialiased edges.
+///
+/// The palette is fixed because computing one for each frame would make the colors flicker.
 fn palette() -> Vec<[u8; 3]> {
     let shades = (0..6).flat_map(|sixths: u16| {
         ColorRole::all().map(move |role| {

@@ -7,8 +7,11 @@ use serde_json::{Map, Value, json as value};
 
 use crate::text::{LogLine, Verdict, actor_name, step_log, verdict};
 
-/// Serializes a run: its query, verdict and outcome, the indices of the events that prove each
-/// property, and all events, each with its step log text if it has any.
+/// Serializes a run as JSON.
+///
+/// The output contains the query, the verdict, the outcome and every event, along with the event's
+/// text from the step log. Its `proofs` field lists the indices of the events that prove each
+/// property.
 pub fn json(run: &Run, query: &str) -> String {
     let trace = &run.trace;
     let lines = step_log(run);

@@ -1,4 +1,4 @@
-//! Exports a run: its story as a GIF, its step log as text and its events as JSON. The JSON export
+//! Exports a run's animation as a GIF, its step log as text and its events as JSON. The JSON export
 //! can be imported again.
 //!
 //! Every export depends only on the query and the page URL.

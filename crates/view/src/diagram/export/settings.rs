@@ -21,7 +21,7 @@ impl fmt::Display for Setting {
     }
 }
 
-/// The keys that are listed even when they have their default values.
+/// The settings that are listed even when they have their default values.
 static ALWAYS_LISTED_KEYS: [&Key; 6] = [
     &schema::SERVICE,
     &schema::SCENARIO,

@@ -1,4 +1,5 @@
-//! Selects a story's keyframes from a run's annotated events and ranks them by importance.
+//! Selects the events of a run that become keyframes of its animation, and ranks them by
+//! importance.
 
 use locksim_analysis::annotation::{
     Annotation, FaultAnnotation, Grant, GrantEffect, Handover, LockAnnotation, PausePhase,
@@ -17,8 +18,10 @@ use crate::text::{
     token_or_version,
 };
 
-/// The keyframe limit for recurring workloads. Beyond it, only the first violating write and work
-/// overlaps are added.
+/// The maximum number of keyframes for a scheduled job or a leader election.
+///
+/// Two kinds of event get a keyframe even past this limit: the first write that causes a violation,
+/// and clients working at the same time.
 const MAX_KEYFRAMES: usize = 16;
 
 /// A short duration that separates otherwise simultaneous events.
@@ -28,8 +31,8 @@ const EPSILON: Duration = Duration::from_millis(1);
 pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
     let violation = run.first_violating_write().map(|accepted| accepted.event);
     let mut keyframes: Vec<Keyframe> = Vec::new();
-    // Captions cover what decides the outcome. Client A cannot know that, so the client view
-    // narrates every step instead.
+    // Captions normally cover only the events that decide the outcome. Client A cannot know which
+    // events those are, so the client view describes every step instead.
     let style = if run.is_client_view { NarrationStyle::Log } else { NarrationStyle::Caption };
     for annotated in annotate(run) {
         let Some(caption) = describe_event(&annotated, style, run.setup()) else { continue };
@@ -57,7 +60,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
     keyframes.insert(
         0,
         Keyframe::new(Time::ZERO, intro_caption(run.workload()).into())
-            .major_priority(KeyframeKind::Intro),
+            .with_major_importance(KeyframeKind::Intro),
     );
     keyframes
 }
@@ -66,7 +69,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
 fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyframe {
     match *annotation {
         Annotation::Lock(_, LockAnnotation::Renewed(_)) => {
-            keyframe.minor_priority(KeyframeKind::Client)
+            keyframe.with_minor_importance(KeyframeKind::Client)
         }
         Annotation::Lock(_, LockAnnotation::LeaseChecked { is_clock_correct: false, .. })
         | Annotation::Work(_, WorkAnnotation::Read { .. })
@@ -74,10 +77,11 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
             _,
             TenureAnnotation::LockDelayBegan { .. } | TenureAnnotation::RenewedByOther { .. },
         )
-        | Annotation::Repetition(_) => keyframe.major_priority(KeyframeKind::Client),
-        Annotation::Work(_, WorkAnnotation::WriteSent { .. }) => {
-            Keyframe { to: keyframe.at + EPSILON, ..keyframe.major_priority(KeyframeKind::Client) }
-        }
+        | Annotation::Repetition(_) => keyframe.with_major_importance(KeyframeKind::Client),
+        Annotation::Work(_, WorkAnnotation::WriteSent { .. }) => Keyframe {
+            to: keyframe.at + EPSILON,
+            ..keyframe.with_major_importance(KeyframeKind::Client)
+        },
         Annotation::Work(_, WorkAnnotation::Aborted { .. }) | Annotation::WorkOverlap(_) => {
             keyframe.highlighted(KeyframeKind::Client)
         }
@@ -89,7 +93,7 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
             classify_tenure_end(keyframe, end, setup)
         }
         Annotation::Server(_, ServerAnnotation::LeaderElected { .. }) => {
-            keyframe.minor_priority(KeyframeKind::Fault)
+            keyframe.with_minor_importance(KeyframeKind::Fault)
         }
         Annotation::Server(
             _,
@@ -97,9 +101,9 @@ fn classify(keyframe: Keyframe, annotation: &Annotation, setup: &Setup) -> Keyfr
             | ServerAnnotation::ReplicaPromoted { .. }
             | ServerAnnotation::SplitBrainBegan { .. }
             | ServerAnnotation::OutageBegan { .. },
-        ) => keyframe.major_priority(KeyframeKind::Fault),
+        ) => keyframe.with_major_importance(KeyframeKind::Fault),
         Annotation::Tenure(..) | Annotation::Server(..) => {
-            keyframe.normal_priority(KeyframeKind::Fault)
+            keyframe.with_normal_importance(KeyframeKind::Fault)
         }
         Annotation::Storage(StorageAnnotation::Accepted(accepted)) => with_write_message(
             classify_write(keyframe, accepted, setup),
@@ -134,7 +138,7 @@ fn classify_fault(keyframe: Keyframe, fault: &FaultAnnotation) -> Keyframe {
             Keyframe {
                 to: keyframe.at + EPSILON,
                 min_caption_ms,
-                ..keyframe.normal_priority(KeyframeKind::Fault)
+                ..keyframe.with_normal_importance(KeyframeKind::Fault)
             }
         }
         FaultAnnotation::Resumed(
@@ -142,7 +146,7 @@ fn classify_fault(keyframe: Keyframe, fault: &FaultAnnotation) -> Keyframe {
             | ResumeState::UnawareOfLoss
             | ResumeState::AboutToAbort { is_lost: true },
         ) => keyframe.highlighted(KeyframeKind::Client),
-        FaultAnnotation::Resumed(_) => keyframe.minor_priority(KeyframeKind::Client),
+        FaultAnnotation::Resumed(_) => keyframe.with_minor_importance(KeyframeKind::Client),
         FaultAnnotation::HangEnded => keyframe,
         FaultAnnotation::Crashed { .. }
         | FaultAnnotation::Hung
@@ -151,8 +155,8 @@ fn classify_fault(keyframe: Keyframe, fault: &FaultAnnotation) -> Keyframe {
         | FaultAnnotation::MessageDelayed {
             message: DelayedMessage { route: Route::ToStorage, .. },
             ..
-        } => keyframe.major_priority(KeyframeKind::Fault),
-        _ => keyframe.normal_priority(KeyframeKind::Fault),
+        } => keyframe.with_major_importance(KeyframeKind::Fault),
+        _ => keyframe.with_normal_importance(KeyframeKind::Fault),
     }
 }
 
@@ -162,11 +166,11 @@ fn classify_grant(keyframe: Keyframe, client: ClientId, grant: Grant, setup: &Se
         Some(GrantEffect::ReplyDelayed(_)) => {
             return Keyframe {
                 client: Some(client),
-                ..keyframe.major_priority(KeyframeKind::Grant)
+                ..keyframe.with_major_importance(KeyframeKind::Grant)
             };
         }
         Some(GrantEffect::Reacquired) | None => {
-            return keyframe.major_priority(KeyframeKind::Client);
+            return keyframe.with_major_importance(KeyframeKind::Client);
         }
     };
     let token = grant.token.filter(|_| setup.check.kind() == StorageCheckKind::Fencing);
@@ -181,7 +185,7 @@ fn classify_grant(keyframe: Keyframe, client: ClientId, grant: Grant, setup: &Se
             Importance::Normal
         },
         follows_lock_loss: matches!(handover, Handover::Lost { .. }),
-        ..keyframe.normal_priority(KeyframeKind::Grant)
+        ..keyframe.with_normal_importance(KeyframeKind::Grant)
     }
 }
 
@@ -193,38 +197,40 @@ fn classify_tenure_end(
     match (reason, kind) {
         (_, Some(TenureEndKind::Expired { at, .. })) => Keyframe {
             min_caption_ms: 1_300.0,
-            ..Keyframe::new(at, keyframe.caption).normal_priority(KeyframeKind::LeaseExpiry)
+            ..Keyframe::new(at, keyframe.caption).with_normal_importance(KeyframeKind::LeaseExpiry)
         },
         (LockEndReason::Released, _) if setup.workload.kind().repeats() => keyframe,
         (LockEndReason::Released | LockEndReason::Deleted { .. }, _) => {
-            keyframe.major_priority(KeyframeKind::Client)
+            keyframe.with_major_importance(KeyframeKind::Client)
         }
         (LockEndReason::Expired | LockEndReason::Disconnected, _) => {
-            keyframe.major_priority(KeyframeKind::LeaseExpiry)
+            keyframe.with_major_importance(KeyframeKind::LeaseExpiry)
         }
         (
             LockEndReason::Revoked | LockEndReason::ConnectionReused | LockEndReason::StateLost,
             _,
-        ) => keyframe.major_priority(KeyframeKind::Fault),
+        ) => keyframe.with_major_importance(KeyframeKind::Fault),
     }
 }
 
 fn classify_write(keyframe: Keyframe, accepted: WriteAcceptance, setup: &Setup) -> Keyframe {
     match accepted.write.period {
         Some(_) if accepted.is_duplicate => keyframe.highlighted(KeyframeKind::Loss),
-        Some(_) => keyframe.major_priority(KeyframeKind::Client),
+        Some(_) => keyframe.with_major_importance(KeyframeKind::Client),
         None if accepted.overwritten_client.is_some() => Keyframe {
             in_flight_caption: Some(in_flight_write_caption(accepted.write.client)),
             ..keyframe.highlighted(KeyframeKind::Loss)
         },
-        None if accepted.is_late => keyframe.major_priority(KeyframeKind::Write),
+        None if accepted.is_late => keyframe.with_major_importance(KeyframeKind::Write),
         None if setup.workload.kind().repeats() => keyframe,
-        None => keyframe.normal_priority(KeyframeKind::Write),
+        None => keyframe.with_normal_importance(KeyframeKind::Write),
     }
 }
 
-/// Attaches a write to a keyframe, which stops simulation time while the write is animated. A slow
-/// write needs no animation because it is already visible in flight.
+/// Adds an animation of `write` traveling to storage to a keyframe. Simulation time stops while it
+/// plays.
+///
+/// A slow write gets no such animation because it already takes visible time to arrive.
 fn with_write_message(keyframe: Keyframe, write: &Write, is_slow: bool, setup: &Setup) -> Keyframe {
     let message = InFlightMessage {
         client: write.client,
@@ -240,7 +246,7 @@ fn with_write_message(keyframe: Keyframe, write: &Write, is_slow: bool, setup: &
 }
 
 impl Keyframe {
-    /// Creates a client keyframe of normal importance.
+    /// Creates a keyframe of kind `Client` with normal importance.
     fn new(at: Time, caption: String) -> Keyframe {
         Keyframe {
             at,
@@ -263,19 +269,19 @@ impl Keyframe {
         }
     }
 
-    fn minor_priority(self, kind: KeyframeKind) -> Keyframe {
+    fn with_minor_importance(self, kind: KeyframeKind) -> Keyframe {
         Keyframe { kind, importance: Importance::Minor, ..self }
     }
 
-    fn normal_priority(self, kind: KeyframeKind) -> Keyframe {
+    fn with_normal_importance(self, kind: KeyframeKind) -> Keyframe {
         Keyframe { kind, importance: Importance::Normal, ..self }
     }
 
-    fn major_priority(self, kind: KeyframeKind) -> Keyframe {
+    fn with_major_importance(self, kind: KeyframeKind) -> Keyframe {
         Keyframe { kind, importance: Importance::Major, ..self }
     }
 
     fn highlighted(self, kind: KeyframeKind) -> Keyframe {
-        Keyframe { is_highlighted: true, ..self.major_priority(kind) }
+        Keyframe { is_highlighted: true, ..self.with_major_importance(kind) }
     }
 }

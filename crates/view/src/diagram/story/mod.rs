@@ -11,7 +11,7 @@ use locksim_params::QuizSubject;
 
 use super::axis::TimeAxis;
 
-/// A significant event in a story.
+/// An event that the animation of a run stops at and describes with a caption.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Keyframe {
     /// The simulation time of the event.
@@ -24,33 +24,38 @@ pub struct Keyframe {
     pub in_flight_caption: Option<String>,
     /// The client involved, if any.
     pub client: Option<ClientId>,
-    /// The start of the interval `from..to` that playback skips while it shows this keyframe.
+    /// The start of the simulation interval `from..to`, which playback skips while it shows this
+    /// keyframe.
     from: Time,
     to: Time,
     /// The message to animate while simulation time is stopped.
     message: Option<InFlightMessage>,
-    /// The least important keyframes are dropped from long stories.
+    /// The keyframe's importance. If the animation is too long, the least important keyframes are
+    /// dropped.
     importance: Importance,
-    /// Whether playback dwells longer on this keyframe.
+    /// Whether playback stays on this keyframe longer than usual.
     is_highlighted: bool,
     /// Whether a client acquires the lock because the previous holder lost it.
     follows_lock_loss: bool,
     /// The minimum time to show the caption, in milliseconds.
     min_caption_ms: f64,
-    /// The playback start time, followed by the durations of three phases: advancing simulation
-    /// time, animating the message and dwelling on the caption. All are in milliseconds.
+    /// The playback time at which the keyframe starts, in milliseconds.
     start_ms: f64,
+    /// The time spent moving the playhead to the event, in milliseconds.
     advance_ms: f64,
+    /// The time spent animating the message, in milliseconds.
     flight_ms: f64,
+    /// The time spent standing still afterward, so that the user can read the caption, in
+    /// milliseconds.
     dwell_ms: f64,
-    /// The simulation time at which the advance phase starts.
+    /// The simulation time from which the playhead starts moving toward the event.
     advance_from: Time,
 }
 
 /// The kind of event that a keyframe shows.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum KeyframeKind {
-    /// The start of the story, before any event.
+    /// The start of the animation, before any event.
     Intro,
     /// A client acquires the lock.
     Grant,
@@ -62,7 +67,7 @@ pub enum KeyframeKind {
     Client,
     /// Storage accepts a write.
     Write,
-    /// One or more clients in a row acquire the lock and write, merged into a single keyframe.
+    /// A client acquires the lock and writes. Several consecutive tenures may share one keyframe.
     Tenure,
     /// A write is lost, or an email is sent twice.
     Loss,
@@ -72,7 +77,7 @@ pub enum KeyframeKind {
     NeverAcquired,
 }
 
-/// A keyframe's priority when a story must be shortened.
+/// The importance of a keyframe, which decides whether it is dropped from a long animation.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 enum Importance {
     Minor,
@@ -91,7 +96,7 @@ pub struct InFlightMessage {
     pub label: String,
 }
 
-/// The state of a story at one playback position.
+/// The state of the animation at one playback position.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Playhead {
     /// The simulation time.
@@ -102,11 +107,11 @@ pub struct Playhead {
     pub caption: String,
     /// Whether the current keyframe is the intro.
     pub is_intro: bool,
-    /// Whether the caption describes a lost update or a duplicate.
+    /// Whether the caption describes a lost update or a duplicate email.
     pub describes_loss: bool,
     /// The message in flight and its progress, from 0 to 1.
     pub message: Option<(InFlightMessage, f64)>,
-    /// The progress of the latest loss or rejection animation, from 0 to 1.
+    /// The progress of the visual effect for the latest lost or rejected write, from 0 to 1.
     pub impact_progress: f64,
     /// The region to hide during a quiz.
     pub mask: Option<AnswerMask>,
@@ -115,13 +120,13 @@ pub struct Playhead {
 /// The region of a diagram that is hidden because it shows the quiz answer.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct AnswerMask {
-    /// The quiz subject, which determines the masked lane.
+    /// What the quiz asks about, which determines the lane that is hidden.
     pub subject: QuizSubject,
     /// The time at which the mask starts.
     pub from: Time,
 }
 
-/// An animated narration of a run.
+/// The animation of a run, as a sequence of captioned keyframes.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Story {
     /// The keyframes, starting with the intro.
@@ -130,7 +135,7 @@ pub struct Story {
     pub duration_ms: f64,
 }
 
-/// The duration of a loss or rejection animation, in milliseconds.
+/// The duration of the visual effect for a lost or rejected write, in milliseconds.
 const IMPACT_MS: f64 = 720.0;
 
 impl Story {
@@ -139,8 +144,10 @@ impl Story {
         timing::schedule(run, keyframes::select_keyframes(run))
     }
 
-    /// Returns the playhead after `elapsed_ms` of playback. Progress is interpolated in pixels
-    /// along `axis`, so axis breaks do not affect the playhead's speed.
+    /// Returns the playhead after `elapsed_ms` of playback.
+    ///
+    /// The playhead's position is interpolated in pixels rather than in simulation time, so that it
+    /// does not slow down at an axis break.
     pub fn playhead_at(&self, elapsed_ms: f64, axis: &TimeAxis) -> Playhead {
         let index = self
             .keyframes
@@ -216,8 +223,8 @@ impl Story {
         })
     }
 
-    /// Returns the index of the first keyframe that is not in `earlier`, or else of the first
-    /// keyframe after the intro.
+    /// Returns the index of the first keyframe whose caption does not appear in `earlier`. If there
+    /// is none, returns the index of the keyframe after the intro.
     pub fn first_new_keyframe(&self, earlier: &Story) -> usize {
         let is_new = |keyframe: &Keyframe| {
             earlier.keyframes.iter().all(|known| known.caption != keyframe.caption)
@@ -226,15 +233,16 @@ impl Story {
         first.unwrap_or(1).min(self.keyframes.len() - 1)
     }
 
-    /// Returns the playback time of the first loss or rejection in milliseconds, or 0 if there is
-    /// none.
+    /// Returns the playback time of the first lost or rejected write in milliseconds, or 0 if there
+    /// is none.
     pub fn decisive_keyframe_ms(&self) -> f64 {
         let decisive =
             self.keyframes.iter().skip(2).find(|keyframe| keyframe.is_loss_or_rejection());
         decisive.map_or(0.0, |keyframe| keyframe.start_ms)
     }
 
-    /// Returns the playback time at which the story reaches simulation time `at`, in milliseconds.
+    /// Returns the playback time at which the animation reaches simulation time `at`, in
+    /// milliseconds.
     pub fn ms_to_reach(&self, at: Time, axis: &TimeAxis) -> f64 {
         let mut elapsed_ms = 0.0;
         while elapsed_ms < self.duration_ms - 20.0 && self.playhead_at(elapsed_ms, axis).now < at {
@@ -243,8 +251,8 @@ impl Story {
         (elapsed_ms + 1.0).min(self.duration_ms - 1.0)
     }
 
-    /// Returns how many milliseconds can be played before the diagram or a caption reveals anything
-    /// from simulation time `at` onward.
+    /// Returns how long the animation can play without revealing any event at or after simulation
+    /// time `at`, in milliseconds.
     pub fn ms_before_reveal(&self, at: Time, axis: &TimeAxis) -> f64 {
         let first = self.keyframes.iter().skip(1).find(|keyframe| keyframe.at >= at);
         first
@@ -252,8 +260,8 @@ impl Story {
             .min(self.ms_to_reach(at, axis))
     }
 
-    /// Returns the number of keyframes played after `elapsed_ms`, including a fraction for the
-    /// current keyframe.
+    /// Returns how many keyframes have been played after `elapsed_ms`. For example, 2.5 means that
+    /// playback is halfway through the third keyframe.
     pub fn keyframe_progress(&self, elapsed_ms: f64) -> f64 {
         let index = self
             .keyframes
@@ -275,7 +283,7 @@ impl Keyframe {
         self.start_ms
     }
 
-    /// Returns whether the keyframe shows a lost update, a duplicate or a rejected write.
+    /// Returns whether the keyframe shows a lost update, a duplicate email or a rejected write.
     pub(crate) fn is_loss_or_rejection(&self) -> bool {
         matches!(self.kind, KeyframeKind::Loss | KeyframeKind::Rejection)
     }

@@ -7,15 +7,18 @@ use super::{Importance, Keyframe, KeyframeKind, Story};
 use crate::diagram::axis::TimeAxis;
 use crate::text::uneventful_tenures_caption;
 
-/// The bounds on a story's duration, in milliseconds.
+/// The minimum duration of an animation, in milliseconds.
 const MIN_DURATION_MS: f64 = 8_000.0;
+/// The maximum duration of an animation, in milliseconds.
 const MAX_DURATION_MS: f64 = 14_000.0;
-/// The unscaled story duration above which keyframes are merged or dropped, in milliseconds.
+/// Keyframes are merged or dropped if the animation would take longer than this many milliseconds
+/// at normal speed.
 const PRUNE_THRESHOLD_MS: f64 = 16_500.0;
 /// The width of the reference axis used to measure distances between keyframes, in pixels.
 const AXIS_WIDTH: f64 = 1_000.0;
 
-/// Schedules keyframes, merging or dropping less important ones if the story is too long.
+/// Schedules keyframes for playback. If the animation is too long, less important keyframes are
+/// merged or dropped.
 pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
     let axis = TimeAxis::new(&[run], AXIS_WIDTH);
     let mut total_ms = assign_times(&mut keyframes, &axis);
@@ -42,8 +45,8 @@ pub fn schedule(run: &Run, mut keyframes: Vec<Keyframe>) -> Story {
     Story { keyframes, duration_ms }
 }
 
-/// Sets each keyframe's start time and the durations of its advance, flight and dwell phases.
-/// Returns the total duration in milliseconds.
+/// Sets when each keyframe starts and how long each of its phases takes. Returns the total duration
+/// in milliseconds.
 fn assign_times(keyframes: &mut [Keyframe], axis: &TimeAxis) -> f64 {
     let (mut start, mut at) = (0.0, Time::ZERO);
     for keyframe in keyframes {
@@ -67,8 +70,10 @@ fn assign_times(keyframes: &mut [Keyframe], axis: &TimeAxis) -> f64 {
     start
 }
 
-/// Merges each grant that is directly followed by the same client's write into one tenure keyframe,
-/// and merges consecutive tenures as well.
+/// Shortens the animation by merging keyframes.
+///
+/// When a client acquires the lock and then writes, the two keyframes become a single `Tenure`
+/// keyframe. Consecutive `Tenure` keyframes are then merged too.
 fn merge_tenures(keyframes: &mut Vec<Keyframe>) {
     let mut merged: Vec<(Keyframe, Vec<ClientId>)> = Vec::new();
     for (index, keyframe) in std::mem::take(keyframes).into_iter().enumerate() {
@@ -98,8 +103,11 @@ fn merge_tenures(keyframes: &mut Vec<Keyframe>) {
     *keyframes = merged.into_iter().map(|(keyframe, _)| keyframe).collect();
 }
 
-/// Scales the story to between `MIN_DURATION_MS` and `MAX_DURATION_MS`. A caption remains visible
-/// through the next keyframe's advance phase, and for at least `min_caption_ms` at any scale.
+/// Speeds up or slows down the animation so that it lasts between `MIN_DURATION_MS` and
+/// `MAX_DURATION_MS`.
+///
+/// Each caption stays visible for at least its `min_caption_ms`. This includes the time that the
+/// playhead takes to move to the next keyframe.
 fn scale_to_fit(keyframes: &mut [Keyframe], total_ms: f64) {
     let target_ms = total_ms.clamp(MIN_DURATION_MS, MAX_DURATION_MS);
     let shortfall = |keyframes: &[Keyframe], index: usize, scale: f64| {

@@ -55,9 +55,10 @@ impl<'a> DiagramBuilder<'a> {
         self.x(self.now().map_or(at, |now| now.min(at)))
     }
 
-    /// Drops items that would not be visible: those inside an axis break, and those that end less
-    /// than `spacing` pixels after the start of the last item kept. `items` must be in
-    /// chronological order.
+    /// Returns only the items that would be visible in the diagram.
+    ///
+    /// An item is dropped if it lies inside an axis break, or if it ends less than `spacing` pixels
+    /// after the previous visible item starts. `items` must be in chronological order.
     pub fn thin_out<T>(
         &self,
         items: impl IntoIterator<Item = T>,
@@ -85,7 +86,8 @@ impl<'a> DiagramBuilder<'a> {
         })
     }
 
-    /// Returns the visible attempts. An attempt that is affected by a fault is always included.
+    /// Returns the client attempts to draw. An attempt that is affected by a fault is always
+    /// included.
     pub fn visible_attempts(&self) -> Vec<&'a ClientAttempt> {
         let run = self.run;
         let span = |it: &&ClientAttempt| {
@@ -102,8 +104,9 @@ impl<'a> DiagramBuilder<'a> {
         run.first_attempts.iter().chain(run.setup().client_ids().flat_map(later)).collect()
     }
 
-    /// Returns the minimum distance between the starts of two bars, in pixels. It is zero for a
-    /// single update, which is drawn in full.
+    /// Returns the minimum distance between the starts of two bars, in pixels.
+    ///
+    /// The distance is zero unless the workload repeats, so that every bar of a short run is drawn.
     pub fn min_bar_spacing(&self) -> f64 {
         if self.run.is_recurring() { 5.0 } else { 0.0 }
     }
@@ -236,7 +239,7 @@ impl<'a> DiagramBuilder<'a> {
         }
     }
 
-    /// Draws a dotted line, which marks an idle period.
+    /// Draws a horizontal dotted line, which indicates that nothing is happening.
     pub fn dotted_line(&mut self, from: f64, to: f64, y: f64, color: ColorRole) {
         if to - from > 5.0 {
             let stroke = Stroke { color, width: 2.0, dashes: Some((2.0, 5.0)) };
@@ -268,7 +271,7 @@ pub fn lerp(from: Point, to: Point, fraction: f64) -> Point {
     (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
 }
 
-/// Returns the outline color for a client-colored shape that overlaps other shapes.
+/// Returns the outline color for a shape in `client`'s color that is drawn on top of other shapes.
 pub fn outline_color(client: ClientId) -> ColorRole {
     // Clients B and D have light colors, which need an outline to stand out from the background.
     if client.index() % 2 == 1 {

@@ -28,8 +28,8 @@ impl DiagramBuilder<'_> {
             self.label_activity(lane, client);
             self.draw_partitions(lane, client);
             self.draw_message_faults(lane, client);
-            self.draw_clocks(lane, client);
-            self.draw_checks(lane, client);
+            self.draw_clock_changes(lane, client);
+            self.draw_lease_checks(lane, client);
             self.draw_termination(lane, client);
         }
     }
@@ -92,8 +92,8 @@ impl DiagramBuilder<'_> {
         );
     }
 
-    /// Draws a solid bar while a client holds the lock, and a dashed red outline while it wrongly
-    /// believes that it does.
+    /// Draws a solid bar while a client holds the lock. The bar continues as a dashed red outline
+    /// while the client wrongly believes that it still holds the lock.
     fn draw_hold(&mut self, lane: Lane, client: &ClientAttempt) {
         let Some(acquired) = client.acquired_at.filter(|&acquired| self.has_reached(acquired))
         else {
@@ -139,7 +139,7 @@ impl DiagramBuilder<'_> {
 
         let (from, to) = (self.x(pause.from), self.x(pause.to));
         let candidates = labels::paused_client(pause.duration());
-        // Leave space for the label that follows the loss of the lock.
+        // Leave space for a second label, which says that the client has lost the lock.
         let lost = client.lock_lost_at.map_or(to, |lost| self.x(lost).min(to));
         let end = if lost - from > 100.0 && to - lost > 66.0 { lost } else { to };
         let label = self.bar_label(candidates, from, end, lane.middle(), ColorRole::Foreground);
@@ -221,8 +221,10 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Marks a dropped message with a cross and a delayed message with a ring: on the lane's top
-    /// edge for lock service messages, and on its bottom edge for storage messages.
+    /// Marks each dropped message with a cross and each delayed message with a ring.
+    ///
+    /// Messages to or from the lock service are marked on the lane's top edge, and messages to or
+    /// from storage on its bottom edge.
     fn draw_message_faults(&mut self, lane: Lane, client: &ClientAttempt) {
         for delayed in &client.delayed_messages {
             let (y, label_offset) = match delayed.route {
@@ -263,7 +265,7 @@ impl DiagramBuilder<'_> {
     }
 
     /// Draws a clock icon on the lane's top edge wherever the client's clock is changed.
-    fn draw_clocks(&mut self, lane: Lane, client: &ClientAttempt) {
+    fn draw_clock_changes(&mut self, lane: Lane, client: &ClientAttempt) {
         for clock in &client.clock_changes {
             let x = self.x(clock.at).clamp(self.left + 7.0, self.right - 7.0);
             let is_small = self.options.layout == Layout::Sidebar;
@@ -302,9 +304,11 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws a check mark wherever a client's lease check passes. Recurring workloads check often,
-    /// so only the checks immediately before a pause are marked.
-    fn draw_checks(&mut self, lane: Lane, client: &ClientAttempt) {
+    /// Draws a check mark wherever a client checks its lease and finds it valid.
+    ///
+    /// Scheduled jobs and leaders check often, so only their checks immediately before a pause are
+    /// marked.
+    fn draw_lease_checks(&mut self, lane: Lane, client: &ClientAttempt) {
         let pauses_at = |at: Time| client.pauses.iter().any(|pause| pause.from == at);
         let repeats = self.run.is_recurring();
         for &at in client.lease_checks.iter().filter(|&&at| !repeats || pauses_at(at)) {
@@ -334,7 +338,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws a cross where a client crashes or shuts down, and an end cap where it aborts.
+    /// Draws a cross where a client crashes or shuts down, and a vertical bar where it aborts its
+    /// work.
     fn draw_termination(&mut self, lane: Lane, client: &ClientAttempt) {
         if let Some(crashed) = client.crashed_at.or(client.shut_down_at) {
             let (x, y) = (self.x(crashed) + 12.0, lane.middle());

@@ -2,7 +2,7 @@
 
 use locksim_analysis::Run;
 
-use super::{Diagram, DiagramBuilder, DrawOptions, Layer, axis, draw_one};
+use super::{Diagram, DiagramBuilder, DrawOptions, Layer, axis, draw_single_run};
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Shape, Stroke};
 use crate::diagram::story::Playhead;
@@ -11,7 +11,7 @@ use crate::diagram::story::Playhead;
 const GAP: f64 = 12.0;
 
 /// Returns whether the clients behave identically in both runs, so that only storage differs.
-pub fn has_same_clients(run: &Run, other: &Run) -> bool {
+pub fn has_same_client_behavior(run: &Run, other: &Run) -> bool {
     !run.is_recurring()
         && !other.is_recurring()
         && run.first_attempts == other.first_attempts
@@ -20,11 +20,13 @@ pub fn has_same_clients(run: &Run, other: &Run) -> bool {
 }
 
 /// Draws two stacked runs on a shared axis. Only the upper run has drag handles.
-pub fn draw_both(run: &Run, other: &Run, options: &DrawOptions) -> Diagram {
+pub fn draw_stacked_runs(run: &Run, other: &Run, options: &DrawOptions) -> Diagram {
     let fitted = axis(&[run, other], options.width, options.layout);
     let axis = Some(options.axis.unwrap_or(&fitted));
-    let upper =
-        draw_one(run, &DrawOptions { compared: None, is_upper: true, axis, ..options.clone() });
+    let upper = draw_single_run(
+        run,
+        &DrawOptions { compared: None, is_upper_diagram: true, axis, ..options.clone() },
+    );
     // The message in flight belongs to the upper run.
     let lower_playhead = options.playhead.map(|playhead| Playhead {
         message: None,
@@ -33,7 +35,7 @@ pub fn draw_both(run: &Run, other: &Run, options: &DrawOptions) -> Diagram {
     });
     let defaults = DrawOptions::new(options.width, options.layout);
     let (playhead, diverges_at) = (lower_playhead.as_ref(), options.diverges_at);
-    let lower = draw_one(other, &DrawOptions { axis, playhead, diverges_at, ..defaults });
+    let lower = draw_single_run(other, &DrawOptions { axis, playhead, diverges_at, ..defaults });
     let (line, top) = (upper.height + GAP / 2.0, upper.height + GAP);
     let line = Shape::Line {
         points: vec![(0.0, line), (options.width, line)],

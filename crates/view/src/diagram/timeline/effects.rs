@@ -1,4 +1,4 @@
-//! Draws the last lane when users check their own lock: one marker per payment or unit of work.
+//! Draws the bottom lane of the checker's diagrams, with one marker per payment or unit of work.
 
 use locksim_analysis::run::AcceptedWrite;
 use locksim_model::{ClientId, Time};
@@ -13,7 +13,8 @@ use crate::text::labels;
 /// Half the width and half the height of a marker, in pixels.
 const MARKER_HALF_SIZE: (f64, f64) = (15.0, 9.0);
 
-/// Returns whether a write repeats an earlier write that its sender was unaware of.
+/// Returns whether a write repeats work that was already done, because its client did not know
+/// about the earlier write.
 fn is_repeat(accepted: &AcceptedWrite) -> bool {
     accepted.is_duplicate || !accepted.overwritten.is_empty()
 }
@@ -21,9 +22,9 @@ fn is_repeat(accepted: &AcceptedWrite) -> bool {
 impl DiagramBuilder<'_> {
     pub fn draw_effects(&mut self, resource: Resource) {
         let run = self.run;
-        self.draw_periods();
+        self.draw_job_schedule();
         let repeat = run.accepted_writes.iter().find(|it| is_repeat(it));
-        // Place the violation first, so that it is not crowded out.
+        // Draw the repeated write first, so that other markers cannot take its space.
         if let Some(accepted) = repeat {
             self.draw_effect(accepted, resource);
             self.label_violation(

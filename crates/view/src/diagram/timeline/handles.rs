@@ -21,14 +21,14 @@ pub enum HandleKind {
     Pause,
 }
 
-/// A draggable end of a lease or fault.
+/// A handle that the user can drag to change the duration of a lease or fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Handle {
     /// The setting that the handle changes.
     pub kind: HandleKind,
-    /// The start of the interval.
+    /// The time at which the lease or fault starts.
     pub from: Time,
-    /// The current end of the interval.
+    /// The time at which the lease or fault ends, which is where the handle is drawn.
     pub at: Time,
 }
 
@@ -42,7 +42,7 @@ impl Handle {
 /// The position of a handle in a diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct HandlePosition {
-    /// The handle.
+    /// The handle that is drawn at this position.
     pub handle: Handle,
     /// The x coordinate.
     pub x: f64,
@@ -52,10 +52,13 @@ pub struct HandlePosition {
     pub height: f64,
 }
 
-/// Returns a run's handles: the end of the first lease, if it expired on its own, and the end of
-/// client A's fault.
+/// Returns a run's drag handles.
+///
+/// There is a handle at the end of client A's fault, and another at the end of the first lease if
+/// that lease expired on its own.
 pub fn handles(run: &Run) -> Vec<Handle> {
-    // Dragging would add periods and writes, which would shift the whole diagram.
+    // In a repeating workload, dragging would add more jobs and writes, and the whole diagram would
+    // shift under the pointer.
     if run.is_recurring() {
         return Vec::new();
     }

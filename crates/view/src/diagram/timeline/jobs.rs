@@ -51,7 +51,7 @@ impl DiagramBuilder<'_> {
     }
 
     pub fn draw_inbox(&mut self) {
-        self.draw_periods();
+        self.draw_job_schedule();
         for is_duplicate in [false, true] {
             let emails =
                 self.run.accepted_writes.iter().filter(|it| it.is_duplicate == is_duplicate);
@@ -64,8 +64,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws the empty receiver lane, divided into the job's periods.
-    pub fn draw_periods(&mut self) {
+    /// Draws the background of the bottom lane, with a vertical line wherever the job is due.
+    pub fn draw_job_schedule(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         self.dotted_line(self.left, self.playhead_x(), lane.middle(), ColorRole::Border);
         for job in self.thin_out(&run.jobs, 12.0, |job| (job.due, job.due)) {
@@ -96,7 +96,7 @@ impl DiagramBuilder<'_> {
         self.draw_missed_jobs();
     }
 
-    /// Draws an empty red frame for each streak of periods without an email.
+    /// Draws an empty red frame around each series of scheduled runs that sent no email.
     fn draw_missed_jobs(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         let streaks = run.jobs.split(|job| !job.is_missed).filter_map(|streak| {
@@ -107,7 +107,7 @@ impl DiagramBuilder<'_> {
             self.thin_out(streaks, 8.0, |(streak, until)| (streak[0].due, *until))
         {
             let (from, known_at) = (self.x(streak[0].due), until.min(run.end));
-            // A missed job becomes apparent only when its period ends.
+            // A job counts as missed only once the next job is due.
             if self.has_reached(
                 known_at.min(streak[0].due + run.setup().workload.period().unwrap_or_default()),
             ) {

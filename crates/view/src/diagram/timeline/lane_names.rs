@@ -5,7 +5,7 @@ use super::{DiagramBuilder, Layer, Layout};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::text::{
-    capitalize, labels, policy_clause, policy_short_name, receiver_name, service_name,
+    capitalize, labels, receiver_name, service_name, storage_check_clause, storage_check_short_name,
 };
 
 impl DiagramBuilder<'_> {
@@ -39,14 +39,14 @@ impl DiagramBuilder<'_> {
                 self.draw_lane_name(
                     lane,
                     &name,
-                    &[policy_clause(policy), policy_short_name(policy)],
+                    &[storage_check_clause(policy), storage_check_short_name(policy)],
                 );
             }
         }
     }
 
-    /// Draws a lane name above the first of `subtitles` that fits. Narrow layouts shorten a long
-    /// name to its first word.
+    /// Draws a lane's name, with the first subtitle that fits below it. In narrow layouts, a long
+    /// name is shortened to its first word.
     pub fn draw_lane_name(&mut self, lane: Lane, name: &str, subtitles: &[&str]) {
         let is_wide = matches!(self.options.layout, Layout::Wide | Layout::Embedded);
         let (size, small) = if is_wide { (self.font_size, 13) } else { (12, 11) };

@@ -48,9 +48,9 @@ pub struct Sizes {
     pub token_radius: f64,
     /// The height of the axis, or zero if it is hidden.
     pub axis: f64,
-    /// The height of the loss flag above the axis.
+    /// The height of the flag above the axis that marks where lost updates begin.
     pub flag: f64,
-    /// The total height of multiple servers when they share one lane.
+    /// The height of the lock lane when it contains several servers.
     pub servers: f64,
 }
 
@@ -121,7 +121,7 @@ impl Lanes {
     /// Lays out the lanes for a run.
     pub fn new(run: &Run, options: &DrawOptions) -> Lanes {
         let mut sizes = options.layout.sizes();
-        if options.is_upper {
+        if options.is_upper_diagram {
             (sizes.axis, sizes.flag) = (0.0, 0.0);
         }
         let clients = run.first_attempts.len();

@@ -1,4 +1,5 @@
-//! Draws the storage lane for leader election: one block per sequence of writes by the same client.
+//! Draws the storage lane for leader election. Consecutive writes by the same client form one
+//! block.
 
 use locksim_analysis::run::{Interval, NEVER};
 use locksim_model::ClientId;
@@ -11,7 +12,8 @@ use crate::text::labels;
 
 /// The minimum distance between the arrows of routine writes, in pixels.
 const MIN_ARROW_SPACING: f64 = 36.0;
-/// Consecutive overwriting sequences that are narrower than this many pixels merge into one block.
+/// The minimum width of a block, in pixels. When leaders overwrite each other in quick succession,
+/// narrower blocks are merged.
 const MIN_BLOCK_WIDTH: f64 = 24.0;
 
 /// Consecutive writes by one client.
@@ -64,8 +66,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws a single sequence in its client's color, or sequences that overwrite each other in
-    /// red.
+    /// Draws a block of writes. The block has the client's color if one client wrote, and is red if
+    /// several clients overwrote each other.
     fn draw_term_block(&mut self, sequences: &[WriteSequence], span: Interval) {
         let (lane, from) = (self.lanes.storage, self.x(span.from));
         let (style, candidates, color) = match *sequences {

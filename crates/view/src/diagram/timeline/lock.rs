@@ -82,8 +82,8 @@ impl DiagramBuilder<'_> {
         self.line(Layer::Message, (from + 1.0, lane.bottom()), (to + 1.0, top), stroke);
     }
 
-    /// Draws a full-height bar until the lease expires, then a thin bar until the service detects
-    /// the expiry.
+    /// Draws a tenure as a bar. The bar has its full height until the lease expires, and continues
+    /// as a thin bar until the service detects the expiry.
     fn draw_tenure(&mut self, lane: Lane, tenure: &Tenure) {
         if !self.has_reached(tenure.span.from) {
             return;
@@ -221,8 +221,11 @@ impl DiagramBuilder<'_> {
         self.space.reserve((from, lane.top, end, lane.bottom()), ObstacleKind::Solid);
     }
 
-    /// Draws a service fault's label below the lock lane. The icon goes on the affected server's
-    /// lane if there is one, and otherwise on a pin before the label.
+    /// Draws the label and icon for a lock service fault.
+    ///
+    /// The label goes below the lock lane. If the fault affects one of several servers, the icon
+    /// goes on that server's lane. Otherwise, it precedes the label, and a line connects it to the
+    /// lock lane.
     pub fn draw_service_fault(&mut self, fault: &ServiceFault) {
         let lane = self.lanes.lock;
         let y = (lane.bottom() + self.lanes.clients[0].top) / 2.0 - 2.0;
@@ -312,8 +315,8 @@ impl DiagramBuilder<'_> {
         self.path(Layer::Top, &hands, Stroke::new(ColorRole::Foreground, 1.6));
     }
 
-    /// Draws a red background behind clients whose work overlaps or, if there are none, behind
-    /// clients whose leases overlap.
+    /// Draws a red background behind clients that work at the same time. If no work overlaps,
+    /// highlights clients whose leases overlap instead.
     pub fn draw_overlap(&mut self) {
         let run = self.run;
         if let Some(longest) = run.longest_work_overlap() {
@@ -327,8 +330,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Returns the lanes of an overlap's first and last clients, or `None` before the overlap
-    /// starts.
+    /// Returns the lanes of the first and last clients involved in an overlap, or `None` if
+    /// playback has not reached the overlap yet.
     fn outer_lanes(&self, overlap: &Overlap) -> Option<[Lane; 2]> {
         let ends = [overlap.clients.first()?, overlap.clients.last()?];
         self.has_reached(overlap.span.from).then(|| ends.map(|&id| self.lanes.client(id)))

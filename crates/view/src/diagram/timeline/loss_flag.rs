@@ -1,4 +1,4 @@
-//! Draws the loss flag on the axis. A fault that ends after the flag causes a lost update.
+//! Draws a flag on the time axis that shows how long a fault must last to cause a lost update.
 
 use locksim_analysis::run::{Interval, NEVER};
 
@@ -42,7 +42,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Labels a flag on its right side only, because the times to its left are safe.
+    /// Labels a flag. The label always goes on the right, because a fault that ends to the left of
+    /// the flag is safe.
     fn label_loss_flag(&mut self, x: f64, is_unbounded: bool) {
         let at = (x + 14.0, self.lanes.axis_y - 9.0);
         let mut candidates = labels::loss_threshold(&self.run.resolved, is_unbounded)

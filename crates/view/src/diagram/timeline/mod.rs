@@ -27,7 +27,7 @@ mod storage;
 mod time;
 mod writes;
 
-pub(crate) use comparison::has_same_clients;
+pub(crate) use comparison::has_same_client_behavior;
 pub use handles::{Handle, HandleKind, HandlePosition, handles};
 pub use lanes::{Lane, Lanes};
 use locksim_analysis::Run;
@@ -84,8 +84,9 @@ pub struct DrawOptions<'a> {
     pub compared: Option<&'a Run>,
     /// The time at which the two runs first differ.
     pub diverges_at: Option<Time>,
-    /// Whether this is the upper of two stacked diagrams. Only the lower one shows the shared axis.
-    pub is_upper: bool,
+    /// Whether this is the upper of two stacked diagrams. Only the lower diagram shows the time
+    /// axis.
+    pub is_upper_diagram: bool,
     /// A fixed time axis, or `None` to fit an axis to the run.
     pub axis: Option<&'a TimeAxis>,
     /// The playback position, or `None` to show the whole run.
@@ -94,9 +95,10 @@ pub struct DrawOptions<'a> {
     pub has_handles: bool,
     /// The handle being dragged and the duration that it represents.
     pub drag: Option<(Handle, Duration)>,
-    /// The fault end times that cause a lost update.
+    /// The time ranges in which the end of the fault leads to a lost update.
     pub loss_intervals: &'a [Interval],
-    /// The resource shown in the last lane, or `None` for the workload's default file or emails.
+    /// The resource that the lock protects, which the bottom lane shows. If `None`, the lane shows
+    /// the workload's file or emails.
     pub protects: Option<Resource>,
 }
 
@@ -108,7 +110,7 @@ impl DrawOptions<'_> {
             layout,
             compared: None,
             diverges_at: None,
-            is_upper: false,
+            is_upper_diagram: false,
             axis: None,
             playhead: None,
             has_handles: false,
@@ -146,13 +148,13 @@ pub fn axis(runs: &[&Run], width: f64, layout: Layout) -> TimeAxis {
 /// Draws a run and its comparison run, if any. The comparison appears as a second storage lane if
 /// only storage differs, and otherwise as a second diagram on the same axis.
 pub fn draw(run: &Run, options: &DrawOptions) -> Diagram {
-    match options.compared.filter(|other| !has_same_clients(run, other)) {
-        Some(other) => comparison::draw_both(run, other, options),
-        None => draw_one(run, options),
+    match options.compared.filter(|other| !has_same_client_behavior(run, other)) {
+        Some(other) => comparison::draw_stacked_runs(run, other, options),
+        None => draw_single_run(run, options),
     }
 }
 
-fn draw_one(run: &Run, options: &DrawOptions) -> Diagram {
+fn draw_single_run(run: &Run, options: &DrawOptions) -> Diagram {
     let mut builder = DiagramBuilder::new(run, options);
     if options.protects.is_none() {
         builder.draw_writes();
@@ -172,7 +174,7 @@ fn draw_one(run: &Run, options: &DrawOptions) -> Diagram {
     builder.draw_axis_breaks();
     builder.draw_divergence();
     builder.draw_answer_mask();
-    builder.draw_speech();
+    builder.draw_speech_bubbles();
     let handle_positions = builder.draw_handles();
     // Labels fill the remaining space in priority order.
     builder.place_labels();
@@ -189,9 +191,9 @@ enum Layer {
     Background,
     /// Messages between lanes.
     Message,
-    /// States that last for an interval.
+    /// Bars, which show states that last for some time.
     Bar,
-    /// Instantaneous events.
+    /// Markers for instantaneous events.
     Marker,
     /// Axis breaks.
     AxisBreak,
@@ -207,7 +209,7 @@ struct DiagramBuilder<'a> {
     options: &'a DrawOptions<'a>,
     lanes: Lanes,
     axis: TimeAxis,
-    /// The x coordinates of the ends of the time axis.
+    /// The x coordinate of the left end of the time axis.
     left: f64,
     right: f64,
     font_size: i32,
@@ -221,19 +223,19 @@ struct DiagramBuilder<'a> {
 /// The order in which labels are placed, from first to last.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Priority {
-    /// Violations and rejected writes.
+    /// Labels for violations and rejected writes.
     Violation,
-    /// The faults that cause violations.
+    /// Labels for the faults that cause violations.
     Fault,
-    /// Conflicts between clients.
+    /// Labels for conflicts between clients.
     Conflict,
-    /// The lock holder and its reads.
+    /// Labels for the lock holder and its reads.
     Lock,
-    /// Details that help to explain the run.
+    /// Labels for details that help to explain the run.
     Detail,
-    /// Normal operation.
+    /// Labels for normal operation.
     Routine,
-    /// Information that the diagram also conveys without a label.
+    /// Labels that only repeat what the shapes already show.
     Optional,
 }
 
@@ -241,7 +243,7 @@ enum Priority {
 enum PlacementRequest {
     /// A label in or next to a lane.
     Label(Label),
-    /// A pin below the lock lane that describes a lock service fault.
+    /// The icon and label for a lock service fault.
     ServiceFault(ServiceFault),
     /// A client's speech bubble.
     Speech(SpeechBubble),

@@ -8,7 +8,8 @@ use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Stroke, Style};
 
-/// A label with candidate texts, ordered from longest to shortest.
+/// A label that has not been placed yet. It has several candidate texts, from longest to shortest,
+/// and shows the first that fits.
 pub struct Label {
     pub candidates: Vec<String>,
     pub constraints: LabelConstraints,
@@ -36,19 +37,19 @@ pub enum LabelBackground {
     Transparent,
     /// A box that fits the label.
     Solid(ColorRole),
-    /// The color of a bar segment between two x coordinates. The fill covers the whole segment,
-    /// unless the segment is much wider than the label.
+    /// A fill that matches the bar behind the label, given the bar's color and its left and right
+    /// edges. The fill spans the whole bar, unless the bar is much wider than the label.
     BarSegment(ColorRole, f64, f64),
 }
 
 /// An icon that precedes a label.
 #[derive(Clone, Copy)]
 pub enum Icon {
-    /// The client is paused.
+    /// A snowflake, which marks a paused client.
     Snowflake(ClientId),
-    /// A violation, such as a lost update.
+    /// A red octagon, which marks a violation such as a lost update.
     Lost,
-    /// A late write that caused no violation.
+    /// A warning triangle, which marks a late write that caused no violation.
     Late,
 }
 

@@ -1,4 +1,4 @@
-//! Draws hangs and downtime.
+//! Draws the intervals in which a client hangs or no client works.
 
 use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
 use locksim_model::{ClientId, WorkloadKind};
@@ -12,8 +12,8 @@ use crate::diagram::shape::Style;
 use crate::text::labels;
 
 impl DiagramBuilder<'_> {
-    /// Draws a hollow bar while a client hangs, or while its library leaks a lock after the work is
-    /// done.
+    /// Draws a hollow bar while a client hangs, or while its library still holds the lock after the
+    /// work is done.
     pub fn draw_hangs(&mut self, lane: Lane, client: &ClientAttempt) {
         for hang in &client.hangs {
             let candidates =

@@ -13,7 +13,8 @@ use crate::text::labels;
 impl DiagramBuilder<'_> {
     pub fn draw_reads(&mut self) {
         for read in &self.run.reads {
-            // A comparison's storage lane has the same reads, so draw only their tokens there.
+            // The comparison run has the same reads as the primary run, so its storage lane shows
+            // only their fencing tokens.
             if self.upper_storage.is_some() && read.token.is_none() {
                 continue;
             }

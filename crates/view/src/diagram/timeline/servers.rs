@@ -25,7 +25,7 @@ impl DiagramBuilder<'_> {
             let middle = top + strip / 2.0;
             if run.has_per_server_faults() {
                 self.draw_server_name(server, middle);
-                self.draw_unreachable(server, Lane { top, height: strip });
+                self.draw_server_partitions(server, Lane { top, height: strip });
             }
             let stroke = Stroke::new(ColorRole::Hairline, 1.0);
             self.line(Layer::Background, (self.left, middle), (self.playhead_x(), middle), stroke);
@@ -33,7 +33,7 @@ impl DiagramBuilder<'_> {
             for key in
                 self.thin_out(keys, self.min_bar_spacing(), |key| (key.span.from, key.span.to))
             {
-                self.draw_key(key, top, strip);
+                self.draw_lock_key(key, top, strip);
             }
             for fault in run.service_faults.iter().filter(|fault| fault.server == server) {
                 if fault.kind == ServiceFaultKind::Restarted && self.has_reached(fault.span.from) {
@@ -66,9 +66,8 @@ impl DiagramBuilder<'_> {
         Some(Lane { top: self.lanes.lock.top + fault.server.index() as f64 * height, height })
     }
 
-    /// Draws a heavy line along a server's lane while a client is partitioned from that server,
-    /// matching the line above a fully partitioned client.
-    fn draw_unreachable(&mut self, server: ServerId, lane: Lane) {
+    /// Draws a heavy line along a server's lane while a client is partitioned from that server.
+    fn draw_server_partitions(&mut self, server: ServerId, lane: Lane) {
         let run = self.run;
         for client in run.attempts() {
             for partition in
@@ -80,7 +79,7 @@ impl DiagramBuilder<'_> {
                         [from, self.visible_x(partition.span.to)].map(|x| (x, lane.middle()));
                     self.path(Layer::Background, &ends, Stroke::new(ColorRole::Foreground, 3.0));
                 }
-                // Put the label in the first sufficiently wide gap between keys.
+                // Put the label in the first gap between lock keys that is wide enough.
                 let keys = || {
                     run.keys
                         .iter()
@@ -111,8 +110,9 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws a key as solid while its client holds a majority, and as faint otherwise.
-    fn draw_key(&mut self, key: &ServerKey, top: f64, strip: f64) {
+    /// Draws a bar for a lock key on one server. The bar is solid while the key's owner holds a
+    /// majority of the servers, and faint otherwise.
+    fn draw_lock_key(&mut self, key: &ServerKey, top: f64, strip: f64) {
         let tenures = self.run.tenures.iter().filter(|tenure| tenure.client == key.client);
         let tenures: Vec<&Tenure> = tenures.collect();
         let changes = tenures.iter().flat_map(|tenure| [tenure.span.from, tenure.span.to]);
@@ -156,7 +156,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Labels a tenure across adjacent strips that its client holds.
+    /// Labels a Redlock tenure. The label spans adjacent servers on which the client holds the lock
+    /// key.
     fn label_majority(&mut self, lane: Lane, strip: f64, tenure: &Tenure) {
         let run = self.run;
         let from = self.x(tenure.span.from);
@@ -172,7 +173,8 @@ impl DiagramBuilder<'_> {
         };
         let servers = usize::from(run.setup().servers());
         let font = f64::from(self.font_size);
-        // The best group of strips for the label: its score, strip count, last strip and end time.
+        // The best group of adjacent servers so far, as (score, server count, last server, end
+        // time).
         let mut best: Option<(f64, usize, usize, Time)> = None;
         for first in 0..servers {
             let mut end = tenure.span.to;

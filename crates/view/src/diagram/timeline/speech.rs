@@ -18,14 +18,15 @@ pub struct SpeechBubble {
     /// The start time of the client's latest attempt.
     attempt_start: Time,
     kind: BubbleKind,
-    /// Whether the bubble states a dangerous false belief.
+    /// Whether the client says something dangerously wrong, such as claiming a lock that it has
+    /// lost.
     is_wrong: bool,
     /// Whether to omit the bubble if it does not fit next to the client's bar.
     is_minor: bool,
 }
 
 impl DiagramBuilder<'_> {
-    pub fn draw_speech(&mut self) {
+    pub fn draw_speech_bubbles(&mut self) {
         if self.options.layout == Layout::Sidebar || self.run.workload().is_scheduled() {
             return;
         }
@@ -122,8 +123,8 @@ impl DiagramBuilder<'_> {
         if overlap.is_some_and(|overlap| overlap.clients.contains(&client.id)) {
             return Some(SpeechBubble { is_wrong: true, ..bubble(BubbleKind::HoldsLock) });
         }
-        // A rejected write and a lost write both leave the client's data out of the file, but only
-        // a rejected client finds out.
+        // Neither a rejected write nor a lost write ends up in the file, but the client finds out
+        // only about a rejection.
         let has_reply = client.write_reply_at.is_some_and(|at| self.has_reached(at));
         if has_reply
             && rejected.is_some_and(|rejected| Some(rejected.write.sent_at) == client.write_sent_at)
@@ -161,7 +162,8 @@ impl DiagramBuilder<'_> {
             .then(|| bubble(BubbleKind::HoldsLock))
     }
 
-    /// Returns whether, at the playhead, a client is visibly unaware that it has lost the lock.
+    /// Returns whether to show, at the current playback position, that a client has lost the lock
+    /// without noticing.
     fn is_unaware_of_loss(&self, client: &ClientAttempt) -> bool {
         let Some(lost) = client.lock_lost_at.filter(|&lost| self.has_reached(lost)) else {
             return false;

@@ -1,4 +1,5 @@
-//! Draws the storage lane, with a block for each client's data. Overwritten data shatters.
+//! Draws the storage lane, with a block for each client's data. A block breaks into fragments when
+//! it is overwritten.
 
 use locksim_analysis::run::{AcceptedWrite, NEVER, RejectedWrite};
 use locksim_model::{ClientId, StorageCheckKind, WorkloadKind};
@@ -218,8 +219,8 @@ impl DiagramBuilder<'_> {
     fn draw_fragments(&mut self, overwrite: &AcceptedWrite, x: f64, end: f64, progress: f64) {
         let (lane, footer) = (self.lanes.storage, self.lanes.sizes.footer);
         let spread = fragment_spread(end - x);
-        // Leaders overwrite each other repeatedly but only the last loss is drawn, so include all
-        // victims.
+        // Leaders overwrite each other repeatedly, but only the last lost update is drawn. Its
+        // fragments therefore include every client that lost data.
         let victims = if self.run.is_recurring() {
             self.run.overwritten_clients()
         } else {

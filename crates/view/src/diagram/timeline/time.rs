@@ -173,8 +173,10 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Returns a tick label for a long run. Seconds are relative to the preceding whole minute,
-    /// unless an axis break lies in between.
+    /// Returns the label for a tick in a long run.
+    ///
+    /// A tick between whole minutes is labeled relative to the previous minute, as in `+20 s`,
+    /// unless an axis break separates the two.
     fn long_run_tick_label(&self, at: Time) -> Option<String> {
         let minute = Time::from_micros(at.as_micros() / MINUTE * MINUTE);
         if at == minute || at < Time::ZERO + MINUTES_THRESHOLD {

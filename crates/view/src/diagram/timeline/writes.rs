@@ -12,7 +12,7 @@ use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
 use crate::text::{labels, token_or_version};
 
-/// The arrow for one of many routine writes.
+/// The arrow for a routine write, which is omitted if it would cross a label.
 #[derive(Clone, Copy)]
 pub struct OptionalArrow {
     client: ClientId,
@@ -53,8 +53,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Returns how far an arrow stops short of storage, so that its token does not hide the
-    /// arrowhead.
+    /// Returns the gap between a write's arrowhead and the storage lane, in pixels. The gap keeps
+    /// the write's token from covering the arrowhead.
     fn arrow_clearance(&self, arrival: &WriteArrival) -> f64 {
         if token_or_version(&arrival.write, self.run.setup()).is_empty() {
             0.0
@@ -125,7 +125,8 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws the tokens of writes. Overlapping tokens shrink to dots, except for the decisive one.
+    /// Draws the token or version of each write. Where tokens overlap, only one keeps its full
+    /// size, and the others shrink to dots. A write that decides the outcome takes priority.
     fn draw_write_tokens(&mut self, arrivals: &[WriteArrival]) {
         let radius = self.lanes.sizes.token_radius;
         let x = |at: Time| self.x(at).max(self.left + radius - 1.0).min(self.right - radius + 1.0);

@@ -83,7 +83,7 @@ impl Narrator<'_> {
         let service = self.service_text.name;
         Some(match *annotation {
             FaultAnnotation::Paused { duration, phase } => match phase {
-                PausePhase::Waiting => format!("Client {me} pauses while waiting for the lock."),
+                PausePhase::Waiting => format!("Client {me} pauses while idle."),
                 PausePhase::FirstWhileHolding => {
                     format!("Client {me} pauses for {}.", format_duration(duration))
                 }

@@ -90,7 +90,7 @@ impl Narrator<'_> {
                 format!("Client {me} releases the lock before its write is confirmed.")
             }
             LockAnnotation::PollingSkipped { until } => format!(
-                "Client {me} keeps retrying without success. Its attempts until {} are not counted.",
+                "Client {me} keeps retrying without success. The simulator skips these retries until {}.",
                 format_instant(until)
             ),
         }
@@ -111,7 +111,7 @@ impl Narrator<'_> {
                  earlier, but the reply was lost."
             ),
             AcquireFailure::TooLate => format!(
-                "Client {me} was granted the lock, but the reply arrives after the lease has expired, \
+                "Client {me} was granted the lock, but learns of it only after the lease has expired, \
                  so {me} releases it."
             ),
             AcquireFailure::NoQuorum { grants, replies } => {
@@ -155,17 +155,14 @@ impl Narrator<'_> {
     }
 
     fn log_lock_loss(&self, me: ClientId, handled: bool, assumed: bool) -> String {
-        let ignored = if handled {
-            String::new()
-        } else {
-            format!(" Client {me} does not check for this and keeps working.")
-        };
+        let ignored =
+            if handled { String::new() } else { format!(" Client {me} does not check for this.") };
         if assumed {
             format!("{me}’s library times out and assumes the lock is lost.{ignored}")
         } else if !handled {
             format!("{me}’s library learns that the lock is lost.{ignored}")
         } else if self.setup.profile().is_timed_by_waiters() {
-            format!("{me}’s library reports the lost lock only now, when its deadline passes.")
+            format!("{me}’s library does not report the lost lock until its deadline passes.")
         } else {
             format!("Client {me} learns that it has lost the lock.")
         }

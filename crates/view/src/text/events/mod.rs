@@ -1,5 +1,5 @@
-//! Describes the events of a run. Each submodule has the step log text and the captions for one
-//! kind of annotation.
+//! Describes the events of a run. Each submodule provides the step log text and the captions for
+//! one category of events.
 
 mod fault;
 mod lock;
@@ -131,7 +131,7 @@ fn token_suffix(token: Option<Token>) -> String {
 /// Returns the caption shown before the first event.
 pub fn intro_caption(workload: WorkloadKind) -> &'static str {
     match workload {
-        WorkloadKind::Update => "Each client reads the file, adds a line, and writes it back.",
+        WorkloadKind::Update => "Each client reads the file and writes one more line.",
         WorkloadKind::Cron => "Every client schedules the job, but only one should send the email.",
         WorkloadKind::Leader => {
             "One client is the leader and keeps writing. Another is on standby."
@@ -139,13 +139,13 @@ pub fn intro_caption(workload: WorkloadKind) -> &'static str {
     }
 }
 
-/// Returns the caption shown while a decisive write is in flight.
+/// Returns the caption shown while a write that decides the outcome is in flight.
 pub fn in_flight_write_caption(client: ClientId) -> String {
     format!("Client {client} sends its write.")
 }
 
-/// Returns a single caption for consecutive tenures in which each client just acquires the lock and
-/// writes. `follows_lock_loss` means that the previous holder lost the lock.
+/// Returns one caption for clients that take turns acquiring the lock and writing, with nothing
+/// else happening. `follows_lock_loss` means that the holder before them lost the lock.
 pub fn uneventful_tenures_caption(holders: &[ClientId], follows_lock_loss: bool) -> String {
     match holders {
         [one] if follows_lock_loss => format!("As a result, {one} acquires the lock and writes."),

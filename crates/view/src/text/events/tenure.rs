@@ -71,7 +71,7 @@ impl Narrator<'_> {
                 let delete = if servers.len() == 1 { "deletes" } else { "delete" };
                 match reason {
                     LockEndReason::StateLost => {
-                        format!("As a result, {client}’s key on that server is lost.")
+                        format!("As a result, {client}’s key is lost on {}.", names(servers))
                     }
                     LockEndReason::Expired => {
                         format!("{client}’s key expires on {}.", names(servers))
@@ -132,7 +132,7 @@ impl Narrator<'_> {
             }
             GrantKind::Requested if all > 1 => {
                 format!(
-                    "Client {client} holds {} of {all} servers, which is a majority.",
+                    "Client {client} holds the lock on {} of {all} servers, which is a majority.",
                     grant.server_count
                 )
             }
@@ -224,7 +224,7 @@ impl Narrator<'_> {
                 format!("As a result, {id} also acquires the lock{with_token}.")
             }
             (Handover::Lost { .. }, None) => {
-                format!("The lock is free, so {id} acquires it{with_token}.")
+                format!("Client {id} now acquires the lock{with_token}.")
             }
         }
     }
@@ -242,8 +242,8 @@ impl Narrator<'_> {
         let all = self.setup.servers();
         match reason {
             _ if all > 1 => format!(
-                "Client {client} now holds {server_count} of {all} servers, which is not a \
-                 majority.{unaware}"
+                "Client {client} now holds the lock on {server_count} of {all} servers, which is \
+                 not a majority.{unaware}"
             ),
             LockEndReason::StateLost => format!("As a result, {client}’s lock is lost.{unaware}"),
             LockEndReason::Deleted { by } => format!(

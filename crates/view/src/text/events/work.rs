@@ -96,7 +96,7 @@ impl Narrator<'_> {
             WorkAnnotation::JobSkipped { period, reason, was_too_late } => {
                 let cause = match reason {
                     SkipReason::LockDenied if was_too_late => {
-                        "the lock was granted too late to be used"
+                        "it learned of the grant too late to use the lock"
                     }
                     SkipReason::LockDenied => "it cannot acquire the lock",
                     SkipReason::ServiceUnavailable => "it cannot reach the lock service",
@@ -167,7 +167,7 @@ impl Narrator<'_> {
             WorkAnnotation::Retrying => self.log_work(me, annotation),
             WorkAnnotation::JobSkipped { period, reason, was_too_late } => {
                 let cause = match reason {
-                    SkipReason::LockDenied if was_too_late => "acquires the lock too late",
+                    SkipReason::LockDenied if was_too_late => "learns of the grant too late",
                     SkipReason::LockDenied => "cannot acquire the lock",
                     SkipReason::ServiceUnavailable => "cannot reach the lock service",
                     SkipReason::Busy => "is still busy",

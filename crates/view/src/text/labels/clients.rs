@@ -18,7 +18,7 @@ pub fn blocked_client(is_partitioned: bool, service: ServiceKind) -> LabelVarian
     with_cause.into_iter().chain(label_variants(["never acquires the lock", "blocked"])).collect()
 }
 
-/// Labels a waiting client, including the wait's duration if it is already known.
+/// Labels a waiting client. The label says how long the client waits if `duration` is known.
 pub fn waiting_client(duration: Option<Duration>) -> LabelVariants {
     duration
         .map(|it| format!("waits for {}", format_approx(it)))

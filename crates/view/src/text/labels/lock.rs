@@ -21,9 +21,10 @@ pub fn lock_delay(duration: Duration) -> LabelVariants {
     ]
 }
 
-/// Labels a tenure during which the lease was renewed `renewals` times.
+/// Labels the interval in which a client holds the lock and renews it `renewals` times.
 ///
-/// Shorter variants omit the lease first, because the summary above the diagram also shows it.
+/// Shorter variants drop the lease duration first, because the summary above the diagram also shows
+/// it.
 pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
     let client = tenure.client;
     let token = run.checked_token(tenure).map(|token| format!("token {token}"));
@@ -116,7 +117,7 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     }
 }
 
-/// Labels an interval in which two clients can both rely on the lock.
+/// Labels an interval in which two clients both have a valid lease, or both hold the lock.
 pub fn overlap(overlap: &Overlap, setup: &Setup) -> LabelVariants {
     let what = if setup.profile().has_lease() { "a lease" } else { "the lock" };
     let names = join_clients(&overlap.clients);
@@ -130,10 +131,10 @@ pub fn overlap(overlap: &Overlap, setup: &Setup) -> LabelVariants {
 
 /// Labels a server that a client cannot reach.
 pub fn unreachable_server(id: ClientId) -> LabelVariants {
-    vec![format!("{id} cannot reach it"), format!("{id} partitioned"), format!("{id} cut off")]
+    vec![format!("{id} partitioned"), format!("{id} isolated")]
 }
 
-/// Labels the quorum of servers with which a tenure starts.
+/// Labels the majority of servers on which a client acquired the lock: "A has 3 of 5 servers".
 pub fn quorum(run: &Run, tenure: &Tenure) -> LabelVariants {
     let (client, of) =
         (tenure.client, format!("{} of {}", tenure.server_count, run.setup().servers()));
@@ -143,12 +144,12 @@ pub fn quorum(run: &Run, tenure: &Tenure) -> LabelVariants {
     lease.into_iter().chain(others).collect()
 }
 
-/// Labels a key on one server whose client has no quorum.
+/// Labels a lock key that a client has set on one server without holding a majority.
 pub fn minority_key(client: ClientId) -> LabelVariants {
     vec![format!("{client}’s key"), client.to_string()]
 }
 
-/// Labels the part of a lease that remains when the tenure ends.
+/// Labels the time that was left on a lease when its holder released or lost the lock.
 pub fn unused_lease(tenure: &Tenure) -> LabelVariants {
     let client = tenure.client;
     match tenure.end_reason {
@@ -171,13 +172,13 @@ pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
     kept.into_iter().flatten().chain(label_variants(["down"])).collect()
 }
 
-/// Labels the lag between a lease expiring and the service removing the lock.
+/// Labels the delay between the expiration of a lease and the service's removal of the lock.
 pub fn expiry_lag(service: ServiceKind) -> LabelVariants {
     vec![format!("{} expiry lag", service_name(service))]
 }
 
-/// Returns the lease text for a tenure, or `None` if the diagram does not show the full lease,
-/// because the text would be misleading on a shorter bar.
+/// Returns the lease part of a holder's label, such as "5 s lease". Returns `None` if the diagram
+/// does not draw the full lease, because that text would be misleading on a shorter bar.
 fn lease_text(run: &Run, tenure: &Tenure) -> Option<String> {
     let Some(lease) = run.setup().granted_lease().finite() else { return Some("no expiry".into()) };
     let shows_full_lease = tenure.span.duration() >= lease * 9 / 10

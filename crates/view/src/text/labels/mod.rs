@@ -16,8 +16,8 @@ fn label_variants<const N: usize>(variants: [&str; N]) -> LabelVariants {
     variants.map(String::from).into()
 }
 
-/// Returns the client view's placeholders for the lanes hidden from A: the lock service, client B
-/// and storage.
+/// Returns the placeholder labels for the three lanes that the client view hides: the lock service,
+/// client B and storage.
 pub fn client_view_placeholders(workload: WorkloadKind) -> [LabelVariants; 3] {
     let stored = match workload {
         WorkloadKind::Update | WorkloadKind::Leader => "later changes",

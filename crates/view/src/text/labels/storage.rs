@@ -16,12 +16,12 @@ pub fn skipped_job() -> LabelVariants {
     label_variants(["skips"])
 }
 
-/// Labels the start of a period.
+/// Labels the time at which a scheduled job is due.
 pub fn job_due(period: Period) -> LabelVariants {
     vec![format!("job {period} is due"), format!("job {period}")]
 }
 
-/// Labels consecutive periods in which no email is sent.
+/// Labels consecutive scheduled jobs that were missed, meaning that no email was sent.
 pub fn missed_jobs(jobs: &[ScheduledJob], is_permanent: bool) -> LabelVariants {
     match jobs.len() {
         _ if is_permanent => label_variants(["the job never runs again", "never again"]),
@@ -35,12 +35,12 @@ pub fn duplicate(count: usize) -> LabelVariants {
     vec![format!("sent {}", format_times(count)), format_times(count)]
 }
 
-/// Labels a payment with its invoice number, which is the job's period or else the version after
-/// the one that the client read.
+/// Labels a payment with an invoice number, such as "#2". A scheduled job uses its job number.
+/// Other workloads use the version that the client read, plus one.
 pub fn invoice(write: &Write, workload: WorkloadKind) -> String {
     let number =
         write.period.map_or_else(|| write.base_version.next().to_string(), |it| it.to_string());
-    // A leader's invoice numbers, and any with more than two digits, would not fit.
+    // There is no room for the number if a leader is paying or if it has more than two digits.
     if workload.is_leader() || number.len() > 2 { "$".into() } else { format!("#{number}") }
 }
 
@@ -96,8 +96,8 @@ pub fn conflicting_writes() -> LabelVariants {
     label_variants(["they overwrite each other", "both overwrite", "both write", "both"])
 }
 
-/// Labels a client's line in the file. `is_only_line` means that no other line survived. `version`
-/// is the file's version, if storage checks versions.
+/// Labels the line of text that a client added to the shared file. `is_only_line` means that the
+/// file contains nothing else. `version` is the file's version, if storage checks versions.
 pub fn file_line(author: ClientId, is_only_line: bool, version: Option<Version>) -> LabelVariants {
     match version {
         Some(version) => vec![
@@ -115,8 +115,8 @@ pub fn file_line(author: ClientId, is_only_line: bool, version: Option<Version>)
 /// Labels a late write that overwrites nothing.
 pub fn late_write(client: ClientId) -> LabelVariants {
     vec![
-        format!("{client} writes late, but nothing is lost"),
-        format!("{client} is late, nothing is lost"),
+        format!("{client} writes late, but overwrites nothing"),
+        format!("{client} is late, overwrites nothing"),
         "too late".into(),
     ]
 }
@@ -177,10 +177,10 @@ pub fn rejected_write(setup: &Setup, rejection: &RejectedWrite) -> LabelVariants
     variants
 }
 
-/// Labels the shortest fault duration that causes data loss. `is_open` means that all longer
-/// durations do too.
-pub fn loss_threshold(run: &Resolved, is_open: bool) -> &'static [&'static str] {
-    if run.setup().check.kind() == StorageCheckKind::Fencing && !is_open {
+/// Labels the point on the timeline at which a fault has lasted long enough to lose data.
+/// `is_unbounded` means that every longer fault also loses data.
+pub fn loss_threshold(run: &Resolved, is_unbounded: bool) -> &'static [&'static str] {
+    if run.setup().check.kind() == StorageCheckKind::Fencing && !is_unbounded {
         return &[
             "data is lost if A resumes here, even with tokens",
             "lost if A resumes here, even with tokens",
@@ -192,7 +192,7 @@ pub fn loss_threshold(run: &Resolved, is_open: bool) -> &'static [&'static str] 
         Some(PauseMeaning::Work | PauseMeaning::Delay | PauseMeaning::Partition) => false,
         Some(PauseMeaning::Pause | PauseMeaning::Outage | PauseMeaning::Skew) | None => true,
     };
-    match (is_open, is_pause) {
+    match (is_unbounded, is_pause) {
         (true, true) => &[
             "data is lost if A resumes after this",
             "lost if A resumes after this",
@@ -204,5 +204,5 @@ pub fn loss_threshold(run: &Resolved, is_open: bool) -> &'static [&'static str] 
     }
 }
 
-/// The shortest variant of every data loss label.
+/// The data loss label to use when no longer variant fits.
 pub const SHORTEST_LOSS_LABEL: &str = "lost";

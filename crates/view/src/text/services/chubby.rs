@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "Chubby",
     server_prefix: "chubby",
     no_token_reason: None,
-    no_value_reason: Some("Chubby has no random lock value."),
+    no_value_reason: Some("Chubby does not use random lock values."),
     renewal: "The Chubby client library renews its lease automatically in the background.",
     describe_expiry: |client| {
         format!("Client {client}’s lease expires, so Chubby ends its session.")

@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "Consul",
     server_prefix: "consul",
     no_token_reason: None,
-    no_value_reason: Some("Consul has no random lock value."),
+    no_value_reason: Some("Consul does not use random lock values."),
     renewal: "The Consul client renews its session automatically in the background.",
     describe_expiry: |client| {
         format!("Consul invalidates {client}’s session after twice the TTL without a renewal.")

@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "etcd",
     server_prefix: "etcd",
     no_token_reason: None,
-    no_value_reason: Some("etcd has no random lock value."),
+    no_value_reason: Some("etcd does not use random lock values."),
     renewal: "An etcd session renews its lease automatically in the background.",
     describe_expiry: |client| {
         format!(

@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "Kubernetes",
     server_prefix: "kubernetes",
     no_token_reason: None,
-    no_value_reason: Some("Kubernetes has no random lock value."),
+    no_value_reason: Some("Kubernetes does not use random lock values."),
     renewal: "client-go renews the Lease automatically in the background.",
     describe_expiry: |client| {
         format!(

@@ -18,42 +18,43 @@ use locksim_model::{ClientId, ServiceKind};
 pub struct ServiceText {
     /// The display name.
     pub name: &'static str,
-    /// What clients connect to, in mid-sentence form: the subject of "… is unavailable".
+    /// The name of the system that clients connect to, as in "the database is unavailable".
     pub backend: &'static str,
     /// The name of the software that the service's servers run.
     pub server_software: &'static str,
     /// The prefix of a numbered server name, as in "redis 2". Used if there are several servers.
     pub server_prefix: &'static str,
-    /// The reason that storage cannot check fencing tokens. `None` if tokens are always available.
+    /// Explains why the service has no fencing tokens. `None` if it always provides them.
     pub no_token_reason: Option<&'static str>,
-    /// The reason that storage cannot check lock values. `None` if the service has lock values.
+    /// Explains that the service has no lock values (random values that identify the holder).
+    /// `None` if it has them.
     pub no_value_reason: Option<&'static str>,
     /// A description of whether and how leases are renewed by default.
     pub renewal: &'static str,
     /// Describes how the service expires a client's lock.
     pub describe_expiry: fn(ClientId) -> String,
-    /// The reason that a clock jump has no effect. `None` if a jump can have an effect.
+    /// Explains why a server clock jump does not affect the lock. `None` if a jump can affect it.
     pub clock_jump: Option<&'static str>,
     /// The text for leader elections. `None` if the service has no leader.
     pub election: Option<ElectionText>,
     /// A note about replica promotion. `None` if the service has no replica.
     pub promotion: Option<&'static str>,
-    /// Describes the client library's warning that its session is in doubt. `None` if the library
-    /// gives no such warning.
+    /// Describes the client library's warning that its session may have expired. `None` if the
+    /// library gives no such warning.
     pub describe_in_doubt: Option<fn(ClientId) -> String>,
 
-    /// A service-specific caveat about the computed limits.
+    /// A note shown with the limits (pause tolerance, failover time and so on) for this service.
     pub limits_caveat: Option<&'static str>,
     /// Instructions for manually releasing a dead client's lock. `None` if the lock expires before
     /// an operator could intervene.
     pub manual_unlock: Option<&'static str>,
 }
 
-/// The text for a lock service's own leader election.
+/// The text shown when a lock service's servers elect a new leader among themselves.
 pub struct ElectionText {
-    /// The description of the service losing its leader.
+    /// The sentence shown when the service loses its leader.
     pub leader_lost: &'static str,
-    /// The description of the service becoming available under a new leader.
+    /// The sentence shown when the service is available again under a new leader.
     pub leader_elected: &'static str,
 }
 

@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "PostgreSQL",
     server_prefix: "postgres",
     no_token_reason: Some("An advisory lock has no fencing token."),
-    no_value_reason: Some("PostgreSQL has no random lock value."),
+    no_value_reason: Some("PostgreSQL does not use random lock values."),
     renewal: "An advisory lock has no lease. It is held for as long as the connection stays open.",
     describe_expiry: |client| {
         format!("PostgreSQL detects that {client}’s connection is gone and releases the lock.")

@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "PostgreSQL",
     server_prefix: "shedlock",
     no_token_reason: Some("A ShedLock row has no fencing token."),
-    no_value_reason: Some("ShedLock has no random lock value."),
+    no_value_reason: Some("ShedLock does not use random lock values."),
     renewal: "ShedLock renews a lock only if you use KeepAliveLockProvider.",
     describe_expiry: |client| {
         format!("Client {client}’s lock expires because lock_until has passed.")

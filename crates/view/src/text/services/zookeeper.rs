@@ -8,7 +8,7 @@ pub static TEXT: ServiceText = ServiceText {
     server_software: "ZooKeeper",
     server_prefix: "zookeeper",
     no_token_reason: None,
-    no_value_reason: Some("ZooKeeper has no random lock value."),
+    no_value_reason: Some("ZooKeeper does not use random lock values."),
     renewal: "The ZooKeeper client keeps its session alive automatically in the background.",
     describe_expiry: |client| {
         format!(

@@ -12,7 +12,7 @@ use crate::text::faults::{Tense, fault_clause, message_name};
 use crate::text::names::{capitalize, capitalize_article, join_with_and, service_name};
 use crate::text::phrases::{format_duration, format_times, spell_number};
 
-/// Describes the causes as a single past-tense clause.
+/// Lists the causes of a violation in the past tense: "A paused for 8 s and renewal was off".
 pub fn describe_causes(Attribution { observed, masked }: &Attribution, run: &Resolved) -> String {
     let causes = join_with_counts(observed.iter().map(|cause| cause_clause(*cause, run)).collect());
     if masked.is_empty() {
@@ -32,13 +32,13 @@ pub fn describe_causes_capitalized(attribution: &Attribution, run: &Resolved) ->
     sentence_case(describe_causes(attribution, run), starts_with_service)
 }
 
-/// Returns whether the clause for a fault begins with the service's name.
+/// Returns whether the description of a fault begins with the service's name.
 pub fn begins_with_service(fault: &Fault) -> bool {
     fault.target == Target::Service || fault.kind == FaultKind::SplitBrain
 }
 
-/// Adapts a clause to the start of a sentence. A service name keeps its spelling ("etcd"), and a
-/// bare client name becomes "Client A" so that it does not read as an article.
+/// Capitalizes text for the start of a sentence. A service name keeps its spelling ("etcd"). A
+/// leading "A" becomes "Client A", so that it is not mistaken for the word "a".
 pub fn sentence_case(clauses: String, begins_with_service: bool) -> String {
     if begins_with_service {
         capitalize_article(&clauses)
@@ -49,7 +49,7 @@ pub fn sentence_case(clauses: String, begins_with_service: bool) -> String {
     }
 }
 
-/// Joins clauses into a list, collapsing consecutive duplicates into one clause with a count.
+/// Joins phrases into a list. Consecutive duplicates are merged, as in "A paused for 8 s twice".
 fn join_with_counts(clauses: Vec<String>) -> String {
     let collapse = |group: &[String]| match group.len() {
         1 => group[0].clone(),
@@ -98,8 +98,8 @@ fn fault_effect_clause(fault: &Fault, effect: FaultEffect, setup: &Setup) -> Str
     }
 }
 
-/// Returns the clause for a setting that caused a violation, or `None` if the key has no dedicated
-/// wording.
+/// Describes a setting that caused a violation, such as "renewal was off". Returns `None` if there
+/// is no specific wording for that URL parameter.
 fn setting_clause(key: &Key, run: &Resolved) -> Option<String> {
     let (params, setup) = (*run.to_custom().params(), run.setup());
     Some(match key.name {
@@ -138,7 +138,7 @@ fn setting_clause(key: &Key, run: &Resolved) -> Option<String> {
     })
 }
 
-/// Describes how a client renewed a key that it no longer owned.
+/// Describes how a client renewed a lock key that it no longer owned.
 pub fn unchecked_renewal_clause(renewal: UncheckedRenewal) -> String {
     match renewal {
         UncheckedRenewal::RenewedOtherKey { by, holder } => {

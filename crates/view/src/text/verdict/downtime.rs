@@ -1,5 +1,5 @@
-//! Explains the duration of downtime. Complete sentences are returned with a leading space, ready
-//! to be appended.
+//! Explains why downtime lasted as long as it did. Complete sentences start with a space, so that
+//! they can be appended to a verdict.
 
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Downtime, DowntimeCause};
@@ -11,7 +11,8 @@ use crate::text::faults::{Tense, fault_clause};
 use crate::text::names::{capitalize, join_with_and, service_name};
 use crate::text::phrases::format_duration;
 
-/// Describes faults as a clause that starts a sentence. Returns `None` if there are no faults.
+/// Describes faults as the start of a sentence: "Client A crashed". Returns `None` if there are no
+/// faults.
 pub fn describe_faults<'a>(
     faults: impl IntoIterator<Item = &'a Fault>,
     setup: &Setup,
@@ -23,16 +24,16 @@ pub fn describe_faults<'a>(
     Some(sentence_case(join_with_and(&clauses), begins_with_service(faults.first()?)))
 }
 
-/// Describes the faults and protocol delays behind the downtime, except for the causes already
-/// `mentioned`.
+/// Describes the faults and protocol delays that caused the downtime. Skips the causes in
+/// `mentioned`, which the verdict has already given.
 pub fn explain_downtime(downtime: &Downtime, setup: &Setup, mentioned: &[Cause]) -> String {
     let faults =
         describe_unmentioned_faults(downtime, setup, mentioned).map(|it| format!(" {it}."));
     faults.unwrap_or_default() + &describe_protocol_delays(downtime, setup, mentioned)
 }
 
-/// Describes the faults behind the downtime that are not already `mentioned`, as a clause that
-/// starts a sentence.
+/// Describes the faults that caused the downtime, as the start of a sentence. Skips the faults in
+/// `mentioned`, and returns `None` if none are left.
 pub fn describe_unmentioned_faults(
     downtime: &Downtime,
     setup: &Setup,

@@ -24,7 +24,7 @@ pub struct Verdict {
     pub title: String,
     /// The explanation of the outcome, which mentions every cause.
     pub reason: String,
-    /// The causes in query string syntax.
+    /// The faults and settings that caused the outcome, written as they would be in a URL.
     pub causes: Vec<String>,
     /// Whether the run failed: a write was lost, an email was duplicated, or work was not done.
     pub is_failure: bool,
@@ -39,7 +39,7 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             Some(&report.finding),
         ),
         Conclusion::Unknown => {
-            (VerdictText::new("The outcome is unknown.", "Nothing is lost so far."), None)
+            (VerdictText::new("The outcome is unknown.", "Nothing has been lost so far."), None)
         }
         Conclusion::Safe(outcome) => {
             (safe_outcome::verdict_text(run, *outcome, downtime.as_ref()), None)
@@ -134,7 +134,7 @@ fn violation_verdict(
     // The minimal cause of a violation is not necessarily the cause of the longest downtime.
     let downtime_faults = downtime::describe_unmentioned_faults(downtime, run.setup(), &mentioned);
     match report.finding.property {
-        // The description of missed jobs already gives the duration and the lock that blocked them.
+        // The text for missed jobs already says how long they were blocked, and by whose lock.
         Property::MissedJob => {
             let delays = downtime::describe_protocol_delays(
                 &Downtime { awaited_lock_end: None, ..downtime.clone() },
@@ -146,8 +146,8 @@ fn violation_verdict(
                 downtime_faults.map(|it| it + ". ").unwrap_or_default() + &reason + &delays,
             )
         }
-        // The downtime matters more than the leader's decision to step down, so it becomes the
-        // title.
+        // The time without a leader matters more than the step-down that caused it, so put that
+        // time in the title.
         Property::Stepdown if downtime.is_mostly_explained && downtime_faults.is_none() => {
             VerdictText::new(
                 format!("No leader for {duration}."),
@@ -166,22 +166,23 @@ fn violation_verdict(
     }
 }
 
-/// Returns the verdict that answers how long client A can pause, given the shortest `duration` that
-/// loses data.
+/// Returns a verdict that says how long client A can safely pause. `duration` is the shortest pause
+/// that loses data.
 pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict {
     Verdict {
         title: format!(
             "Less than {}.",
             format_duration(duration.round_up(Duration::from_millis(100)))
         ),
-        reason: "This applies to a pause that starts at this point. At another point, a shorter \
+        reason:
+            "This applies to a pause that starts at this point. At a different time, a shorter \
                  pause may be enough to lose data."
-            .into(),
+                .into(),
         ..verdict.clone()
     }
 }
 
-/// The title and reason of a verdict, before secondary findings are appended.
+/// The title and reason of a verdict, before any less severe violations are appended.
 struct VerdictText {
     title: String,
     reason: String,
@@ -209,8 +210,8 @@ fn writes_subject(clients: &[ClientId], singular: &str, plural: &str) -> String 
     }
 }
 
-/// Returns whether a violation with the same causes as the most severe one is too obvious to
-/// mention.
+/// Returns whether a violation of `property` follows so obviously from the rest of the verdict that
+/// it need not be mentioned. For example, overlapping work implies overlapping leases.
 fn is_implied(property: Property, diagnosis: &Diagnosis) -> bool {
     let has = |other| diagnosis.findings.iter().any(|it| it.property == other);
     property == Property::LateWrite && !diagnosis.class.is_violation()

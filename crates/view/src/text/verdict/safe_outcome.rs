@@ -11,7 +11,7 @@ use locksim_model::{
 
 use super::downtime::{describe_faults, describe_protocol_delays, explain_downtime};
 use super::{VerdictText, clients_subject, writes_subject};
-use crate::text::names::{backend_name, capitalize_article, policy_name, service_name};
+use crate::text::names::{backend_name, capitalize_article, service_name, storage_check_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 
 const NOTHING_LOST: &str = "Nothing is lost.";
@@ -53,7 +53,7 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
         SafeOutcome::NothingToReject { late_writer } => {
             let late = late_writer
                 .map(|it| format!("Client {it} wrote late, but had read the latest data. "));
-            let check = policy_name(run.setup().check.kind());
+            let check = storage_check_name(run.setup().check.kind());
             format!("{}Checking {check} protects the data.", late.unwrap_or_default())
         }
         SafeOutcome::WaitedAfterCrash { waiter, duration } => {
@@ -68,10 +68,10 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
             format!("Client {client} crashed, but its write was accepted.")
         }
         SafeOutcome::Crashed { client, has_written: false } => {
-            format!("Client {client} crashed before it could write.")
+            format!("Client {client} crashed before any of its writes was accepted.")
         }
         SafeOutcome::TerminatedBeforeWrite(client, it) => {
-            format!("Client {client} {} and wrote nothing.", failure_verb(it))
+            format!("Client {client} {} and wrote nothing.", termination_verb(it))
         }
         SafeOutcome::Completed { all_written, reason } => {
             describe_safe_run(run.setup(), all_written, reason)
@@ -109,7 +109,7 @@ fn retry_clause(retry: RetryOutcome) -> String {
     }
 }
 
-fn failure_verb(termination: Termination) -> &'static str {
+fn termination_verb(termination: Termination) -> &'static str {
     match termination {
         Termination::Hung => "hung",
         Termination::Crashed => "crashed",
@@ -204,7 +204,8 @@ fn describe_safe_run(setup: &Setup, all_written: bool, reason: SafetyReason) -> 
     };
     let details = match reason {
         SafetyReason::PoolReusedConnection => {
-            "This was luck, because the pool chooses the connections. Try another seed.".into()
+            "This was luck: it depends on which connections the pool picks. Try another seed."
+                .into()
         }
         SafetyReason::NoLateWrite { client, had_written: true } => {
             format!("Client {client} lost the lock, but only after writing.")
@@ -243,7 +244,7 @@ fn jobs_verdict(
         (None, Some(client)) => {
             format!("Client {client} could not acquire the lock, so it skipped the job.")
         }
-        (None, None) => "Only one email was delivered in each period.".into(),
+        (None, None) => "Only one email was delivered for each job.".into(),
     };
     VerdictText::new("Each email arrives once.", reason)
 }
@@ -264,7 +265,7 @@ fn leadership_verdict(
         {
             format!(
                 " At another point, {first_leader} {}, and {successor} took over.",
-                end.map_or("lost the lock", failure_verb)
+                end.map_or("lost the lock", termination_verb)
             )
         }
         TermOutcome::Ended { .. }
@@ -279,7 +280,7 @@ fn leadership_verdict(
     )
 }
 
-/// Returns the title and first sentence for the longest downtime.
+/// Returns the verdict's title and first sentence for the longest time without a working leader.
 fn describe_leader_gap(downtime: &Downtime, setup: &Setup) -> (String, String) {
     let duration = format_approx(downtime.duration);
     let (title, end) = match (downtime.successor, downtime.predecessor) {
@@ -302,7 +303,7 @@ fn describe_leader_gap(downtime: &Downtime, setup: &Setup) -> (String, String) {
     (title, summary)
 }
 
-/// Returns the title and first sentence for a run without downtime.
+/// Returns the verdict's title and first sentence for a leader election without downtime.
 fn describe_continuous_leadership(
     first: ClientId,
     term: TermOutcome,
@@ -310,7 +311,7 @@ fn describe_continuous_leadership(
 ) -> (String, String) {
     let summary = match term {
         TermOutcome::Ended { termination: end, successor } => {
-            let end = end.map_or("lost the lock", failure_verb);
+            let end = end.map_or("lost the lock", termination_verb);
             return (
                 format!("Client {successor} took over."),
                 format!("Before that, {first} {end}."),

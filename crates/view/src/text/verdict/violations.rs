@@ -1,5 +1,5 @@
-//! The title and reason for each kind of violation. Sentences that follow the causes are returned
-//! with a leading space.
+//! The verdict's title and reason for each kind of violation. Sentences that are meant to be
+//! appended to the reason start with a space.
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{
@@ -77,8 +77,9 @@ pub fn title(run: &Run, ViolationReport { finding, evidence, .. }: &ViolationRep
 pub fn reason(run: &Run, report: &ViolationReport) -> String {
     let service = service_name(run.setup().service.kind());
     let affects_client = |it: &ObservedCause| !matches!(it, ObservedCause::Fault(fault, _) if fault.target.client().is_none());
+    let has_expiry = run.tenures.iter().any(|it| it.end_reason == Some(LockEndReason::Expired));
     let lease = match (report.outlasts_lease, format_duration(run.setup().granted_lease())) {
-        (true, lease) if report.attribution.observed.iter().all(affects_client) => {
+        (true, lease) if has_expiry && report.attribution.observed.iter().all(affects_client) => {
             format!(", so the {lease} lease expired")
         }
         (true, lease) => format!(". The lease was {lease}"),
@@ -134,7 +135,8 @@ pub fn reason(run: &Run, report: &ViolationReport) -> String {
     format!("{}{lease}.{details}", describe_causes_capitalized(&report.attribution, &run.resolved))
 }
 
-/// Describes what a leader gained by stepping down. Returns an empty string for other violations.
+/// Returns a sentence on whether stepping down was worth it for the leader. Returns an empty string
+/// if the violation is not a step-down.
 pub fn describe_stepdown_tradeoff(report: &ViolationReport) -> &'static str {
     let Evidence::Stepdown { effect, .. } = report.evidence else { return "" };
     match effect {
@@ -163,8 +165,8 @@ pub fn describe_stuck_lock(reason: StuckReason) -> String {
     }
 }
 
-/// Notes that a client that wrote without the lock had checked its lease first. Returns an empty
-/// string if no such client did.
+/// Returns a sentence saying that a client passed its lease check, yet lost the lock before it sent
+/// its write. Returns an empty string if that did not happen.
 fn describe_passed_check(run: &Run) -> String {
     let is_late = |it: &&ClientAttempt| {
         it.lock_lost_at.zip(it.write_sent_at).is_some_and(|(lost, sent)| sent > lost)
@@ -208,8 +210,8 @@ fn describe_overwrite(run: &Run, overwrite: OverwriteCause) -> String {
     }
 }
 
-/// Describes how many servers the first holder locked or, if it locked all of them, how many form a
-/// majority. Returns `None` for a single server.
+/// Says how many servers the first holder locked. If it locked all of them, says how many form a
+/// majority instead. Returns `None` if there is only one server.
 fn describe_quorum(run: &Run) -> Option<String> {
     let all = run.multi_server_count()?;
     Some(match run.tenures.first().filter(|tenure| tenure.server_count < all) {

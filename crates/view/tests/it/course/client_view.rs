@@ -7,7 +7,7 @@ use locksim_test_support::{A, any_setups, millis, query_string, sample, sweep};
 use locksim_view::diagram::{Placement, Scene};
 use locksim_view::text::{log_text, run_summary};
 
-use crate::support::layout::flaw;
+use crate::support::layout::find_layout_defect;
 
 fn client_view_scene(params: Params) -> Scene {
     Scene::of(
@@ -25,8 +25,10 @@ fn rendered(params: Params) -> String {
     format!("{diagrams:?} {texts:?} {:?} {:?}", scene.verdict, scene.story())
 }
 
-/// Returns the events that A's application code observes, each with the running time that A has
-/// experienced by then. Timers and lease checks reveal the true elapsed time.
+/// Returns the events that client A's application code can observe, each with the time that A
+/// believes has passed.
+///
+/// That time excludes pauses, until a timer or a lease check shows A the real time.
 fn observations(run: &Run) -> Vec<(Duration, EventKind)> {
     let (mut observations, mut running_time, mut since) =
         (Vec::new(), Duration::ZERO, Some(Time::ZERO));
@@ -123,11 +125,16 @@ fn runs_with_same_observations_render_identically() {
 }
 
 #[test]
-fn client_view_has_no_layout_flaws_and_never_mentions_pause_or_loss() {
+fn client_view_has_no_layout_defects_and_never_mentions_pause_or_loss() {
     for params in sample(any_setups()).take(sweep::input_count(1_000)) {
         let scene = client_view_scene(params);
         for width in [288.0, 358.0, 1_080.0] {
-            assert_eq!(flaw(&scene.static_diagram(width), true), None, "{}", query_string(&params));
+            assert_eq!(
+                find_layout_defect(&scene.static_diagram(width), true),
+                None,
+                "{}",
+                query_string(&params)
+            );
         }
         let text = run_summary(&scene.run) + &scene.alt_text();
         assert!(

@@ -5,7 +5,8 @@ use locksim_view::course::parse_submissions;
 const ONE: &str = "exercise=1&pause=9";
 const TWO: &str = "exercise=8&service=redlock&scenario=custom&faults=crash:A:1,crash:B:2";
 
-/// Returns the student name and query of each submission. `@1` and `@2` expand to two answer URLs.
+/// Parses `text` and returns the student name and query of each submission. In `text`, `@1` and
+/// `@2` stand for the URLs of two answers.
 fn parse(text: &str) -> Vec<(String, String)> {
     let url = |query| format!("https://example.org/exercises.html?{query}");
     let text = text.replace("@1", &url(ONE)).replace("@2", &url(TWO));

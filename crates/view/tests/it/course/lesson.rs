@@ -9,7 +9,7 @@ use locksim_view::diagram::{
 };
 
 use crate::support::Analyze as _;
-use crate::support::layout::flaw;
+use crate::support::layout::find_layout_defect;
 
 fn labels(query: &str, width: f64, layout: Layout) -> Vec<String> {
     let shapes =
@@ -20,13 +20,14 @@ fn labels(query: &str, width: f64, layout: Layout) -> Vec<String> {
         .collect()
 }
 
-/// Returns the steps that the Next button visits from `first` until the summary.
+/// Returns the lesson steps that a user visits by starting at `first` and clicking Next until the
+/// summary.
 fn path_from(first: LessonPosition) -> Vec<LessonPosition> {
     std::iter::successors(Some(first), |it| it.next()).collect()
 }
 
 #[test]
-fn next_visits_each_step_once_and_previous_undoes_it() {
+fn next_button_visits_each_step_once_and_previous_button_goes_back() {
     let starts = [LessonPosition::default()]
         .into_iter()
         .chain(LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS));
@@ -70,7 +71,7 @@ fn step_verdicts_match_lesson_text() {
 }
 
 #[test]
-fn chapter_runs_share_axis_without_layout_flaws() {
+fn diagrams_in_chapter_share_axis_and_have_no_layout_defects() {
     for chapter in CHAPTERS {
         let scenes = chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page));
         let scenes: Vec<Scene> = scenes.filter(|it| !it.run.is_client_view).collect();
@@ -80,14 +81,19 @@ fn chapter_runs_share_axis_without_layout_flaws() {
             for (scene, axis) in scenes.iter().zip(&axes) {
                 assert_eq!(*axis, axes[0], "{}", chapter.id);
                 let options = SceneOptions { has_handles: true, ..SceneOptions::new(width, axis) };
-                assert_eq!(flaw(&scene.diagram(options), true), None, "{}, {width} px", chapter.id);
+                assert_eq!(
+                    find_layout_defect(&scene.diagram(options), true),
+                    None,
+                    "{}, {width} px",
+                    chapter.id
+                );
             }
         }
     }
 }
 
 #[test]
-fn story_starts_at_first_difference_from_previous_story() {
+fn animation_starts_at_first_difference_from_previous_run() {
     let story = |query| Story::new(&run_query(query).analyzed());
     for (before, query, expected) in [
         ("", "storage=fencing", "token 33"),
@@ -101,7 +107,7 @@ fn story_starts_at_first_difference_from_previous_story() {
 }
 
 #[test]
-fn diagram_labels_lease_check_and_lock_in_every_layout() {
+fn essential_labels_appear_in_every_layout() {
     for (width, layout) in
         [(1_080.0, Layout::Wide), (358.0, Layout::Phone), (480.0, Layout::Sidebar)]
     {
@@ -129,7 +135,7 @@ fn diagram_labels_lease_check_and_lock_in_every_layout() {
 }
 
 #[test]
-fn diagram_labels_reads_and_shows_tokens_only_when_checked() {
+fn reads_are_labeled_and_tokens_appear_only_if_storage_checks_them() {
     for (width, layout) in
         [(1_080.0, Layout::Wide), (358.0, Layout::Phone), (480.0, Layout::Sidebar)]
     {
@@ -142,19 +148,21 @@ fn diagram_labels_reads_and_shows_tokens_only_when_checked() {
             ("storage=fencing&pause=5.2", "B never read", 1),
             ("storage=fencing", "is lost", 0),
             ("service=redlock&scenario=clock-jump", "redis 5", 1),
-            ("service=redlock&scenario=clock-jump", "A partitioned", 2),
         ] {
             let labels = labels(query, width, layout);
             let found = labels.iter().filter(|it| it.contains(expected)).count();
             assert_eq!(found, times, "{query}, {layout:?}: {expected} in {labels:?}");
         }
+        let redlock = labels("service=redlock&scenario=clock-jump", width, layout);
+        let is_partition = |it: &&String| ["A partitioned", "A isolated"].contains(&it.as_str());
+        assert_eq!(redlock.iter().filter(is_partition).count(), 2, "{layout:?}: {redlock:?}");
         let fenced = labels("storage=fencing&fence-reads=on&pause=5.2", width, layout);
         assert_eq!(fenced.iter().filter(|it| *it == "34").count(), 2, "{layout:?}");
     }
 }
 
 #[test]
-fn read_arrow_starts_at_data_read() {
+fn read_shows_data_stored_when_it_was_served() {
     for params in sample(any_setups()).take(sweep::input_count(1_000)) {
         let run = Run::of(&params.resolve());
         // With zero latency, reads and writes can happen at the same instant, so skip those runs.
@@ -171,7 +179,7 @@ fn read_arrow_starts_at_data_read() {
 }
 
 #[test]
-fn story_before_quiz_does_not_reveal_hidden_events() {
+fn animation_before_quiz_does_not_reveal_hidden_events() {
     for params in sample(any_setups()).take(sweep::input_count(300)) {
         let run = Run::of(&params.resolve());
         let (story, axis) = (Story::new(&run), axis(&[&run], 900.0, Layout::Wide));

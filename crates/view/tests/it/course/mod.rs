@@ -24,7 +24,7 @@ fn solutions() -> Vec<&'static str> {
 }
 
 #[test]
-fn starting_queries_follow_rules_and_are_unsolved() {
+fn each_exercise_starts_valid_and_unsolved() {
     for (number, exercise) in (1..).zip(EXERCISES) {
         assert_ne!(*Query::parse(exercise.start_query).0, Query::default());
         assert_eq!(exercise.rule_violation(Query::parse(exercise.start_query).0.run()), None);
@@ -48,7 +48,7 @@ fn published_solutions_pass_and_searches_report_bounds() {
 }
 
 #[test]
-fn changing_locked_key_fails_and_names_key() {
+fn changing_locked_setting_fails_and_feedback_names_it() {
     for query_string in solutions() {
         for change in ["latency=21", "clients=3", "jitter=1"] {
             let grade = grade(&format!("{query_string}&{change}"));
@@ -59,14 +59,17 @@ fn changing_locked_key_fails_and_names_key() {
         }
     }
     for (query_string, rule) in [
-        ("exercise=5&pause=9", "storage=any: this exercise locks storage at fencing."),
+        ("exercise=5&pause=9", "storage=any: this exercise requires storage to be “fencing”."),
         ("exercise=3&service=redis", "allows only crash, delay"),
         ("exercise=9&scenario=revoke", "allows only"),
-        ("exercise=3&service=redis&scenario=overrun", "locks client-a"),
+        ("exercise=3&service=redis&scenario=overrun", "requires client-a"),
         ("exercise=1&scenario=custom&faults=pause:A:0.3:8,pause:B:9:1", "allows one."),
-        ("exercise=4&scenario=normal&work=40&pause=3", "locks pause at 12"),
-        ("exercise=6&storage=fencing&scenario=custom&faults=crash:B:0", "locks faults at none"),
-        ("exercise=7&scenario=normal&impossible=on", "locks service at redis"),
+        ("exercise=4&scenario=normal&work=40&pause=3", "requires pause to be “12"),
+        (
+            "exercise=6&storage=fencing&scenario=custom&faults=crash:B:0",
+            "requires faults to be “none”",
+        ),
+        ("exercise=7&scenario=normal&impossible=on", "requires service to be “redis”"),
     ] {
         let grade = grade(query_string);
         assert!(!grade.is_solved && grade.reason.contains(rule), "{query_string}: {grade:?}");
@@ -74,7 +77,7 @@ fn changing_locked_key_fails_and_names_key() {
 }
 
 #[test]
-fn alternative_solutions_pass_with_any_query_spelling() {
+fn alternative_solutions_pass() {
     for query_string in [
         "exercise=1&pause=8",
         "exercise=4&work=40&pause=12&lease=19",
@@ -107,7 +110,7 @@ fn wrong_impossibility_claim_fails_without_revealing_solution() {
 }
 
 #[test]
-fn correct_impossibility_claim_requires_attack_that_breaks_redis() {
+fn impossibility_claim_passes_only_with_attack_that_would_break_redis() {
     for faults in
         ["", "&scenario=custom&faults=pause:A:work:8", "&scenario=custom&faults=failover:service:3"]
     {

@@ -1,4 +1,4 @@
-//! Snippets for embedding a figure in another page.
+//! Tests of the snippets that embed a figure in another page.
 
 use locksim_params::{Query, QuizSubject, ThemeChoice};
 use locksim_view::diagram::embed::{
@@ -49,7 +49,7 @@ fn snippet_reserves_height_and_has_fallback_link() {
 }
 
 #[test]
-fn script_loads_from_npm_only_with_package() {
+fn script_loads_from_npm_only_if_package_is_set() {
     let options = EmbedOptions { package: Some("@some/locks"), ..EmbedOptions::new(Host::Html) };
     let script = concat!("npm/@some/locks@", env!("CARGO_PKG_VERSION"), "/embed.js");
     assert!(snippet(SITE, &run(""), &options).contains(script));
@@ -69,7 +69,7 @@ fn single_file_contains_query_escaped_title_and_diagram() {
 }
 
 #[test]
-fn iframe_is_lazy_titled_and_sized_for_run() {
+fn iframe_loads_lazily_has_title_and_fits_run() {
     let rest = "title=\"etcd: A pauses\"\n  width=\"100%\" height=\"420\"";
     let end = "loading=\"lazy\"></iframe>\n";
     let src = "https://your.host/locks/v1/";
@@ -147,7 +147,7 @@ fn figure_urls(text: &str) -> Vec<String> {
 }
 
 #[test]
-fn snippet_url_round_trips_query() {
+fn snippet_url_parses_back_to_same_query() {
     let queries = [
         "",
         "service=redlock&scenario=clock-jump",

@@ -1,4 +1,4 @@
-//! Exporting a run to a file and importing it again.
+//! Tests of exporting a run to a file and importing it again.
 
 use locksim_analysis::Run;
 use locksim_model::{Duration, ServiceKind};
@@ -22,7 +22,7 @@ fn page_url(query: &Query) -> String {
 }
 
 #[test]
-fn page_url_opens_full_page_at_same_time() {
+fn page_url_opens_full_page_and_keeps_playback_position() {
     assert_eq!(page_url(&parse_query("")), "https://your.host/locks/");
     let shown = parse_query("lease=4&t=1.5&embed=on&theme=dark");
     assert_eq!(page_url(&shown), "https://your.host/locks/?lease=4&t=1.5&theme=dark");

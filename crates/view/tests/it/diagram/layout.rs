@@ -1,4 +1,4 @@
-//! Diagram layout and story timing over random runs.
+//! Tests of the diagram layout and the animation timing, using random runs.
 
 use locksim_analysis::{Run, explain};
 use locksim_model::StorageCheckKind;
@@ -11,7 +11,7 @@ use proptest::prelude::Strategy;
 use proptest::strategy::ValueTree as _;
 use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
-use crate::support::layout::flaw;
+use crate::support::layout::find_layout_defect;
 
 /// The widths at which each run is drawn, in pixels, and the layout for each width.
 const SIZES: [(f64, Layout); 7] = [
@@ -32,8 +32,8 @@ fn check_story(run: &Run, story: &Story) -> Result<(), String> {
     if let Some(keyframe) = long {
         return Err(format!("a long caption: {}", keyframe.caption));
     }
-    // The outcome tracker counts lost updates, while the analysis finds the overwritten writes
-    // independently. The two must agree.
+    // The simulator counts lost updates, and the analysis separately works out whose writes were
+    // overwritten. The two results must agree.
     let verdict = verdict(run, &explain(run));
     if (run.trace.outcome.lost_updates > 0) == run.overwritten_clients().is_empty() {
         return Err(format!("{verdict:?}"));
@@ -41,7 +41,7 @@ fn check_story(run: &Run, story: &Story) -> Result<(), String> {
     Ok(())
 }
 
-/// Checks the diagram for layout defects at each width, both at rest and during playback.
+/// Checks the diagram for layout defects at each width, both for the whole run and during playback.
 fn check_layout(run: &Run, story: &Story) -> Result<(), String> {
     for (width, layout) in SIZES {
         let options = DrawOptions {
@@ -53,9 +53,9 @@ fn check_layout(run: &Run, story: &Story) -> Result<(), String> {
         let playheads = [None, Some(&playheads[0]), Some(&playheads[1])];
         for playhead in playheads {
             let diagram = diagram::draw(run, &DrawOptions { playhead, ..options.clone() });
-            if let Some(flaw) = flaw(&diagram, playhead.is_none()) {
+            if let Some(defect) = find_layout_defect(&diagram, playhead.is_none()) {
                 let now = playhead.map(|it| it.now);
-                return Err(format!("{layout:?}, {width} px, at {now:?}: {flaw}"));
+                return Err(format!("{layout:?}, {width} px, at {now:?}: {defect}"));
             }
         }
     }
@@ -74,7 +74,7 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
         let random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed);
         let mut runner = TestRunner::new_with_rng(Config::default(), random);
         let strategy = mixed_setups();
-        let mut flaws = Vec::new();
+        let mut defects = Vec::new();
         for _ in 0..sweep::input_count(RUNS) / threads {
             let params = strategy
                 .new_tree(&mut runner)
@@ -82,13 +82,14 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
                 .current();
             let run = Run::of(&params.resolve());
             let story = Story::new(&run);
-            if let Err(flaw) = check_story(&run, &story).and_then(|()| check_layout(&run, &story)) {
-                flaws.push(format!("{flaw}\n  ?{}", query_string(&params)));
+            if let Err(defect) = check_story(&run, &story).and_then(|()| check_layout(&run, &story))
+            {
+                defects.push(format!("{defect}\n  ?{}", query_string(&params)));
             }
         }
-        flaws
+        defects
     };
-    let flaws: Vec<String> = std::thread::scope(|scope| {
+    let defects: Vec<String> = std::thread::scope(|scope| {
         let threads: Vec<_> =
             (0..threads).map(|thread| scope.spawn(move || check_runs(thread))).collect();
         threads
@@ -96,8 +97,8 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
             .flat_map(|thread| thread.join().expect("the thread should not panic"))
             .collect()
     });
-    let examples = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
-    assert!(flaws.is_empty(), "{} runs:\n{examples}", flaws.len());
+    let examples = defects.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
+    assert!(defects.is_empty(), "{} runs:\n{examples}", defects.len());
 }
 
 /// The number of random pairs of runs to check.
@@ -110,7 +111,7 @@ fn compared_runs_have_no_layout_defects() {
     let strategy = mixed_setups();
     let mut any =
         || strategy.new_tree(&mut runner).expect("the strategy should generate a setup").current();
-    let mut flaws = Vec::new();
+    let mut defects = Vec::new();
     for pair in 0..sweep::input_count(PAIRS) {
         let upper = any();
         // In every other pair, only the storage check differs.
@@ -120,21 +121,21 @@ fn compared_runs_have_no_layout_defects() {
         let mut scene = Scene::new(upper.resolve());
         scene.compared = Some(Run::of(&lower));
         for width in [1_080.0, 820.0, 358.0, 288.0] {
-            if let Some(flaw) = flaw(&scene.static_diagram(width), true) {
-                flaws.push(format!(
-                    "{width} px: {flaw}\n  ?{}\n  ?{}",
+            if let Some(defect) = find_layout_defect(&scene.static_diagram(width), true) {
+                defects.push(format!(
+                    "{width} px: {defect}\n  ?{}\n  ?{}",
                     query_string(&upper),
                     query_string(lower.params())
                 ));
             }
         }
     }
-    let examples = flaws.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
-    assert!(flaws.is_empty(), "{} flaws:\n{examples}", flaws.len());
+    let examples = defects.iter().take(40).cloned().collect::<Vec<String>>().join("\n");
+    assert!(defects.is_empty(), "{} defects:\n{examples}", defects.len());
 }
 
 #[test]
-fn long_runs_have_bounded_diagram_and_log() {
+fn diagram_and_log_stay_small_for_long_runs() {
     for params in sample(long_setups()).take(sweep::input_count(60)) {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         let story = Story::new(&run);

@@ -1,4 +1,4 @@
-//! The timeline diagram, its exports and its embed snippets.
+//! Tests of the timeline diagram, its exports and its embed snippets.
 
 mod embedding;
 mod exports;

@@ -1,4 +1,4 @@
-//! Every way of building a scene produces the same result.
+//! Tests that every way of building a scene produces the same result.
 
 use locksim_params::Query;
 use locksim_test_support::{any_setups, query_string, sample, sweep};
@@ -16,7 +16,7 @@ fn assert_same(one: &Scene, other: &Scene, input: &str) {
 }
 
 #[test]
-fn incremental_scene_with_worker_verdict_matches_direct_scene() {
+fn scene_is_same_whether_built_incrementally_or_directly() {
     let others = [LONG_QUERY, "compare=service:redis", "scenario=check-pause&client-view=on"]
         .map(String::from);
     for input in
@@ -38,7 +38,7 @@ fn incremental_scene_with_worker_verdict_matches_direct_scene() {
 }
 
 #[test]
-fn lesson_runs_are_quick_but_two_day_run_is_not() {
+fn try_quick_succeeds_for_lesson_runs_but_not_for_two_day_run() {
     let is_quick =
         |query: Query| Scene::try_quick(SceneSpec::of(&query.resolve()), Placement::Page).is_some();
     assert!(LessonPosition::all().all(|it| is_quick(*it.step().query())));

@@ -1,7 +1,7 @@
-//! Snapping and keyboard control of sliders.
+//! Tests of how sliders round their values and respond to key presses.
 
 use locksim_model::Duration;
-use locksim_view::diagram::{snap_to_step, step_by_key};
+use locksim_view::diagram::{snap_to_step, value_after_key_press};
 
 #[test]
 fn snaps_duration_to_step_or_limit() {
@@ -11,10 +11,10 @@ fn snaps_duration_to_step_or_limit() {
 }
 
 #[test]
-fn keys_move_slider_by_step_by_page_or_to_limit() {
+fn key_press_moves_slider_by_step_by_page_or_to_limit() {
     let [half, two, ten] = [500, 2_000, 10_000].map(Duration::from_millis);
     let press = |key, current| {
-        step_by_key(key, current, [half, two], &(half..=ten)).map(Duration::as_millis)
+        value_after_key_press(key, current, [half, two], &(half..=ten)).map(Duration::as_millis)
     };
     assert_eq!(press("ArrowRight", two), Some(2_500));
     assert_eq!(press("ArrowDown", two), Some(1_500));

@@ -2,9 +2,9 @@
 
 use locksim_view::diagram::{ColorRole, Diagram, Shape, Text};
 
-/// Returns the bounding box of a label's glyphs, narrowed because the character width table
-/// overestimates slightly.
-fn room(text: &Text) -> (f64, f64, f64, f64) {
+/// Returns the bounding box of a label's glyphs. It is slightly narrower than `Text::bounds`, which
+/// overestimates the width.
+fn glyph_bounds(text: &Text) -> (f64, f64, f64, f64) {
     let (left, top, right, bottom) = text.bounds();
     let inset = (right - left) * 0.035;
     (left + inset, top, right - inset, bottom)
@@ -15,7 +15,7 @@ fn overlaps(one: (f64, f64, f64, f64), other: (f64, f64, f64, f64)) -> bool {
 }
 
 /// Returns whether the shape at `index` is an arrow shaft or an edge of an axis break.
-fn is_arrow_or_tear(shapes: &[Shape], index: usize) -> bool {
+fn is_arrow_or_axis_break(shapes: &[Shape], index: usize) -> bool {
     let Shape::Line { points, stroke } = &shapes[index] else { return false };
     let has_head = matches!(shapes.get(index + 1),
         Some(Shape::Polygon { corners, style }) if corners.len() == 3 && style.fill == Some(stroke.color));
@@ -36,9 +36,11 @@ fn crosses(points: &[(f64, f64)], area: (f64, f64, f64, f64)) -> bool {
     })
 }
 
-/// Describes the first layout defect in a diagram: a label that is clipped, overlaps another label,
-/// or is covered by a circle, an arrow or an axis break, or a lane name that extends into its lane.
-pub fn flaw(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
+/// Returns a description of the first layout defect in a diagram, if any.
+///
+/// A label must not be clipped or overlap another label, and a lane name must not extend into its
+/// lane. If `is_at_rest` is set, no circle, arrow or axis break may cover a label either.
+pub fn find_layout_defect(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
     let texts: Vec<&Text> = diagram
         .shapes
         .iter()
@@ -48,7 +50,7 @@ pub fn flaw(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
         })
         .collect();
     for (index, text) in texts.iter().enumerate() {
-        let area = room(text);
+        let area = glyph_bounds(text);
         if !(area.0.is_finite() && area.1.is_finite()) {
             return Some(format!("“{}” has no finite position", text.content));
         }
@@ -62,7 +64,8 @@ pub fn flaw(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
         if area.0 < diagram.axis_left / 2.0 && area.2 > diagram.axis_left + 1.0 {
             return Some(format!("“{}” extends into its lane", text.content));
         }
-        if let Some(other) = texts[..index].iter().find(|other| overlaps(area, room(other))) {
+        if let Some(other) = texts[..index].iter().find(|other| overlaps(area, glyph_bounds(other)))
+        {
             return Some(format!("“{}” overlaps “{}”", text.content, other.content));
         }
     }
@@ -76,7 +79,7 @@ pub fn flaw(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
         };
         let covers = |later: &Shape| match later {
             Shape::Circle { center: (x, y), radius, .. } if *radius > 4.0 => {
-                overlaps((x - radius, y - radius, x + radius, y + radius), room(text))
+                overlaps((x - radius, y - radius, x + radius, y + radius), glyph_bounds(text))
             }
             _ => false,
         };
@@ -88,9 +91,9 @@ pub fn flaw(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
     let is_on_marker = |text: &&&Text| text.is_centered && text.content.chars().count() <= 5;
     for (index, shape) in diagram.shapes.iter().enumerate() {
         if let Shape::Line { points, .. } = shape
-            && is_arrow_or_tear(&diagram.shapes, index)
+            && is_arrow_or_axis_break(&diagram.shapes, index)
             && let Some(text) =
-                texts.iter().find(|it| !is_on_marker(it) && crosses(points, room(it)))
+                texts.iter().find(|it| !is_on_marker(it) && crosses(points, glyph_bounds(it)))
         {
             return Some(format!("an arrow or an axis break crosses “{}”", text.content));
         }

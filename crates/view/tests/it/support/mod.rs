@@ -6,7 +6,7 @@ use locksim_analysis::{Run, explain};
 use locksim_test_support::SimulatedRun;
 use locksim_view::text::{Verdict, verdict};
 
-/// Access to the analysis of a test run.
+/// An extension trait for analyzing a simulated run in tests.
 pub trait Analyze {
     /// Returns the run with its events grouped by client, attempt and write.
     fn analyzed(&self) -> Run;
@@ -19,12 +19,12 @@ impl Analyze for SimulatedRun {
 }
 
 /// Returns a run's verdict title and reason, with non-breaking spaces replaced by regular spaces.
-pub fn said(trace: &SimulatedRun) -> String {
+pub fn verdict_text(trace: &SimulatedRun) -> String {
     let verdict = verdict_of(&trace.analyzed());
     format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
 }
 
-/// Explains a run and returns its verdict.
+/// Returns the verdict on a run.
 pub fn verdict_of(run: &Run) -> Verdict {
     verdict(run, &explain(run))
 }

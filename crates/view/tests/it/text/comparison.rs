@@ -1,4 +1,4 @@
-//! The first difference between two runs.
+//! Tests of finding and describing the first difference between two runs.
 
 use locksim_analysis::Run;
 use locksim_analysis::comparison::{Difference, first_difference};
@@ -49,8 +49,8 @@ proptest! {
 /// The number and text of a step in the log.
 type Step = Option<(u32, String)>;
 
-/// Returns the first difference between a query's run and its comparison run: the time in seconds,
-/// and the step in each run.
+/// Finds the first difference between the two runs that `input` compares. Returns its time in
+/// seconds, and the step that each run takes there.
 fn difference(input: &str) -> Option<(String, [Step; 2])> {
     let (query, notices) = Query::parse(input);
     assert_eq!(notices, [], "{input}");
@@ -141,7 +141,7 @@ fn finds_time_and_steps_of_first_difference() {
 }
 
 #[test]
-fn wording_differences_are_not_divergence() {
+fn runs_that_differ_only_in_wording_do_not_diverge() {
     for query in [
         "",
         // No write is late, so none is rejected.
@@ -156,7 +156,7 @@ fn wording_differences_are_not_divergence() {
 }
 
 #[test]
-fn crash_and_extra_client_are_differences() {
+fn crash_or_extra_client_makes_runs_diverge() {
     let (at, [this, that]) =
         difference("scenario=crash&compare=scenario:pause").expect("the runs should differ");
     assert_eq!(at, "0.33");

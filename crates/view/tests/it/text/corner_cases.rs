@@ -1,4 +1,4 @@
-//! Regression tests for corner cases in which the simulator once described a run incorrectly.
+//! Tests that the simulator handles and describes corner cases correctly.
 
 use locksim_model::{EventKind, LockEndReason, OutcomeClass, ServiceKind};
 use locksim_params::{Keyword, Query};
@@ -56,7 +56,7 @@ fn request_without_reply_is_not_reported_as_denied() {
 }
 
 #[test]
-fn lost_grant_blocks_client_on_its_own_key() {
+fn client_is_blocked_by_its_own_lock_if_grant_reply_is_lost() {
     // The reply is lost, and so is A's next message.
     let trace = run_query("service=redis&scenario=custom&faults=partition:A-service:0.025:0.6");
     assert_eq!(steps(&trace, "A gets no reply from Redis.").len(), 1);
@@ -83,7 +83,7 @@ fn replica_keeps_lock_renewed_ten_seconds_earlier() {
 }
 
 #[test]
-fn replica_misses_changes_within_its_lag() {
+fn failover_loses_changes_not_yet_replicated() {
     // Client A acquires the lock at 0.02 s and releases it at 0.64 s.
     let run = |lag: u32, failover: &str| {
         run_query(&format!(
@@ -107,12 +107,12 @@ fn replica_misses_changes_within_its_lag() {
 }
 
 #[test]
-fn fast_slew_causes_lost_update() {
+fn fast_clock_slew_causes_lost_update() {
     let query = "service=redis&scenario=clock-jump&clock=slew&lease=30&work=29";
     assert_eq!(run_query(query).outcome.class(), OutcomeClass::Safe);
     let fast = run_query(&[query, "&slew=83333"].concat());
     assert_eq!(fast.outcome.class(), OutcomeClass::Corrupted);
-    let verdict = crate::support::said(&fast);
+    let verdict = crate::support::verdict_text(&fast);
     assert!(verdict.contains("ran 83,333 ppm too fast"));
 }
 
@@ -128,8 +128,8 @@ fn slewing_affects_monotonic_clocks() {
             )
         };
         let (stepped, slewed) = (end(""), end("&clock=slew&slew=83333"));
-        // A clock that runs fast by a twelfth expires a 30 s lease 2.3 s early. The service may
-        // take some time to detect the expiry.
+        // The clock runs fast by one twelfth, so a 30 s lease expires 2.3 s early. The range allows
+        // for the time that the service takes to detect the expiry.
         let early = stepped.since(slewed);
         assert!((millis(1_900)..=millis(2_600)).contains(&early), "{service:?}: {early}");
     }
@@ -231,7 +231,7 @@ fn pause_after_write_is_blamed_only_if_it_stops_renewals() {
     let renewing = verdict_for("scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
     assert!(renewing.ends_with("Also, A paused for 8 s."), "{renewing}");
     let trace = run_query("renew=off&scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
-    let verdict = crate::support::said(&trace);
+    let verdict = crate::support::verdict_text(&trace);
     assert!(
         verdict.contains("A’s write was delayed by 8 s") && !verdict.contains("paused"),
         "{verdict}"
@@ -240,7 +240,7 @@ fn pause_after_write_is_blamed_only_if_it_stops_renewals() {
 
 /// Returns the verdict text for `query`.
 fn verdict_for(query: &str) -> String {
-    crate::support::said(&run_query(query))
+    crate::support::verdict_text(&run_query(query))
 }
 
 #[test]
@@ -292,7 +292,7 @@ fn verdict_omits_renewals_that_did_not_happen() {
 }
 
 #[test]
-fn blind_renewal_of_another_clients_key_causes_overlap() {
+fn blind_renewal_of_another_clients_lock_causes_overlap() {
     let query = "service=redis&renew=on&pause=5.2&work=3&storage=conditional";
     let checked = run_query(query);
     assert!(checked.outcome.lease_overlap.is_zero());

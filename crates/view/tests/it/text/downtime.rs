@@ -1,11 +1,11 @@
-//! The verdict reports the duration of any downtime and explains what caused it.
+//! Tests that the verdict reports the duration of any downtime and explains what caused it.
 
 use locksim_analysis::explain;
 use locksim_analysis::explanation::DowntimeCause;
 use locksim_model::{Duration, StepBudget, WhatIf, WorkloadKind};
 use locksim_test_support::{query_string, run, run_query, sample, sweep, workload_setups};
 
-use crate::support::{Analyze as _, said};
+use crate::support::{Analyze as _, verdict_text};
 
 #[test]
 fn verdict_names_each_downtime_cause() {
@@ -44,12 +44,12 @@ fn verdict_names_each_downtime_cause() {
             "No leader for 67.1 s. Client A crashed and etcd was down for 60 s. Then B took over. A’s 5 s lease had to expire first. Nothing is lost.",
         ),
     ] {
-        assert_eq!(said(&run_query(query)), expected, "{query}");
+        assert_eq!(verdict_text(&run_query(query)), expected, "{query}");
     }
 }
 
 #[test]
-fn gap_description_uses_faults_and_successor_of_that_gap() {
+fn verdict_names_fault_behind_downtime_and_client_that_took_over() {
     for (query, expected) in [
         (
             "leader&faults=hang:A:2:30,stop:A:50",
@@ -84,7 +84,7 @@ fn gap_description_uses_faults_and_successor_of_that_gap() {
             "A’s release failed. A’s 10 min lease had to expire first.",
         ),
     ] {
-        let verdict = said(&run_query(&format!("scenario=custom&workload={query}")));
+        let verdict = verdict_text(&run_query(&format!("scenario=custom&workload={query}")));
         assert!(verdict.contains(expected), "{query}: {verdict}");
     }
 }
@@ -101,8 +101,9 @@ fn downtime_omits_causes_that_added_no_delay() {
 
 #[test]
 fn stepdown_is_called_tradeoff_only_if_continuing_is_unsafe() {
-    let verdict_with =
-        |rest| said(&run_query(&format!("workload=leader&lease=15&deadline=2&pause=30&{rest}")));
+    let verdict_with = |rest| {
+        verdict_text(&run_query(&format!("workload=leader&lease=15&deadline=2&pause=30&{rest}")))
+    };
     assert!(verdict_with("scenario=partition").contains("trades availability for safety"));
     assert!(verdict_with("scenario=outage").contains("Continuing would have been safe this time"));
 }
@@ -114,7 +115,7 @@ fn leader_verdict_always_reports_downtime() {
         .take(sweep::input_count(500))
         .map(run)
     {
-        let (verdict, query) = (said(&trace), query_string(trace.params()));
+        let (verdict, query) = (verdict_text(&trace), query_string(trace.params()));
         let has_gap = trace
             .analyzed()
             .idle_intervals

@@ -1,4 +1,5 @@
-//! The fault editor: every field of a fault can be changed, and every option produces a valid run.
+//! Tests of the fault editor. Every field of a fault can be changed, and every option produces a
+//! valid run.
 
 use locksim_analysis::editor::{
     FaultEdit, FaultTimes, apply_edit, fault_fields, fault_for_click, fault_targets,

@@ -1,5 +1,5 @@
-//! The verdict for each failure mode. The `locksim-model` tests check the outcomes of the same
-//! runs.
+//! Tests of the verdict for each failure mode. The `locksim-model` tests check the outcomes of the
+//! same runs.
 
 use locksim_analysis::Run;
 use locksim_model::{OutcomeClass, ServiceKind, SpanKind};
@@ -11,7 +11,7 @@ use locksim_test_support::{
 use locksim_view::diagram::Story;
 use locksim_view::text::log_text;
 
-use crate::support::{Analyze as _, said, verdict_of};
+use crate::support::{Analyze as _, verdict_of, verdict_text};
 
 #[test]
 fn verdict_reports_retry_outcome() {
@@ -29,27 +29,28 @@ fn verdict_reports_retry_outcome() {
 }
 
 #[test]
-fn verdict_blames_only_relevant_part_of_split_brain() {
-    let brief_split =
-        said(&run_query("service=redis&work=3&lag=1000&scenario=custom&faults=split:B:0.1:0.1"));
+fn verdict_mentions_old_primary_only_if_it_caused_violation() {
+    let brief_split = verdict_text(&run_query(
+        "service=redis&work=3&lag=1000&scenario=custom&faults=split:B:0.1:0.1",
+    ));
     assert!(brief_split.contains("Redis failed over and lost A’s lock."), "{brief_split}");
     assert!(!brief_split.contains("old primary"), "{brief_split}");
     let permanent_split =
-        said(&run_query("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
+        verdict_text(&run_query("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
     assert!(permanent_split.contains("A stayed on the old primary"), "{permanent_split}");
 }
 
 /// Asserts that the verdict for `query` contains `text`.
 #[track_caller]
 fn assert_contains(query: &str, text: &str) {
-    let verdict = said(&run_query(query));
+    let verdict = verdict_text(&run_query(query));
     assert!(verdict.contains(text), "{query}: {verdict}");
 }
 
 /// Asserts that the verdict for `query` starts with `text`.
 #[track_caller]
 fn assert_starts_with(query: &str, text: &str) {
-    let verdict = said(&run_query(query));
+    let verdict = verdict_text(&run_query(query));
     assert!(verdict.starts_with(text), "{query}: {verdict}");
 }
 
@@ -73,7 +74,7 @@ fn verdict_reports_overlapping_jobs_and_split_brain() {
 #[test]
 fn verdict_always_mentions_concurrent_work() {
     for trace in runs_with_concurrent_work() {
-        let verdict = said(&trace);
+        let verdict = verdict_text(&trace);
         assert!(
             verdict.contains(" overlapped for "),
             "{}: {verdict}",
@@ -91,7 +92,7 @@ fn verdict_reports_how_long_resumed_leader_kept_leading() {
 }
 
 #[test]
-fn verdict_attributes_dead_host_wait_to_tcp_keepalive() {
+fn verdict_blames_tcp_keepalive_for_wait_after_host_dies() {
     assert_contains(
         "service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3",
         "2 h 11 min. Client A was partitioned from PostgreSQL. TCP keepalive",
@@ -101,15 +102,18 @@ fn verdict_attributes_dead_host_wait_to_tcp_keepalive() {
 #[test]
 fn verdict_names_connection_pool() {
     for class in [OutcomeClass::Corrupted, OutcomeClass::Stuck] {
-        assert!(said(&pooled_run(class)).contains("pooled connection"), "{class:?}");
+        assert!(verdict_text(&pooled_run(class)).contains("pooled connection"), "{class:?}");
     }
 }
 
 #[test]
 fn verdict_reports_whether_lock_survived_failover() {
     for &service in FAST_EXPIRY_SESSION_SERVICES {
-        let verdict =
-            said(&run(Params { service, scenario: Scenario::Failover, ..Params::default() }));
+        let verdict = verdict_text(&run(Params {
+            service,
+            scenario: Scenario::Failover,
+            ..Params::default()
+        }));
         assert!(verdict.contains("preserved the lock despite the fault"), "{verdict}");
     }
     assert_contains("service=redis&scenario=failover", "failed over and lost A’s lock");
@@ -125,7 +129,7 @@ fn verdict_reports_whether_lock_survived_failover() {
 fn verdict_names_owner_of_deleted_key() {
     let trace =
         run_query("service=redis&scenario=pause&clients=3&work=4&pause=3&renew=off&release=naive");
-    let (second, verdict) = (spans_of(&trace, SpanKind::Ownership)[1].client, said(&trace));
+    let (second, verdict) = (spans_of(&trace, SpanKind::Ownership)[1].client, verdict_text(&trace));
     assert!(verdict.contains(&format!("A deleted {second}’s key")), "{verdict:?}");
 }
 
@@ -138,7 +142,7 @@ fn verdict_distinguishes_two_holders_from_expired_lease() {
         "service=redlock&scenario=failover",
     ] {
         let trace = run_query(query);
-        let verdict = said(&trace);
+        let verdict = verdict_text(&trace);
         assert!(
             verdict.contains("Clients A and B held the lock at the same time"),
             "{query}: {verdict}"
@@ -147,7 +151,7 @@ fn verdict_distinguishes_two_holders_from_expired_lease() {
     for &service in FAST_EXPIRY_SERVICES {
         for scenario in ["pause", "check-pause", "overrun&renew=off", "partition"] {
             let trace = run_query(&format!("service={}&scenario={scenario}", service.keyword()));
-            let verdict = said(&trace);
+            let verdict = verdict_text(&trace);
             assert!(
                 verdict.contains("so the 5 s lease expired")
                     && !verdict.contains("at the same time")
@@ -215,7 +219,7 @@ fn verdict_reports_healthy_leader_stepping_down() {
 }
 
 #[test]
-fn leader_change_verdict_starts_with_downtime() {
+fn verdict_starts_with_downtime_when_leader_changes() {
     for service in FAST_EXPIRY_SERVICES.iter().map(|it| it.keyword()) {
         for rest in ["crash", "stop", "stop&shutdown=keep"] {
             let query = format!("service={service}&workload=leader&scenario={rest}");
@@ -236,7 +240,7 @@ fn verdict_and_log_report_truncation() {
 }
 
 #[test]
-fn verdict_explains_redlock_key_loss_and_missing_quorum() {
+fn verdict_explains_when_redlock_loses_keys_or_lacks_quorum() {
     assert_contains("service=redlock&scenario=failover", "Redis 3 lost its keys");
     assert_contains(
         "service=redlock&scenario=custom&faults=partition:A-redis3:0,partition:A-redis4:0,partition:A-redis5:0",
@@ -257,5 +261,16 @@ fn verdict_distinguishes_conflict_from_rejected_late_write() {
 fn verdict_reports_exhausted_attempts() {
     for query in ["library=node-redlock&work=3", "library=redsync&work=7"] {
         assert_contains(&format!("{query}&scenario=normal"), "B stopped waiting after");
+    }
+}
+
+#[test]
+fn verdict_says_lease_expired_only_if_service_expired_it() {
+    for query in [
+        "service=consul&workload=leader&scenario=partition&abort=on",
+        "service=redis&scenario=custom&faults=delay:A-storage:write:20,forget:service:3:1",
+    ] {
+        let text = verdict_text(&run_query(query));
+        assert!(!text.contains("lease expired"), "{query}: {text}");
     }
 }

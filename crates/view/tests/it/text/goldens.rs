@@ -17,7 +17,7 @@ use crate::support::Analyze as _;
 /// Formats a run for review: the verdict, the alt text, the log, and every event with its details.
 fn as_text(trace: &SimulatedRun) -> String {
     let mut text =
-        format!("{}: {}\n", trace.outcome.class().keyword(), crate::support::said(trace));
+        format!("{}: {}\n", trace.outcome.class().keyword(), crate::support::verdict_text(trace));
     text += &format!("{}\n\n", json!(trace.outcome));
     text += &Scene::new(trace.resolved).alt_text();
     text += &format!("\n\n{}\n", log_text(&trace.analyzed()));
@@ -64,7 +64,7 @@ fn pause_with_fencing_matches_snapshots() {
 }
 
 #[test]
-fn redis_and_redlock_clock_jump_and_failover_match_snapshots() {
+fn clock_jump_and_failover_match_snapshots_for_redis_and_redlock() {
     for &service in services_with_lock_values() {
         for scenario in [Scenario::ClockJump, Scenario::Failover] {
             assert_golden(Params { service, scenario, ..Params::default() });
@@ -73,7 +73,7 @@ fn redis_and_redlock_clock_jump_and_failover_match_snapshots() {
 }
 
 #[test]
-fn quorum_service_failover_matches_snapshots() {
+fn failover_matches_snapshots_for_services_with_tokens() {
     for &service in services_with_tokens() {
         assert_golden(Params { service, scenario: Scenario::Failover, ..Params::default() });
     }

@@ -1,4 +1,4 @@
-//! The client code and the caveats that are shown for a library.
+//! Tests of the client code and the caveats that are shown for a library.
 
 use locksim_test_support::parse_query;
 use locksim_view::text::library::library_config;
@@ -45,7 +45,7 @@ fn untested_combination_lists_settings_by_name() {
 }
 
 #[test]
-fn transaction_check_has_replication_caveat() {
+fn caveats_mention_replication_if_storage_uses_transactions() {
     let query = "service=shedlock&storage=transaction&lag=5000";
     assert!(
         caveats(parse_query(query).run().setup())

@@ -1,4 +1,4 @@
-//! The table of limits and its caveats.
+//! Tests of the table of limits and its caveats.
 
 use locksim_model::limits::Limits;
 use locksim_test_support::run_query;
@@ -20,7 +20,7 @@ fn pause_tolerance_assumes_pause_just_before_renewal() {
 }
 
 #[test]
-fn data_loss_answer_is_no_only_if_check_rules_it_out() {
+fn data_loss_is_ruled_out_only_if_storage_check_prevents_it() {
     for query in [
         "storage=fencing&work=40&pause=12&lease=10",
         "scenario=crash",
@@ -60,7 +60,7 @@ fn pause_tolerance_covers_renewals_during_minimum_hold() {
 }
 
 #[test]
-fn kubernetes_failover_time_has_jitter_caveat() {
+fn caveats_mention_jitter_for_kubernetes() {
     let lock =
         run_query("workload=leader&scenario=custom&lease=15&work=2&service=kubernetes").setup;
     assert!(caveats(&lock).any(|it| it.contains("candidates add jitter")));

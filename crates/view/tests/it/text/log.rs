@@ -1,4 +1,4 @@
-//! The step log and the captions of a run.
+//! Tests of the step log and the captions of a run.
 
 use locksim_analysis::annotation::{Annotation, FaultAnnotation, ResumeState};
 use locksim_analysis::{Run, annotate};
@@ -10,7 +10,7 @@ use locksim_test_support::{
 use locksim_view::text::{NarrationStyle, describe_event, step_log};
 use proptest::prelude::*;
 
-use crate::support::{Analyze as _, said};
+use crate::support::{Analyze as _, verdict_text};
 
 #[test]
 fn resume_event_has_log_text_and_caption() {
@@ -68,7 +68,7 @@ fn log_names_delayed_or_lost_message() {
 }
 
 #[test]
-fn log_omits_keys_of_failed_requests_after_retry() {
+fn log_omits_key_deletions_for_failed_redlock_requests_after_retry() {
     let query = "service=redlock&scenario=custom&lease=6&check=on&retry-work=on&work=5.52&clients=3&jitter=182&seed=3791017743";
     let lines = step_log(&run_query(query).analyzed());
     let deleted = lines.iter().filter(|line| line.text.contains("deletes")).count();
@@ -92,7 +92,7 @@ proptest! {
         let numbers = lines.iter().map(|line| line.number as usize);
         prop_assert!(numbers.eq(1..=lines.len()));
         prop_assert!(lines.is_sorted_by_key(|line| (line.at, line.event_index)));
-        let verdict = said(&trace);
+        let verdict = verdict_text(&trace);
         for sentence in lines.iter().map(|line| &line.text).chain([&verdict]) {
             prop_assert!(sentence.ends_with('.') && !sentence.contains("  "), "{}", sentence);
             let numerals = sentence.split(|letter: char| !letter.is_ascii_digit() && letter != '.');

@@ -1,4 +1,4 @@
-//! The text that describes a run.
+//! Tests of the text that describes a run.
 
 mod comparison;
 mod corner_cases;

@@ -1,4 +1,4 @@
-//! The text that describes search bounds.
+//! Tests of the text that describes the bounds of a search, such as which faults it tries.
 
 use locksim_test_support::{parse_bounds, parse_query, start_search};
 use locksim_view::text::search::describe_bounds;
@@ -25,7 +25,7 @@ fn bounds_list_only_faults_applicable_to_service() {
 }
 
 #[test]
-fn bounds_give_start_times_except_for_delayed_write() {
+fn bounds_say_when_each_fault_can_start() {
     let anywhere = "can start at any step in the first 48 h";
     let at_write = ", or just before a client’s first write.";
     for (kinds, sentence) in [
@@ -33,7 +33,7 @@ fn bounds_give_start_times_except_for_delayed_write() {
         ("partition", format!(" A fault {anywhere}.")),
         (
             "delay.failover",
-            format!(" A write is delayed when it is sent. Any other fault {anywhere}."),
+            format!(" A write is delayed from the moment it is sent. Any other fault {anywhere}."),
         ),
     ] {
         let description = describe("scenario=normal", &format!("late:1:{kinds}"));
@@ -59,14 +59,14 @@ fn bounds_mention_seed_only_for_random_runs() {
 }
 
 #[test]
-fn bounds_mention_state_deduplication_for_multiple_faults() {
+fn bounds_mention_deduplication_only_with_multiple_faults() {
     let expected = "Runs that reach the same state are explored and counted only once.";
     assert!(describe("", "late:2").contains(expected));
     assert!(!describe("", "late:1").contains(expected));
 }
 
 #[test]
-fn bounds_mention_omitted_scenario_faults() {
+fn bounds_say_when_scenario_faults_are_left_out() {
     for (query, has_faults) in [
         ("scenario=normal", false),
         ("scenario=overrun", false),
@@ -85,14 +85,14 @@ fn bounds_mention_omitted_scenario_faults() {
 }
 
 #[test]
-fn bounds_include_delayed_restart_downtime() {
+fn bounds_say_how_long_server_is_down_with_delayed_restart() {
     let query = "service=redlock&scenario=custom&faults=partition:A-redis4:0,partition:A-redis5:0&restart=delayed";
     let description = describe(query, "double:1:restart");
     assert!(description.contains("A server is down for 6 s."), "{description}");
 }
 
 #[test]
-fn bounds_respect_fault_list_capacity() {
+fn bounds_allow_fewer_faults_when_fault_list_is_nearly_full() {
     for (existing, expected) in [
         (14, "At most two faults are added to the run: a delayed write"),
         (15, "At most one fault is added to the run: a delayed write"),

@@ -1,11 +1,11 @@
-//! The sentences in a run's step log, alt text and facts.
+//! Tests of the sentences in a run's step log, alt text and list of facts.
 
 use locksim_params::Query;
 use locksim_test_support::SimulatedRun;
 use locksim_view::diagram::Scene;
 use locksim_view::text::{facts, step_log};
 
-use crate::support::{Analyze as _, said};
+use crate::support::{Analyze as _, verdict_text};
 
 fn trace(query: &str) -> SimulatedRun {
     let (query, notices) = Query::parse(query);
@@ -22,12 +22,12 @@ fn repeated_attempts_collapse_to_one_line_even_if_granted() {
     for (query, expected) in [
         (
             "service=redis&latency=5000&lease=0.5",
-            "Client A was granted the lock, but the reply arrives after the lease has expired, so A \
+            "Client A was granted the lock, but learns of it only after the lease has expired, so A \
              releases it. This happens 58 times.",
         ),
         (
             "service=redlock&latency=300&lease=0.5",
-            "Client A was granted the lock, but the reply arrives after the lease has expired, so A \
+            "Client A was granted the lock, but learns of it only after the lease has expired, so A \
              releases it. This happens 343 times.",
         ),
         (
@@ -79,7 +79,7 @@ fn log_reports_client_state_at_lease_expiry() {
 }
 
 #[test]
-fn alt_text_describes_key_events() {
+fn alt_text_describes_main_events() {
     let scene = Scene::new(trace("service=redlock&scenario=clock-jump").resolved);
     let alt_text = scene.alt_text();
     for part in ["A acquires", "clock", "A’s write is lost"] {
@@ -167,7 +167,7 @@ fn repeated_disconnections_collapse_to_few_lines() {
     let first = [in_doubt, " This happens 4 times."].concat();
     let (reconnected, lost) = (
         "Client A reconnects to ZooKeeper.",
-        "A’s library times out and assumes the lock is lost. Client A does not check for this and keeps working.",
+        "A’s library times out and assumes the lock is lost. Client A does not check for this.",
     );
     assert_eq!(session_lines, [&first, reconnected, in_doubt, lost]);
     // In this run, every reply arrives slightly too late.
@@ -194,7 +194,7 @@ fn log_explains_every_rejection_reason() {
         let lines = lines(query);
         let rejections: Vec<_> = lines.iter().filter(|line| line.contains("rejects")).collect();
         assert!(rejections.len() == 1 && rejections[0].contains(in_log), "{query}: {lines:#?}");
-        let verdict = said(&trace(query));
+        let verdict = verdict_text(&trace(query));
         assert!(
             verdict.contains("B’s write is safe.") && verdict.contains(in_verdict),
             "{query}: {verdict}"
@@ -203,7 +203,7 @@ fn log_explains_every_rejection_reason() {
 }
 
 #[test]
-fn facts_omit_zero_duration_states() {
+fn facts_omit_states_with_zero_duration() {
     let query = "service=chubby&latency=0&scenario=custom&faults=pause:A:0:1,pause:B:work:8";
     let trace = trace(query);
     let facts = facts(&trace, &step_log(&trace.analyzed()));

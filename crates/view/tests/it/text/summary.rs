@@ -1,4 +1,4 @@
-//! The summary sentence mentions every setting that affects a run.
+//! Tests that the summary sentence mentions every setting that affects a run.
 
 use locksim_analysis::Run;
 use locksim_analysis::diagnosis::{Cause, diagnose, without_causes};
@@ -37,7 +37,7 @@ fn is_in_summary(params: Params, key: &Key) -> bool {
 }
 
 #[test]
-fn every_query_setting_is_user_entered_or_in_summary() {
+fn summary_mentions_every_changed_setting_that_user_did_not_enter() {
     let steps = prop::collection::vec((0..4_usize, any::<prop::sample::Index>()), 1..8);
     let lesson_steps = LessonPosition::all().map(|it| it.step().query().params);
     let starts: Vec<Params> =

@@ -1,11 +1,11 @@
-//! The table of services and scenarios.
+//! Tests of the table that shows the outcome for each service and scenario.
 
 use locksim_analysis::table::{best_storage_check, column_params, rows};
 use locksim_model::OutcomeClass::Protected;
 use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::Params;
 use locksim_test_support::run;
-use locksim_view::text::class_name;
+use locksim_view::text::outcome_label;
 
 #[test]
 fn table_matches_expected_outcomes_with_default_durations() {
@@ -21,7 +21,7 @@ fn table_matches_expected_outcomes_with_default_durations() {
                 .map(move |scenario| run(Params { scenario, storage, ..lock }).outcome.class())
         };
         assert_eq!(
-            classes(StorageCheckKind::Unchecked).map(class_name).collect::<Vec<_>>().join(" "),
+            classes(StorageCheckKind::Unchecked).map(outcome_label).collect::<Vec<_>>().join(" "),
             row,
             "{service:?}"
         );

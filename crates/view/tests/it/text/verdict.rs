@@ -1,4 +1,4 @@
-//! The verdict claims only what happened in the run.
+//! Tests that the verdict claims only what happened in the run.
 
 use locksim_analysis::Run;
 use locksim_model::{
@@ -13,7 +13,7 @@ use locksim_test_support::{
 use locksim_view::diagram::{Scene, export};
 use locksim_view::text::{log_text, run_summary};
 
-use crate::support::{Analyze as _, said};
+use crate::support::{Analyze as _, verdict_text};
 
 #[test]
 fn verdict_states_outcome_and_cause() {
@@ -40,7 +40,7 @@ fn verdict_states_outcome_and_cause() {
             "pause=5.2",
             "A’s write is lost. Client A paused for 5.2 s, so the 5 s lease expired. Client B read the file before A wrote.",
         ),
-        // Client C reads A's line before B overwrites it, and writes last.
+        // Client C reads A's data before B overwrites it, and C writes last.
         (
             "scenario=normal&work=8&clients=3&renew=off",
             "A’s write was also overwritten, but a later write restored the data",
@@ -77,7 +77,7 @@ fn conditional_write_is_not_reported_as_luck() {
 #[test]
 fn verdict_omits_writes_if_nobody_wrote() {
     for query in ["service=redis&latency=5000&lease=0.5", "latency=5000&lease=0.5&abort=on"] {
-        let verdict = said(&run_query(query));
+        let verdict = verdict_text(&run_query(query));
         assert!(
             verdict.contains(" never use")
                 && !verdict.contains("writ")
@@ -114,7 +114,7 @@ fn verdict_names_failed_service_and_failure() {
 }
 
 #[test]
-fn verdict_blames_causal_fault_rather_than_first() {
+fn verdict_blames_fault_that_caused_violation_not_earliest_fault() {
     for (faults, part) in [
         ("faults=pause:A:0:0.1,pause:A:work~0.25:8", "A paused for 8 s"),
         ("faults=pause:A:work:1,pause:A:work~0.5:8", "A paused for 8 s"),
@@ -143,7 +143,7 @@ fn verdict_blames_causal_fault_rather_than_first() {
             "A held only three of five servers",
         ),
     ] {
-        let verdict = said(&run_query(&format!("scenario=custom&{faults}")));
+        let verdict = verdict_text(&run_query(&format!("scenario=custom&{faults}")));
         assert!(verdict.contains(part), "{faults}: {verdict}");
     }
 }
@@ -155,7 +155,7 @@ fn verdict_reports_no_wait_if_crash_blocked_nobody() {
         ("clients=3&work=2&scenario=custom&faults=pause:A:work:6.3,crash:A:6.8", "had to wait"),
         ("service=redlock&scenario=custom&faults=crash:redis3:0.3:0.1", "had to wait"),
     ] {
-        let verdict = said(&run_query(query));
+        let verdict = verdict_text(&run_query(query));
         assert!(!verdict.contains(part), "{query}: {verdict}");
     }
 }
@@ -171,14 +171,14 @@ fn has_lease_expired(trace: &SimulatedRun, event: &Event) -> bool {
 }
 
 fn assert_verdicts_contain(cases: &[(&str, &str)]) {
-    let verdicts = cases.iter().map(|(query, part)| (query, part, said(&run_query(query))));
+    let verdicts = cases.iter().map(|(query, part)| (query, part, verdict_text(&run_query(query))));
     let mismatches: Vec<_> =
         verdicts.filter(|(_, part, verdict)| !verdict.contains(**part)).collect();
     assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
-fn previously_incorrect_verdicts_are_correct() {
+fn verdict_is_accurate_in_corner_cases() {
     assert_verdicts_contain(&[
         (
             "service=redis&lease=10&work=12&clients=3&release=naive&scenario=normal",
@@ -225,7 +225,7 @@ fn previously_incorrect_verdicts_are_correct() {
 }
 
 #[test]
-fn partitioned_library_assumes_loss_without_notification() {
+fn partitioned_library_assumes_lock_is_lost_without_being_told() {
     let log = log_text(
         &run_query("service=zookeeper&work=10&scenario=custom&faults=partition:A-service:1:8")
             .analyzed(),
@@ -244,7 +244,7 @@ fn log_explains_why_renewals_stop_at_delayed_write() {
 }
 
 #[test]
-fn summary_distinguishes_work_from_fault_duration() {
+fn summary_reports_work_and_pause_durations_separately() {
     let run =
         Run::of(&run_query("scenario=custom&client-a=works&pause=20&faults=pause:A:1:8").resolved);
     assert!(run_summary(&run).contains("A works for 20\u{a0}s and pauses for 8\u{a0}s"));
@@ -258,10 +258,10 @@ fn comma_is_decimal_separator_unless_ambiguous() {
 }
 
 #[test]
-fn verdict_claims_match_trace_and_agree_with_table_and_json() {
+fn verdict_agrees_with_trace_table_and_json_export() {
     for params in sample(any_setups()).take(sweep::input_count(3_000)) {
         let trace = run(params);
-        let (verdict, outcome) = (said(&trace), &trace.outcome);
+        let (verdict, outcome) = (verdict_text(&trace), &trace.outcome);
         let claim = |phrase: &str, is_true: bool| {
             assert!(
                 is_true || !verdict.contains(phrase),
@@ -351,30 +351,32 @@ fn verdict_claims_match_trace_and_agree_with_table_and_json() {
             );
             claim(&format!("{client} retried"), did(|kind| kind == EventKind::Retrying));
             claim(&format!("{client} must retry"), !wrote);
-            claim(&format!("{client} crashed before it could write"), !wrote);
+            claim(&format!("{client} crashed before any of its writes was accepted"), !wrote);
         }
         if trace.events.len() < 100 {
-            let json: serde_json::Value =
-                serde_json::from_str(&export::json(&Run::of(&params.resolve()), "")).expect("JSON");
-            // The table classifies runs without recording a trace.
-            let (class, page) = (
-                Outcome::of(*params.resolve().setup()).class(),
-                crate::support::verdict_of(&Run::of(&trace.resolved)),
-            );
-            assert_eq!(json["outcome"]["headline"], class.keyword());
-            assert_eq!(
-                json["verdict"],
-                serde_json::json!({ "title": page.title, "reason": page.reason, "causes": page.causes })
-            );
-            assert_eq!(page.is_failure, class.is_violation());
+            assert_table_and_json_agree_with_verdict(trace.resolved);
         }
     }
+}
+
+fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
+    let json: serde_json::Value =
+        serde_json::from_str(&export::json(&Run::of(&run), "")).expect("JSON");
+    // The table classifies runs without recording a trace.
+    let (class, page) =
+        (Outcome::of(*run.setup()).class(), crate::support::verdict_of(&Run::of(&run)));
+    assert_eq!(json["outcome"]["headline"], class.keyword());
+    assert_eq!(
+        json["verdict"],
+        serde_json::json!({ "title": page.title, "reason": page.reason, "causes": page.causes })
+    );
+    assert_eq!(page.is_failure, class.is_violation());
 }
 
 #[test]
 fn revoke_after_crash_is_not_reported_as_two_holders() {
     let query = "service=redis&lease=none&scenario=custom&faults=crash:A:0.2,revoke:A:10";
-    assert!(said(&run_query(query)).starts_with("Nothing is lost."));
+    assert!(verdict_text(&run_query(query)).starts_with("Nothing is lost."));
 }
 
 #[test]
@@ -404,7 +406,7 @@ fn verdict_mentions_expired_lease_delayed_write_and_long_hold() {
 }
 
 #[test]
-fn verdict_counts_faults_and_victims_correctly() {
+fn verdict_counts_faults_and_lost_writes_correctly() {
     assert_verdicts_contain(&[
         ("scenario=custom&work=20&faults=pause:A:1:8,pause:A:12:30", "A paused for 8 s"),
         ("scenario=custom&work=20&faults=pause:A:1:8,partition:A-service:1:8", "A paused for 8 s"),

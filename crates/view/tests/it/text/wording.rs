@@ -1,4 +1,4 @@
-//! Regression tests for wording that confused users.
+//! Tests of the wording and formatting of summaries, settings, verdicts and the step log.
 
 use locksim_model::{ServiceKind, WorkloadKind};
 use locksim_params::schema::{LEASE, RENEW, WORK};
@@ -7,7 +7,7 @@ use locksim_test_support::{millis, run_query};
 use locksim_view::text::settings::describe_setting;
 use locksim_view::text::{format_approx, format_duration, format_exact, log_text, run_summary};
 
-use crate::support::{Analyze as _, said};
+use crate::support::{Analyze as _, verdict_text};
 
 fn summary(query: &str) -> String {
     run_summary(&run_query(query).analyzed()).replace('\u{a0}', " ")
@@ -85,9 +85,9 @@ fn each_option_value_has_distinct_description() {
 }
 
 #[test]
-fn uneventful_verdict_still_describes_run() {
+fn verdict_describes_run_even_without_faults() {
     assert!(
-        said(&run_query("workload=leader&scenario=normal"))
+        verdict_text(&run_query("workload=leader&scenario=normal"))
             .starts_with("Client A remains leader. Nothing interrupted its work")
     );
 }

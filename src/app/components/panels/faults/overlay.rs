@@ -5,7 +5,7 @@ use leptos::prelude::*;
 use locksim_analysis::editor::{FaultEdit, FaultFields, fault_for_click};
 use locksim_model::{Duration, Extent, Node, ServerId, Time};
 use locksim_params::{ranges, schema};
-use locksim_view::diagram::{Diagram, Lane, snap_to_step, step_by_key};
+use locksim_view::diagram::{Diagram, Lane, snap_to_step, value_after_key_press};
 use locksim_view::text::editor::{click_hint, fault_option_labels, target_name};
 use locksim_view::text::format_duration;
 
@@ -17,10 +17,11 @@ use crate::app::state::panels::Panel;
 use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
 
-/// The granularity of dragging.
+/// The interval to which times are rounded during a drag.
 const STEP: Duration = Duration::from_millis(100);
 
-/// The click targets on the lanes, and the drag targets on the faults.
+/// The overlay on the timeline, which lets the user click a lane to add a fault or drag an existing
+/// fault.
 #[component]
 pub fn Overlay(editor: Editor, count: Memo<usize>) -> impl IntoView {
     let (player, panels) = (use_player(), use_panels());
@@ -78,13 +79,14 @@ fn time_at(timeline: TimelineState, x: f64) -> Time {
     Time::ZERO + round_to_step(at.since(Time::ZERO))
 }
 
-/// Returns the x position of a time, clamped to the right edge so that it can be dragged back.
+/// Returns the x position of a time. The position is clamped to the right edge, so that the user
+/// can still reach a fault beyond the end of the axis.
 fn x_at(diagram: &Diagram, at: Time) -> f64 {
     let axis = &diagram.axis;
     diagram.axis_left + axis.x(at.min(axis.end())).min(axis.width())
 }
 
-/// A drag of a fault or one of its edges, recorded as a single history entry.
+/// The state of a drag that moves or resizes a fault. The whole drag creates one history entry.
 #[derive(Clone, Copy)]
 struct FaultDrag {
     url: UrlState,
@@ -152,7 +154,8 @@ fn round_to_step(time: Duration) -> Duration {
     snap_to_step(time, STEP, &ranges::FAULT)
 }
 
-/// A lane that adds a fault at the clicked time. Keyboard users have the button in the panel.
+/// The clickable area of a lane. A click adds a fault at that time. Keyboard users can use the "Add
+/// a fault" button instead.
 #[component]
 fn LaneTarget(
     editor: Editor,
@@ -195,7 +198,8 @@ fn LaneTarget(
     }
 }
 
-/// The body of a fault, which drags it to another time. Keyboard users move its start edge.
+/// The draggable area that moves a fault to another time. Keyboard users can move the fault's start
+/// edge instead.
 #[component]
 fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
     let timeline = use_timeline();
@@ -281,7 +285,8 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
     };
     let on_key = move |event: web_sys::KeyboardEvent| {
         let steps = [STEP, STEP * 10];
-        if let Some(to) = step_by_key(&event.key(), untrack(value), steps, &ranges::FAULT) {
+        if let Some(to) = value_after_key_press(&event.key(), untrack(value), steps, &ranges::FAULT)
+        {
             event.prevent_default();
             event.stop_propagation();
             set(to);

@@ -34,7 +34,7 @@ struct Job {
 /// The most recently started search.
 type LastJob = StoredValue<Option<Job>, LocalStorage>;
 
-/// The search button, its result and its bounds.
+/// The controls for the fault search: the start button, the result and the search bounds.
 #[component]
 pub fn Search() -> impl IntoView {
     let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
@@ -52,7 +52,7 @@ pub fn Search() -> impl IntoView {
             run_job(job, status, progress);
         }
     });
-    // Resumes the last search if its input is unchanged.
+    // Starts a new search, or resumes the last search if the run and bounds are unchanged.
     let start = move || {
         let input = (run.get_untracked(), bounds.get_untracked());
         if job.read_value().as_ref().is_none_or(|job| job.input != input) {
@@ -66,7 +66,7 @@ pub fn Search() -> impl IntoView {
     };
     let is_running = move || status.get() == Status::Running;
 
-    // The query can request a search.
+    // Start searching immediately if the URL requests it.
     let error = RwSignal::new(None);
     if let Some(request) =
         url.query_untracked().view.analysis.filter(|it| it.kind == AnalysisKind::Search)
@@ -120,7 +120,7 @@ fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
     );
 }
 
-/// The form that selects the property and the faults to search.
+/// The form for the search bounds: which violation to look for and which faults to inject.
 #[component]
 fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     let url = use_url();
@@ -179,7 +179,8 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     }
 }
 
-/// Renders the result, as long as the current run is its input or its counterexample.
+/// Renders the search result. The result is hidden unless the page shows the run that was searched
+/// or the counterexample that was found.
 fn result_view(
     url: UrlState,
     navigator: Navigator,

@@ -1,4 +1,4 @@
-//! Exports the run as an embeddable figure: a snippet with a preview, or a single file.
+//! Exports the run as an embeddable figure, either as a code snippet or as a standalone HTML file.
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
@@ -29,18 +29,18 @@ const QUESTIONS: [(Option<QuizSubject>, &str); 3] = [
     (Some(QuizSubject::Holder), "who holds the lock"),
 ];
 
-/// The snippet for the current run, with a preview while the section is expanded.
+/// The "Embed in your own page" section, with a code snippet for the current run and a preview.
 #[component]
 pub fn Embed(
     shown: Signal<ResolvedQuery>,
-    /// Whether the snippet is hidden, or `shown` is about to change again.
+    /// Whether to postpone updating the snippet, because the panel is closed or the run is playing.
     is_changing: Signal<bool>,
     status: RwSignal<String>,
 ) -> impl IntoView {
     let choices = RwSignal::new(EmbedOptions::new(Host::Html));
     let is_open = RwSignal::new(false);
-    // A snippet simulates its run to determine its height, so it is not updated while hidden or on
-    // every frame.
+    // Generating a snippet is expensive, because the run must be simulated to find the figure's
+    // height. Keep the previous snippet during playback and while the panel is closed.
     let debounced = Memo::new(move |before: Option<&ResolvedQuery>| match before {
         Some(before) if is_changing.get() => *before,
         Some(_) | None => shown.get(),

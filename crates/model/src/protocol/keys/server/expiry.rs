@@ -1,4 +1,4 @@
-//! Key expiry, by either the server's clock or the clients' clocks.
+//! Expiry of the lock key, according to either the server's clock or the clients' clocks.
 
 use super::KeyService;
 use crate::clock::{ClientClock, Ppm};
@@ -7,7 +7,8 @@ use crate::node::{ClientId, ServerId};
 use crate::time::{Duration, Time};
 
 impl KeyService {
-    /// Deletes a server's key if it has expired by every relevant clock.
+    /// Deletes the lock key on a server if it has expired. With client clocks, it must have expired
+    /// according to all of them.
     pub fn check_expiry(&mut self, id: ServerId, context: &mut Context) {
         self.delete_if_expired(id, self.slowest_clock_reading(id, context.now), context);
     }
@@ -30,8 +31,8 @@ impl KeyService {
         self.schedule_expiry_check(id, context);
     }
 
-    /// Records an adjustment of a client's clock. Has no effect unless keys expire by client
-    /// clocks.
+    /// Records an adjustment of a client's clock. Has no effect unless the clients' clocks
+    /// determine when the lock expires.
     pub fn set_client_clock(
         &mut self,
         client: ClientId,
@@ -58,8 +59,8 @@ impl KeyService {
             .unwrap_or(now)
     }
 
-    /// Returns the reading at which a key set at `reading` expires. TTLs have millisecond
-    /// resolution.
+    /// Returns when a key expires if it is set when the clock shows `reading`. TTLs have
+    /// millisecond resolution.
     pub(super) fn expiry(&self, reading: Time) -> Time {
         Time::ZERO + Duration::from_millis(reading.as_micros() / 1_000 + self.ttl.as_millis() + 1)
     }

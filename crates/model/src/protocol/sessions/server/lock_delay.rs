@@ -36,8 +36,8 @@ impl SessionService {
         }
     }
 
-    /// Returns when the lock is handed over, by the service's clock: at the first waiter's first
-    /// attempt after the lock-delay.
+    /// Returns when the lock is handed over after a lock-delay, by the service's clock. If waiters
+    /// poll, the handover waits for the next attempt by the head of the queue.
     pub(super) fn delayed_handover_time(&self) -> Option<Time> {
         let until = self.lock_delay_until?;
         let first_attempt =
