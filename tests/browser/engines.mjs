@@ -150,7 +150,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await open("?service=redlock&scenario=clock-jump");
       await (await find("[data-id=all]")).sendKeys(Key.ENTER);
       await expectText(".log:not(.story)", "The clock on redis 3 jumps forward by 6 s.");
-      const step = await page.findElement(By.xpath("//ol//button[contains(., 'Storage accepts A')]"));
+      const step = await page.findElement(By.xpath("//ol[not(contains(@class, 'story'))]//button[contains(., 'Storage accepts A')]"));
       // WebDriver's own scrolling does not account for the sticky diagram.
       await page.executeScript((step) => step.scrollIntoView({ block: "end" }), step);
       await page.actions().move({ origin: step }).click().perform();

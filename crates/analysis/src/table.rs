@@ -35,7 +35,7 @@ pub fn best_storage_check(params: &Params) -> StorageCheckKind {
 
 /// Returns the run for one cell of the comparison table. It uses `params` with the given service
 /// and scenario, and with the given storage check if the service supports it.
-pub fn cell_run(
+pub fn run_for_cell(
     params: &Params,
     service: ServiceKind,
     scenario: Scenario,
@@ -111,7 +111,8 @@ mod tests {
     #[test]
     fn incremental_classification_matches_uninterrupted_runs() {
         let run = |(service, scenario)| {
-            *cell_run(&Params::default(), service, scenario, StorageCheckKind::Unchecked).setup()
+            *run_for_cell(&Params::default(), service, scenario, StorageCheckKind::Unchecked)
+                .setup()
         };
         let runs: Vec<Setup> = cells().map(run).collect();
         let mut classifier = BatchClassifier::new(runs.clone());

@@ -94,7 +94,7 @@ pub fn services_with_tokens() -> &'static [ServiceKind] {
 }
 
 /// The services that expire a 5 s lease on their own before the default 8 s pause ends.
-/// `crates/model/tests/it/everyday_locks.rs` covers the other services.
+/// `crates/model/tests/it/common_locks.rs` covers the other services.
 pub const FAST_EXPIRY_SERVICES: &[ServiceKind] = &[
     ServiceKind::Etcd,
     ServiceKind::ZooKeeper,

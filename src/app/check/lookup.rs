@@ -34,7 +34,7 @@ pub fn LookupField(check: CheckState) -> impl IntoView {
         };
         view! { <button class="btn" on:click=on_click>{label}</button> }
     };
-    let hint = "Paste an error or enter your library’s name";
+    let hint = "Paste an error or a library name";
     view! {
         <search class="lookup">
             <input

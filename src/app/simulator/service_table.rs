@@ -108,7 +108,7 @@ impl Cell {
     }
 
     fn run(self, params: &Params, check: Option<StorageCheckKind>) -> Resolved {
-        table::cell_run(
+        table::run_for_cell(
             &column_params(params, self.service),
             self.service,
             self.scenario,

@@ -1,6 +1,6 @@
 //! Tests that the prerendered pages describe the runs that they link to correctly.
 
-use locksim_analysis::table::{cell_run, cells, column_params};
+use locksim_analysis::table::{cells, column_params, run_for_cell};
 use locksim_model::{Outcome, OutcomeClass, StorageCheckKind};
 use locksim_params::{Params, Query};
 use locksim_view::course::CHAPTERS;
@@ -97,8 +97,12 @@ fn run_links_are_valid_and_canonical() {
 fn every_service_can_lose_data_unless_writes_are_conditional() {
     for (service, scenario) in cells() {
         let class_with = |storage| {
-            let query =
-                cell_run(&column_params(&Params::default(), service), service, scenario, storage);
+            let query = run_for_cell(
+                &column_params(&Params::default(), service),
+                service,
+                scenario,
+                storage,
+            );
             Outcome::of(*query.setup()).class()
         };
         assert_ne!(
@@ -107,7 +111,7 @@ fn every_service_can_lose_data_unless_writes_are_conditional() {
             "{service:?}, {scenario:?}"
         );
         let loses_data = |(other, scenario)| {
-            let query = cell_run(
+            let query = run_for_cell(
                 &column_params(&Params::default(), other),
                 other,
                 scenario,

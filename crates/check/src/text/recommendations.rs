@@ -16,7 +16,7 @@ use crate::query::{CheckQuery, RequirementKey, Setting, default_lock};
 /// One recommended change.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Recommendation {
-    /// The action to take.
+    /// A short summary of the recommended action.
     pub title: String,
     /// The effect of the change, and any caveats.
     pub explanation: String,

@@ -217,7 +217,7 @@ pub enum NoteTopic {
 /// and without the change.
 #[derive(Debug)]
 pub struct Remedy {
-    /// The action to take, in the library's terms.
+    /// A short summary of the recommended action, in the library's terms.
     pub name: &'static str,
     /// A query string that reproduces the problem, with durations short enough for the harness.
     pub problem_query: &'static str,

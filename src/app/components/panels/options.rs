@@ -128,7 +128,7 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
     let content = if matches!(key.kind, ValueKind::Switch) {
         Either::Left(view! { {control} <span>{name}</span> })
     } else {
-        Either::Right(view! { <span>{name}</span> {control} {unit} })
+        Either::Right(view! { <span>{name}</span> <span class="value">{control} {unit}</span> })
     };
     // The timeline does not show how the service's client library renews, so explain it here.
     let description = (key.name == schema::RENEW.name).then_some(move || {

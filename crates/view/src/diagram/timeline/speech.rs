@@ -90,7 +90,7 @@ impl DiagramBuilder<'_> {
             }
             let aborted = client.aborted.filter(|&(at, _)| self.has_reached(at));
             return match aborted {
-                Some((_, reason)) if reason.was_waiting() => Some(bubble(BubbleKind::GivesUp)),
+                Some((_, reason)) if reason.was_waiting() => Some(bubble(BubbleKind::StopsWaiting)),
                 Some(_) => None,
                 None => is_stuck.then(|| bubble(BubbleKind::StillWaiting)),
             };
@@ -105,7 +105,8 @@ impl DiagramBuilder<'_> {
         }
         if let Some((_, reason)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) {
             return Some(bubble(match reason {
-                AbortReason::SteppedDown | AbortReason::AttemptsExhausted => BubbleKind::GivesUp,
+                AbortReason::SteppedDown => BubbleKind::StepsDown,
+                AbortReason::AttemptsExhausted => BubbleKind::StopsWaiting,
                 AbortReason::StorageTimeout => BubbleKind::WriteUnacknowledged,
                 AbortReason::LeaseCheckFailed
                 | AbortReason::LockLost

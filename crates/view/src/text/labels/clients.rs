@@ -134,8 +134,10 @@ pub enum BubbleKind {
     WantsToLead,
     /// The client requests the lock after another client has.
     AlsoWantsLock,
-    /// The client stops waiting or steps down.
-    GivesUp,
+    /// The client stops waiting for the lock.
+    StopsWaiting,
+    /// The leader steps down.
+    StepsDown,
     /// The client will never acquire the lock.
     StillWaiting,
     /// The client is paused.
@@ -164,7 +166,8 @@ pub fn bubble_text(kind: BubbleKind) -> &'static [&'static str] {
         BubbleKind::WantsToWrite => &["I want to write.", "Lock, please."],
         BubbleKind::WantsToLead => &["I want to lead."],
         BubbleKind::AlsoWantsLock => &["Me too."],
-        BubbleKind::GivesUp => &["I give up."],
+        BubbleKind::StopsWaiting => &["I give up."],
+        BubbleKind::StepsDown => &["Stepping down.", "I resign."],
         BubbleKind::StillWaiting => &["Still waiting!"],
         BubbleKind::Paused => &["Zzz"],
         BubbleKind::WriteUnacknowledged => &["Did it work?", "Done?"],

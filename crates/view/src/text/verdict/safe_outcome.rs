@@ -26,11 +26,11 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
         }
         SafeOutcome::WriteRejected { rejection, reader, retry, wrote_later } => {
             let title = match rejection.is_late || retry != RetryOutcome::NotRetried {
-                true => safe_data_title(run),
+                true => title_for_intact_data(run),
                 false => {
                     format!(
                         "{} Client {} must retry.",
-                        safe_data_title(run),
+                        title_for_intact_data(run),
                         rejection.write.client
                     )
                 }
@@ -46,7 +46,7 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
         }
         SafeOutcome::Aborted { client, reason, lease_remaining, retry } => {
             return VerdictText::new(
-                safe_data_title(run),
+                title_for_intact_data(run),
                 describe_abort(client, reason, lease_remaining, retry, run.setup().service.kind()),
             );
         }
@@ -93,7 +93,7 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
     VerdictText::new(NOTHING_LOST, reason + &wait.unwrap_or_default())
 }
 
-fn safe_data_title(run: &Run) -> String {
+fn title_for_intact_data(run: &Run) -> String {
     run.accepted_writes.last().map_or(NOTHING_LOST.into(), |last| {
         format!("{} safe.", writes_subject(&last.authors, "is", "are"))
     })
