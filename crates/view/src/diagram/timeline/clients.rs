@@ -9,7 +9,7 @@ use super::{DiagramBuilder, Layer, Layout, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Stroke, Style};
+use crate::diagram::shape::{Point, Stroke, Style};
 use crate::text::labels;
 use crate::text::labels::BubbleKind;
 
@@ -243,24 +243,8 @@ impl DiagramBuilder<'_> {
                     None => self.draw_cross((x, y), 4.5, Stroke::new(ColorRole::Foreground, 2.5)),
                 }
             }
-            if self.options.layout == Layout::Sidebar {
-                continue;
-            }
             let candidates = labels::delayed_message(client.id, delayed, self.run.setup());
-            let label = self.floating_label(
-                candidates,
-                LabelAnchor::Start(x + 9.0),
-                y + label_offset,
-                delayed.at,
-                ColorRole::Foreground,
-            );
-            let constraints = LabelConstraints {
-                max_offset: 24.0,
-                font_size: 13,
-                is_bold: false,
-                ..label.constraints
-            };
-            self.queue_label(Priority::Detail, Label { constraints, ..label });
+            self.label_marker(candidates, (x + 9.0, y + label_offset), delayed.at);
         }
     }
 
@@ -283,25 +267,26 @@ impl DiagramBuilder<'_> {
                     self.draw_clock_hands((x, y));
                 }
             }
-            if is_small {
-                continue;
-            }
             let candidates = labels::clock_change(client.id, clock);
-            let label = self.floating_label(
-                candidates,
-                LabelAnchor::Start(x + 12.0),
-                lane.top - 11.0,
-                clock.at,
-                ColorRole::Foreground,
-            );
-            let constraints = LabelConstraints {
-                max_offset: 24.0,
-                font_size: 13,
-                is_bold: false,
-                ..label.constraints
-            };
-            self.queue_label(Priority::Detail, Label { constraints, ..label });
+            self.label_marker(candidates, (x + 12.0, y - 11.0), clock.at);
         }
+    }
+
+    /// Labels a marker on the edge of a client's lane with text that starts near `(x, y)`. The
+    /// sidebar layout has no room for these labels.
+    fn label_marker(&mut self, candidates: Vec<String>, (x, y): Point, since: Time) {
+        if self.options.layout == Layout::Sidebar {
+            return;
+        }
+        let label =
+            self.floating_label(candidates, LabelAnchor::Start(x), y, since, ColorRole::Foreground);
+        let constraints = LabelConstraints {
+            max_offset: 24.0,
+            font_size: 13,
+            is_bold: false,
+            ..label.constraints
+        };
+        self.queue_label(Priority::Detail, Label { constraints, ..label });
     }
 
     /// Draws a check mark wherever a client checks its lease and finds it valid.
