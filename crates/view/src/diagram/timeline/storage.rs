@@ -17,7 +17,7 @@ use crate::text::labels;
 struct Fragment {
     /// The final distance to the right of the overwrite, in pixels.
     x_offset: f64,
-    /// The final depth below the storage lane, as a fraction of the footer height.
+    /// The final depth in the footer, from 0 (directly below the storage lane) to 1 (at the bottom).
     depth: f64,
     /// The size relative to the other fragments.
     size: f64,
@@ -27,33 +27,33 @@ struct Fragment {
     outline: &'static [Point],
 }
 
-/// Fragments land below the lane and to the right of the overwrite, because the data is intact
-/// before that time.
+/// Fragments land to the right of the overwrite, because the data is intact before that time, and
+/// entirely below the lane, so that they do not cover the data that replaced them.
 const FRAGMENTS: [Fragment; 5] = [
     Fragment {
         x_offset: 13.0,
-        depth: 0.36,
+        depth: 0.3,
         size: 1.1,
         rotation: -16.0,
         outline: &[(-0.5, -0.5), (0.35, -0.55), (0.5, 0.2), (0.1, 0.55), (-0.45, 0.4)],
     },
     Fragment {
-        x_offset: 43.0,
-        depth: 0.46,
+        x_offset: 50.0,
+        depth: 1.0,
         size: 1.0,
         rotation: 33.0,
         outline: &[(-0.55, -0.35), (0.25, -0.55), (0.5, 0.4), (-0.35, 0.45)],
     },
     Fragment {
-        x_offset: 68.0,
-        depth: 0.2,
+        x_offset: 72.0,
+        depth: 0.1,
         size: 0.85,
         rotation: -48.0,
         outline: &[(-0.5, -0.4), (0.5, -0.25), (0.15, 0.55)],
     },
     Fragment {
         x_offset: 87.0,
-        depth: 0.6,
+        depth: 0.9,
         size: 0.62,
         rotation: 20.0,
         outline: &[(-0.5, 0.4), (0.0, -0.55), (0.55, 0.3)],
@@ -66,6 +66,9 @@ const FRAGMENTS: [Fragment; 5] = [
         outline: &[(-0.5, -0.5), (0.5, -0.1), (0.05, 0.55)],
     },
 ];
+
+/// The minimum distance between a fallen fragment and the edges of the footer, in pixels.
+const FRAGMENT_MARGIN: f64 = 3.0;
 
 /// Returns the scale factor for the spacing of fragments, given the available width in pixels.
 fn fragment_spread(available: f64) -> f64 {
@@ -226,7 +229,7 @@ impl DiagramBuilder<'_> {
         } else {
             overwrite.overwritten.clone()
         };
-        let size = (lane.height * 0.58).clamp(17.0, 36.0) * spread.max(0.85);
+        let size = (footer - 2.0 * FRAGMENT_MARGIN) * 0.72 * spread.max(0.7);
         let fallen = progress * progress * (2.2 - 1.2 * progress);
         let hop = (progress * std::f64::consts::PI).sin();
         for (index, fragment) in FRAGMENTS.iter().enumerate() {
@@ -235,8 +238,13 @@ impl DiagramBuilder<'_> {
             let size = fragment.size * size;
             let index = index as f64;
             let start = lane.top + lane.height * (0.2 + index * 0.15);
-            let rest = lane.bottom() + fragment.depth * (footer - 6.0);
-            let left = x - 5.0 + (fragment.x_offset * spread + 5.0) * fallen;
+            let radius =
+                size * fragment.outline.iter().map(|it| it.0.hypot(it.1)).fold(0.0, f64::max);
+            let clearance = radius + FRAGMENT_MARGIN;
+            let rest =
+                lane.bottom() + clearance + fragment.depth * (footer - 2.0 * clearance).max(0.0);
+            let left =
+                (x - 5.0 + (fragment.x_offset * spread + 5.0) * fallen).min(self.right - radius);
             let top = start + (rest - start) * fallen - hop * (6.0 + index * 5.0);
             let corner = |&(dx, dy): &Point| {
                 let rotated = (dx * cosine - dy * sine, dx * sine + dy * cosine);

@@ -3,5 +3,6 @@
 mod embedding;
 mod exports;
 mod layout;
+mod legibility;
 mod scenes;
 mod slider;

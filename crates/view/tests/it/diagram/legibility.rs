@@ -1,0 +1,43 @@
+//! Tests that the diagrams of specific runs show what a first-time reader needs to see.
+
+use locksim_params::Query;
+use locksim_view::diagram::{ColorRole, Diagram, Placement, Point, Scene, SceneOptions, Shape};
+
+use crate::support::layout::find_layout_defect;
+
+/// The diagram widths on a desktop, next to a code listing, and on two phones, in pixels.
+const WIDTHS: [f64; 4] = [1_080.0, 600.0, 358.0, 288.0];
+
+/// Draws a run as the page does, and checks that the diagram has no layout defects.
+fn draw(query: &str, width: f64) -> Diagram {
+    let scene = Scene::of(&Query::parse(query).0, Placement::Page);
+    let axis = scene.axis(width);
+    let diagram =
+        scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
+    assert_eq!(find_layout_defect(&diagram, true), None, "{query} at {width} px");
+    diagram
+}
+
+/// Returns the corners of each polygon that is filled with a client's color.
+fn client_polygons(diagram: &Diagram) -> impl Iterator<Item = &[Point]> {
+    diagram.shapes.iter().filter_map(|shape| match shape {
+        Shape::Polygon { corners, style } if matches!(style.fill, Some(ColorRole::Client(..))) => {
+            Some(corners.as_slice())
+        }
+        _ => None,
+    })
+}
+
+#[test]
+fn fragments_of_lost_write_do_not_cover_stored_data() {
+    // At 288 px, the overwrite is too close to the right edge to have fragments.
+    for width in [1_080.0, 600.0, 358.0] {
+        let diagram = draw("", width);
+        let bottom = diagram.lanes.storage.bottom();
+        let fragments: Vec<&[Point]> = client_polygons(&diagram)
+            .filter(|corners| corners.iter().any(|it| it.1 > bottom + 0.5))
+            .collect();
+        assert!(!fragments.is_empty(), "{width} px");
+        assert!(fragments.concat().iter().all(|&(x, y)| y > bottom && x < width), "{width} px");
+    }
+}
