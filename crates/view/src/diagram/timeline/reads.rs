@@ -1,14 +1,15 @@
 //! Draws each read as a dashed arrow from storage to its client, labeled with the result.
 
-use locksim_analysis::run::StorageRead;
-
 use super::placement::{Label, LabelBackground};
 use super::writes::rect_around;
 use super::{DiagramBuilder, Layer, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Stroke, Style};
+use crate::diagram::shape::{Point, Stroke, Style};
 use crate::text::labels;
+
+/// The radius of the dot at the start of a read without a token, in pixels.
+const DOT_RADIUS: f64 = 3.0;
 
 impl DiagramBuilder<'_> {
     pub fn draw_reads(&mut self) {
@@ -25,15 +26,29 @@ impl DiagramBuilder<'_> {
             let row = [0.74, 0.3][read.client.index() % 2];
             let is_inside = read.authors.is_empty();
             let depth = if is_inside { storage.height * row } else { 0.0 };
-            let tail = (x(read.served_at), storage.top + depth);
+            let served = (x(read.served_at), storage.top + depth);
             let head = (x(read.received_at), self.lanes.client(read.client).bottom() + 1.0);
+            let token = read.token.and_then(|_| self.read_token_position(served, is_inside));
+            let radius = token.map_or(DOT_RADIUS, |_| self.lanes.sizes.token_radius);
+            let origin = token.unwrap_or(served);
+            // The arrow follows a token that has moved too far to cover the arrow's tail.
+            let is_displaced = (origin.0 - served.0).hypot(origin.1 - served.1) > radius + 0.1;
+            let tail = if is_displaced { origin } else { served };
             if self.upper_storage.is_none() {
                 self.reserve_line(tail, head);
                 if self.has_reached(read.received_at) {
                     self.arrow(tail, head, Stroke { color, width: 2.0, dashes: Some((5.0, 3.0)) });
                 }
             }
-            let radius = self.draw_read_origin(read, tail);
+            self.space.reserve(rect_around(origin, radius, radius), ObstacleKind::Solid);
+            if self.has_reached(read.received_at) {
+                match read.token.filter(|_| token.is_some()) {
+                    Some(token) => {
+                        self.draw_token(read.client, origin, radius, &token.to_string(), false);
+                    }
+                    None => self.circle(Layer::Marker, origin, radius, Style::fill(color)),
+                }
+            }
             let y = if is_inside { tail.1 } else { storage.bottom() + 11.0 };
             let clearance = radius + 4.0;
             let anchor = match is_inside {
@@ -42,7 +57,8 @@ impl DiagramBuilder<'_> {
             };
             let first_write = self.run.accepted_writes.first().filter(|_| is_inside);
             let max_x = first_write.map_or(self.right, |accepted| self.x(accepted.at));
-            let label = self.floating_label(labels::read(read), anchor, y, read.received_at, color);
+            let candidates = labels::read(read, token.is_some());
+            let label = self.floating_label(candidates, anchor, y, read.received_at, color);
             let constraints = LabelConstraints {
                 max_offset: 40.0,
                 max_x,
@@ -57,31 +73,27 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws the start of a read arrow as a dot, or as a circle with the read's token. Returns the
-    /// radius.
-    fn draw_read_origin(&mut self, read: &StorageRead, (x, y): (f64, f64)) -> f64 {
+    /// Returns the free position for a read's token that is nearest to `(x, y)`, where storage
+    /// serves the read.
+    ///
+    /// A token must not appear before a write that its read has seen. It therefore moves left only
+    /// while storage is empty, and otherwise moves down, below the token of that write.
+    fn read_token_position(&self, (x, y): Point, is_empty: bool) -> Option<Point> {
         let radius = self.lanes.sizes.token_radius;
-        // If a write's token is in the way, shift this token to the left of its arrow.
-        let centers = [x, x - radius].map(|x| (x.max(self.left + radius), y));
-        let is_free = |center: &_| {
-            self.space.is_free(rect_around(*center, radius, radius), ObstacleKind::Solid)
+        let offsets: &[Point] = match is_empty {
+            true => &[(0.0, 0.0), (-1.0, 0.0), (-1.5, 0.0), (-2.0, 0.0), (-2.5, 0.0), (-3.0, 0.0)],
+            false => &[(0.0, 0.0), (-1.0, 0.0), (0.0, 2.1)],
         };
-        match read.token.zip(centers.into_iter().find(is_free)) {
-            Some((token, center)) => {
-                self.space.reserve(rect_around(center, radius, radius), ObstacleKind::Solid);
-                if self.has_reached(read.received_at) {
-                    self.draw_token(read.client, center, radius, &token.to_string(), false);
-                }
-                radius
-            }
-            None => {
-                self.space.reserve(rect_around((x, y), 3.0, 3.0), ObstacleKind::Solid);
-                if self.has_reached(read.received_at) {
-                    let style = Style::fill(ColorRole::Client(read.client, Shade::Outline));
-                    self.circle(Layer::Marker, (x, y), 3.0, style);
-                }
-                3.0
-            }
-        }
+        let position =
+            |(dx, dy): &Point| ((x + dx * radius).max(self.left + radius), y + dy * radius);
+        let is_free = |center: &Point| {
+            let is_on_shield = |rejected| {
+                let (x, half_width) = self.shield_extent(rejected);
+                (center.0 - x).abs() < half_width + radius - 2.0
+            };
+            self.space.is_free(rect_around(*center, radius, radius), ObstacleKind::Solid)
+                && !self.run.rejected_writes.iter().any(is_on_shield)
+        };
+        offsets.iter().map(position).find(is_free)
     }
 }

@@ -278,12 +278,17 @@ impl DiagramBuilder<'_> {
         );
     }
 
+    /// Returns the horizontal center and half the width of a rejected write's shield, in pixels.
+    pub fn shield_extent(&self, rejected: &RejectedWrite) -> (f64, f64) {
+        // Cap the shield size, because the storage lane grows with the number of clients.
+        let half = self.lanes.storage.height.min(62.0) * 0.38;
+        (self.x(rejected.at).min(self.right - half), half)
+    }
+
     /// Draws a shield below the token of a rejected write.
     pub fn draw_rejection(&mut self, rejected: &RejectedWrite) {
         let lane = self.lanes.storage;
-        // Cap the shield size, because the storage lane grows with the number of clients.
-        let half = lane.height.min(62.0) * 0.38;
-        let x = self.x(rejected.at).min(self.right - half);
+        let (x, half) = self.shield_extent(rejected);
         self.space
             .reserve((x - half, lane.top, x + half, lane.bottom() + 2.0), ObstacleKind::Solid);
         if self.has_reached(rejected.at) {

@@ -78,11 +78,15 @@ pub fn slow_write(client: ClientId, delay: Duration) -> LabelVariants {
     ]
 }
 
-/// Labels a read with its result.
-pub fn read(StorageRead { client, authors, version, .. }: &StorageRead) -> LabelVariants {
+/// Labels a read with its result. The label also names the read's fencing token, unless the diagram
+/// already shows it.
+pub fn read(read: &StorageRead, is_token_shown: bool) -> LabelVariants {
+    let StorageRead { client, authors, version, token, .. } = read;
     let found = if authors.is_empty() { "empty".into() } else { describe_lines(authors) };
     let version = version.map(|it| format!(" v{it}")).unwrap_or_default();
-    vec![format!("{client} reads{version}: {found}"), format!("{client} reads{version}")]
+    let token = token.filter(|_| !is_token_shown).map(|it| format!(" with {it}"));
+    let action = format!("{client} reads{version}{}", token.unwrap_or_default());
+    vec![format!("{action}: {found}"), action]
 }
 
 /// Labels consecutive writes by one leader.

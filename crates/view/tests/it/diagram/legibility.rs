@@ -1,7 +1,9 @@
 //! Tests that the diagrams of specific runs show what a first-time reader needs to see.
 
 use locksim_params::Query;
-use locksim_view::diagram::{ColorRole, Diagram, Placement, Point, Scene, SceneOptions, Shape};
+use locksim_view::diagram::{
+    ColorRole, Diagram, Placement, Point, Scene, SceneOptions, Shape, Text,
+};
 
 use crate::support::layout::find_layout_defect;
 
@@ -16,6 +18,15 @@ fn draw(query: &str, width: f64) -> Diagram {
         scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
     assert_eq!(find_layout_defect(&diagram, true), None, "{query} at {width} px");
     diagram
+}
+
+/// Returns the texts that contain `part`.
+fn texts<'a>(diagram: &'a Diagram, part: &str) -> Vec<&'a Text> {
+    let matching = |shape: &'a Shape| match shape {
+        Shape::Text(text) if text.content.replace('\u{a0}', " ").contains(part) => Some(text),
+        _ => None,
+    };
+    diagram.shapes.iter().filter_map(matching).collect()
 }
 
 /// Returns the corners of each polygon that is filled with a client's color.
@@ -39,5 +50,20 @@ fn fragments_of_lost_write_do_not_cover_stored_data() {
             .collect();
         assert!(!fragments.is_empty(), "{width} px");
         assert!(fragments.concat().iter().all(|&(x, y)| y > bottom && x < width), "{width} px");
+    }
+}
+
+#[test]
+fn fenced_read_shows_its_token_next_to_other_tokens() {
+    for query in [
+        "storage=fencing&fence-reads=on&pause=5.2&retry-work=on",
+        "storage=fencing&fence-reads=on&pause=4.5&work=2&renew=off&check=on&retry-work=on",
+    ] {
+        for width in WIDTHS {
+            let diagram = draw(query, width);
+            // The tokens of writes are on the lane's top edge.
+            let is_on_read = |it: &&Text| it.is_centered && it.at.1 > diagram.lanes.storage.top;
+            assert!(texts(&diagram, "34").iter().any(is_on_read), "{query} at {width} px");
+        }
     }
 }
