@@ -1,7 +1,7 @@
 //! Draws the lock lane, which shows the holder from the lock service's point of view.
 
 use locksim_analysis::run::{DelayedMessage, Overlap, ServiceFault, ServiceFaultKind, Tenure};
-use locksim_model::Duration;
+use locksim_model::{Duration, Time};
 
 use super::lanes::Lane;
 use super::placement::{Label, LabelBackground, Visibility};
@@ -125,7 +125,7 @@ impl DiagramBuilder<'_> {
             );
         }
         let renewals = self.draw_renewals(lane, tenure);
-        let candidates = labels::tenure(self.run, tenure, renewals);
+        let candidates = labels::tenure(self.run, tenure, renewals.len());
         let label = self.bar_label(
             candidates,
             min_x,
@@ -143,7 +143,14 @@ impl DiagramBuilder<'_> {
             },
             false => label.constraints,
         };
-        self.queue_label(Priority::Lock, Label { constraints, ..label });
+        // An obstacle such as an outage can push the label along the bar. Past the last renewal, the
+        // label must not mention renewals, because it would suggest that one happened there.
+        let max_offset = renewals.last().map_or(f64::INFINITY, |&at| (self.x(at) - min_x).max(8.0));
+        let anywhere =
+            Label { candidates: labels::tenure(self.run, tenure, 0), constraints, ..label };
+        let near_renewals =
+            Label { constraints: LabelConstraints { max_offset, ..constraints }, ..label };
+        self.queue_alternatives(Priority::Lock, vec![near_renewals, anywhere]);
     }
 
     /// Outlines the part of the first lease that its holder does not use. The outline stays open on
@@ -176,10 +183,10 @@ impl DiagramBuilder<'_> {
         self.queue_label(Priority::Routine, Label { constraints, visibility, ..label });
     }
 
-    /// Draws a notch for each renewal and returns the number of renewals.
-    fn draw_renewals(&mut self, lane: Lane, tenure: &Tenure) -> usize {
+    /// Draws a notch for each renewal and returns the times of the renewals.
+    fn draw_renewals(&mut self, lane: Lane, tenure: &Tenure) -> Vec<Time> {
         let own = self.run.attempts().filter(|client| client.id == tenure.client);
-        let is_within = |at: &&locksim_model::Time| {
+        let is_within = |at: &&Time| {
             **at > tenure.span.from && **at < tenure.lease_expired_at.min(self.axis.end())
         };
         let renewals = own.flat_map(|client| &client.renewals).filter(is_within);
@@ -194,7 +201,7 @@ impl DiagramBuilder<'_> {
                 self.polygon(Layer::Marker, corners, Style::fill(ColorRole::Background));
             }
         }
-        renewals.len()
+        renewals
     }
 
     /// Draws a band for the interval in which the service is unavailable.

@@ -241,8 +241,8 @@ enum Priority {
 
 /// An element whose placement is deferred until the fixed shapes have been drawn.
 enum PlacementRequest {
-    /// A label in or next to a lane.
-    Label(Label),
+    /// A label in or next to a lane, as a list of alternatives in order of preference.
+    Label(Vec<Label>),
     /// The icon and label for a lock service fault.
     ServiceFault(ServiceFault),
     /// A client's speech bubble.

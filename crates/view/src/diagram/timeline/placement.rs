@@ -10,6 +10,7 @@ use crate::diagram::shape::{Point, Stroke, Style};
 
 /// A label that has not been placed yet. It has several candidate texts, from longest to shortest,
 /// and shows the first that fits.
+#[derive(Clone)]
 pub struct Label {
     pub candidates: Vec<String>,
     pub constraints: LabelConstraints,
@@ -120,7 +121,12 @@ impl DiagramBuilder<'_> {
     }
 
     pub fn queue_label(&mut self, priority: Priority, label: Label) {
-        self.request_placement(priority, PlacementRequest::Label(label));
+        self.queue_alternatives(priority, vec![label]);
+    }
+
+    /// Queues alternative positions for one label. Only the first that fits is used.
+    pub fn queue_alternatives(&mut self, priority: Priority, alternatives: Vec<Label>) {
+        self.request_placement(priority, PlacementRequest::Label(alternatives));
     }
 
     /// Places the queued elements in priority order, omitting any that do not fit.
@@ -129,7 +135,9 @@ impl DiagramBuilder<'_> {
         requests.sort_by_key(|(priority, _)| *priority);
         for (_, request) in requests {
             match request {
-                PlacementRequest::Label(label) => self.place_label(&label),
+                PlacementRequest::Label(alternatives) => {
+                    alternatives.iter().any(|label| self.place_label(label));
+                }
                 PlacementRequest::ServiceFault(fault) => self.draw_service_fault(&fault),
                 PlacementRequest::Speech(speech) => self.place_bubble(&speech),
                 PlacementRequest::Arrow(arrow) => self.draw_optional_arrow(arrow),
@@ -137,12 +145,14 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Places a label immediately, without queuing it.
-    pub fn place_label(&mut self, label: &Label) {
-        let Some(placed) = self.space.place(&label.candidates, &label.constraints) else {
-            return;
-        };
-        let Some(text) = self.visible_text(label, &placed) else {
+    /// Places a label immediately, without queuing it. Returns whether the label fits.
+    pub fn place_label(&mut self, label: &Label) -> bool {
+        let placed = self.space.place(&label.candidates, &label.constraints);
+        placed.inspect(|placed| self.draw_label(label, placed)).is_some()
+    }
+
+    fn draw_label(&mut self, label: &Label, placed: &PlacedLabel) {
+        let Some(text) = self.visible_text(label, placed) else {
             return;
         };
         let LabelConstraints { y, font_size, is_bold, icon_width, .. } = label.constraints;

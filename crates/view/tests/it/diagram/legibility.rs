@@ -1,5 +1,6 @@
 //! Tests that the diagrams of specific runs show what a first-time reader needs to see.
 
+use locksim_model::Time;
 use locksim_params::Query;
 use locksim_view::diagram::{
     ColorRole, Diagram, Placement, Point, Scene, SceneOptions, Shape, Text,
@@ -18,6 +19,11 @@ fn draw(query: &str, width: f64) -> Diagram {
         scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
     assert_eq!(find_layout_defect(&diagram, true), None, "{query} at {width} px");
     diagram
+}
+
+/// Returns the x coordinate of a time in milliseconds.
+fn x_at(diagram: &Diagram, millis: u64) -> f64 {
+    diagram.axis_left + diagram.axis.x(Time::from_micros(millis * 1_000))
 }
 
 /// Returns the texts that contain `part`.
@@ -65,5 +71,15 @@ fn fenced_read_shows_its_token_next_to_other_tokens() {
             let is_on_read = |it: &&Text| it.is_centered && it.at.1 > diagram.lanes.storage.top;
             assert!(texts(&diagram, "34").iter().any(is_on_read), "{query} at {width} px");
         }
+    }
+}
+
+#[test]
+fn label_after_outage_does_not_mention_earlier_renewals() {
+    for width in WIDTHS {
+        let diagram = draw("library=client-go&scenario=outage&pause=60", width);
+        let after_renewals = x_at(&diagram, 2_370)..x_at(&diagram, 87_000);
+        let is_misplaced = |it: &&Text| after_renewals.contains(&it.at.0);
+        assert!(!texts(&diagram, "renewed").iter().any(is_misplaced), "{width} px");
     }
 }
