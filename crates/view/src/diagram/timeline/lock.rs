@@ -153,33 +153,36 @@ impl DiagramBuilder<'_> {
         self.queue_alternatives(Priority::Lock, vec![near_renewals, anywhere]);
     }
 
-    /// Outlines the part of the first lease that its holder does not use. The outline stays open on
-    /// the right if the lease extends beyond the diagram.
+    /// Draws the unused part of the first lease as a dashed line from its holder's bar to the lease
+    /// deadline. The line runs above the lane, so that it passes over the bars of later holders
+    /// instead of appearing to extend them.
     fn draw_unused_lease(&mut self, lane: Lane) {
         let Some((tenure, until)) = self.run.unused_lease() else { return };
         let (from, to) = (self.x(tenure.span.to), self.x(until));
-        let (top, bottom) = (lane.top + 0.5, lane.bottom() - 0.5);
-        let stroke = Stroke::new(ColorRole::Client(tenure.client, Shade::Outline), 1.0);
-        if self.has_reached(tenure.span.to) {
-            self.line(Layer::Background, (from, top), (to, top), stroke);
-            self.line(Layer::Background, (from, bottom), (to, bottom), stroke);
-            if to < self.right {
-                self.line(Layer::Background, (to, top), (to, bottom), stroke);
-            }
-        }
+        let (y, has_deadline) = ((lane.top - 4.5).max(1.0), to < self.right);
+        let color = ColorRole::Client(tenure.client, Shade::Outline);
         let within = self.run.tenures.iter().filter(|later| later.span.from < until);
         let free_x = within.map(|later| self.x(later.span.to)).fold(from, f64::max);
-        let label = self.bar_label(
-            labels::unused_lease(tenure),
-            free_x,
-            to,
-            lane.middle(),
-            ColorRole::Muted,
-        );
-        let (constraints, visibility) = (
-            LabelConstraints { is_bold: false, ..label.constraints },
-            Visibility::Since(tenure.span.to),
-        );
+        if self.has_reached(tenure.span.to) {
+            let solid = Stroke::new(color, 1.5);
+            self.line(Layer::Background, (from - 1.0, lane.top + 2.0), (from - 1.0, y), solid);
+            let dashed = Stroke { dashes: Some((5.0, 3.0)), ..solid };
+            self.line(Layer::Background, (from - 1.0, y), (to, y), dashed);
+            if has_deadline {
+                self.line(Layer::Background, (to, y), (to, lane.bottom()), solid);
+            }
+        }
+        let candidates = labels::unused_lease(tenure.client, has_deadline);
+        let label = self.bar_label(candidates, free_x, to, lane.middle(), color);
+        let constraints = LabelConstraints {
+            anchor: LabelAnchor::Start(to),
+            min_x: free_x + 2.0,
+            max_x: to - 2.0,
+            font_size: self.font_size - 1,
+            is_bold: false,
+            ..label.constraints
+        };
+        let visibility = Visibility::Since(tenure.span.to);
         self.queue_label(Priority::Routine, Label { constraints, visibility, ..label });
     }
 

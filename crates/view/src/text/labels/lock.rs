@@ -4,7 +4,7 @@ use locksim_analysis::Run;
 use locksim_analysis::run::{
     DisplacedHolder, NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure,
 };
-use locksim_model::{ClientId, Duration, LockEndReason, ServiceKind, Setup, WorkloadKind};
+use locksim_model::{ClientId, Duration, ServiceKind, Setup, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
 use crate::text::names::{backend_name, join_clients, server_name, service_name};
@@ -150,17 +150,13 @@ pub fn minority_key(client: ClientId) -> LabelVariants {
 }
 
 /// Labels the time that was left on a lease when its holder released or lost the lock.
-pub fn unused_lease(tenure: &Tenure) -> LabelVariants {
-    let client = tenure.client;
-    match tenure.end_reason {
-        Some(LockEndReason::Released) => vec![
-            format!("{client} released its lease early"),
-            format!("{client}’s unused lease"),
-            "unused lease".into(),
-            "unused".into(),
-        ],
-        _ => vec![format!("the rest of {client}’s lease"), format!("rest of {client}’s lease")],
-    }
+/// `shows_deadline` means that the label is next to a mark at the end of the lease.
+///
+/// Every variant names the client, because the label can follow the bar of a later holder.
+pub fn unused_lease(client: ClientId, shows_deadline: bool) -> LabelVariants {
+    let deadline = shows_deadline.then(|| format!("{client}’s lease would expire here"));
+    let others = [format!("{client}’s unused lease"), format!("{client}’s lease")];
+    deadline.into_iter().chain(others).collect()
 }
 
 /// Labels an outage, naming the holder if its lock survives.

@@ -83,3 +83,20 @@ fn label_after_outage_does_not_mention_earlier_renewals() {
         assert!(!texts(&diagram, "renewed").iter().any(is_misplaced), "{width} px");
     }
 }
+
+#[test]
+fn unused_lease_starts_at_its_holder_and_passes_above_next_holder() {
+    for width in WIDTHS {
+        let diagram = draw("scenario=overrun", width);
+        let (release, later) = (x_at(&diagram, 8_140), x_at(&diagram, 11_000));
+        let is_lease_line = |shape: &Shape| {
+            matches!(shape, Shape::Line { points, .. }
+                if points.iter().all(|it| it.1 < diagram.lanes.lock.top)
+                    && points[0].0 <= release && points[1].0 > later)
+        };
+        assert!(diagram.shapes.iter().any(is_lease_line), "{width} px");
+        assert!(texts(&diagram, "unused").iter().all(|it| it.content.starts_with("A’s")));
+    }
+    assert_eq!(texts(&draw("scenario=overrun", 358.0), "A’s lease").len(), 1);
+    assert_eq!(texts(&draw("scenario=overrun", 1_080.0), "A’s lease would expire here").len(), 1);
+}
