@@ -1,17 +1,21 @@
 //! Draws the storage lane for leader election. Consecutive writes by the same client form one
 //! block.
 
-use locksim_analysis::run::{Interval, NEVER};
+use locksim_analysis::run::{AcceptedWrite, Interval, NEVER};
 use locksim_model::ClientId;
 
 use super::builder::outline_color;
+use super::writes::rect_around;
 use super::{DiagramBuilder, Layer, Priority};
+use crate::diagram::collision::ObstacleKind;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::Style;
 use crate::text::labels;
 
 /// The minimum distance between the arrows of routine writes, in pixels.
 const MIN_ARROW_SPACING: f64 = 36.0;
+/// The distance between two writes at which the second starts a new series, in pixels.
+const SERIES_GAP: f64 = 2.0 * MIN_ARROW_SPACING;
 /// The minimum width of a block, in pixels. When leaders overwrite each other in quick succession,
 /// narrower blocks are merged.
 const MIN_BLOCK_WIDTH: f64 = 24.0;
@@ -92,13 +96,55 @@ impl DiagramBuilder<'_> {
         self.queue_label(Priority::Detail, label);
     }
 
+    /// Draws arrows for a sample of the routine writes. The sample includes the first and last
+    /// writes of each series, so that the arrows span the whole time in which a leader writes.
     fn draw_leader_arrows(&mut self) {
         let run = self.run;
         for client in run.setup().client_ids() {
             let own = run.accepted_writes.iter().filter(|it| it.write.client == client);
-            let routine = own.filter(|it| !run.is_slow_write(&it.write, it.at));
-            for accepted in self.thin_out(routine, MIN_ARROW_SPACING, |it| (it.at, it.at)) {
+            let routine: Vec<&AcceptedWrite> =
+                own.filter(|it| !run.is_slow_write(&it.write, it.at)).collect();
+            let (mut ends, mut between) = (Vec::new(), Vec::new());
+            let distance =
+                |from: &AcceptedWrite, to: &AcceptedWrite| self.x(to.at) - self.x(from.at);
+            for series in routine.chunk_by(|previous, next| distance(previous, next) < SERIES_GAP) {
+                let (first, last) = (series[0], series[series.len() - 1]);
+                let is_inner = |it: &&AcceptedWrite| {
+                    distance(first, it) >= MIN_ARROW_SPACING
+                        && distance(it, last) >= MIN_ARROW_SPACING / 2.0
+                };
+                ends.extend([first, last]);
+                between.extend(series.iter().copied().filter(is_inner));
+            }
+            let ends = self.thin_out(ends, MIN_ARROW_SPACING / 3.0, |it| (it.at, it.at));
+            let between = self.thin_out(between, MIN_ARROW_SPACING, |it| (it.at, it.at));
+            for accepted in ends.into_iter().chain(between) {
                 self.queue_optional_arrow(client, accepted.write.sent_at, accepted.at);
+            }
+        }
+        self.draw_write_ellipsis();
+    }
+
+    /// Draws an ellipsis after the last write if its sender is still leading, because the writes
+    /// stop there only because the simulation does.
+    fn draw_write_ellipsis(&mut self) {
+        let run = self.run;
+        let Some(last) = run.accepted_writes.last() else { return };
+        let leader = run.attempt_at(last.write.client, last.at);
+        let is_stalled = leader.hangs.iter().chain(&leader.pauses).any(|it| it.to > last.at);
+        let is_rejected = run.rejected_writes.last().is_some_and(|it| it.at > last.at);
+        if leader.hold_ended_at != NEVER || is_stalled || is_rejected {
+            return;
+        }
+        let (x, y) = (self.x(last.at) + 22.0, self.lanes.storage.top - 6.0);
+        let area = rect_around((x, y), 10.0, 2.0);
+        if area.2 < self.right && self.space.is_free(area, ObstacleKind::Line) {
+            self.space.reserve(area, ObstacleKind::Solid);
+            let style = Style::fill(ColorRole::Client(leader.id, Shade::Outline));
+            for x in [x - 7.0, x, x + 7.0] {
+                if x <= self.playhead_x() {
+                    self.circle(Layer::Marker, (x, y), 1.8, style);
+                }
             }
         }
     }

@@ -80,13 +80,18 @@ impl DiagramBuilder<'_> {
             color,
         );
         let font_size = if self.options.layout == Layout::Wide { self.font_size } else { 13 };
-        self.queue_label(
-            Priority::Fault,
-            Label {
-                constraints: LabelConstraints { max_offset: 40.0, font_size, ..label.constraints },
-                background: LabelBackground::Solid(background),
-                ..label
-            },
-        );
+        let constraints = LabelConstraints { max_offset: 40.0, font_size, ..label.constraints };
+        let centered =
+            Label { constraints, background: LabelBackground::Solid(background), ..label };
+        // The label of an overlap needs the space to the right.
+        if !run.work_overlaps.is_empty() {
+            return self.queue_label(Priority::Fault, centered);
+        }
+        // A label that is wider than the interval extends to the right if it can, where it does not
+        // hide the arrows of the previous leader's last writes.
+        let constraints = LabelConstraints { min_x: from + 6.0, max_offset: 90.0, ..constraints };
+        let candidates = centered.candidates[..1].to_vec();
+        let after_writes = Label { candidates, constraints, ..centered };
+        self.queue_alternatives(Priority::Fault, vec![after_writes, centered]);
     }
 }

@@ -39,7 +39,7 @@ impl DiagramBuilder<'_> {
     /// Queues the arrow for a routine write. The arrow is omitted if it would cross a label.
     pub fn queue_optional_arrow(&mut self, client: ClientId, sent: Time, arrived: Time) {
         self.request_placement(
-            Priority::Optional,
+            Priority::Routine,
             PlacementRequest::Arrow(OptionalArrow { client, sent, arrived }),
         );
     }
@@ -48,7 +48,11 @@ impl DiagramBuilder<'_> {
         let from = (self.x(sent), self.lanes.client(client).bottom());
         let to = (self.x(arrived), self.lanes.storage.top);
         let area = (from.0 - 2.0, from.1 + 1.0, to.0 + 2.0, to.1 - 1.0);
-        if self.has_reached(arrived) && self.space.is_free(area, ObstacleKind::Solid) {
+        if !self.space.is_free(area, ObstacleKind::Solid) {
+            return;
+        }
+        self.reserve_line(from, to);
+        if self.has_reached(arrived) {
             self.arrow(from, to, Stroke::new(ColorRole::Client(client, Shade::Outline), 1.2));
         }
     }

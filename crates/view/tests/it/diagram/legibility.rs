@@ -100,3 +100,16 @@ fn unused_lease_starts_at_its_holder_and_passes_above_next_holder() {
     assert_eq!(texts(&draw("scenario=overrun", 358.0), "A’s lease").len(), 1);
     assert_eq!(texts(&draw("scenario=overrun", 1_080.0), "A’s lease would expire here").len(), 1);
 }
+
+/// A leader whose renewal at 5 s fails during an outage, and who steps down 2 s later.
+const LEADER_OUTAGE: &str = "workload=leader&scenario=outage&lease=15&deadline=2";
+
+#[test]
+fn leader_has_arrows_for_its_first_and_last_writes() {
+    let diagram = draw(LEADER_OUTAGE, 1_080.0);
+    for millis in [600, 1_760, 6_980, 11_140, 15_780] {
+        let tip = (x_at(&diagram, millis), diagram.lanes.storage.top);
+        let is_arrowhead = |corners: &[Point]| corners.len() == 3 && corners[0] == tip;
+        assert!(client_polygons(&diagram).any(is_arrowhead), "{millis} ms");
+    }
+}
