@@ -5,6 +5,7 @@ mod events;
 mod holders;
 mod progress;
 mod reads;
+mod renewals;
 mod types;
 
 pub use holders::{HolderActivity, StaleHolderReason};

@@ -4,7 +4,7 @@ use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
 use locksim_model::{Route, Time};
 
 use super::lanes::Lane;
-use super::placement::{Icon, Label, LabelBackground};
+use super::placement::{Icon, Label, LabelBackground, Visibility};
 use super::{DiagramBuilder, Layer, Layout, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::metrics::text_width;
@@ -28,6 +28,7 @@ impl DiagramBuilder<'_> {
             self.label_activity(lane, client);
             self.draw_partitions(lane, client);
             self.draw_message_faults(lane, client);
+            self.draw_failed_renewal(lane, client);
             self.draw_clock_changes(lane, client);
             self.draw_lease_checks(lane, client);
             self.draw_termination(lane, client);
@@ -246,6 +247,36 @@ impl DiagramBuilder<'_> {
             let candidates = labels::delayed_message(client.id, delayed, self.run.setup());
             self.label_marker(candidates, (x + 9.0, y + label_offset), delayed.at);
         }
+    }
+
+    /// Marks a failed renewal with a cross on the lane's top edge. Its label goes above the lane
+    /// or, if another label is in the way, inside the client's bar.
+    fn draw_failed_renewal(&mut self, lane: Lane, client: &ClientAttempt) {
+        let Some(due) = self.run.failed_renewal(client) else { return };
+        let (x, y) = (self.x(due).clamp(self.left + 7.0, self.right - 7.0), lane.top);
+        self.space.reserve((x - 7.0, y - 6.0, x + 7.0, y + 5.0), ObstacleKind::Solid);
+        if self.has_reached(due) {
+            self.draw_cross((x, y), 5.5, Stroke::new(ColorRole::Background, 6.0));
+            self.draw_cross((x, y), 4.5, Stroke::new(ColorRole::Danger, 2.5));
+        }
+        let label = |anchor, y, color| {
+            let label = self.floating_label(labels::failed_renewal(), anchor, y, due, color);
+            let constraints =
+                LabelConstraints { max_offset: 12.0, font_size: 13, ..label.constraints };
+            Label { constraints, ..label }
+        };
+        let above = [LabelAnchor::Start(x + 11.0), LabelAnchor::Beside(x - 11.0, x + 11.0)]
+            .map(|anchor| label(anchor, y - 10.0, ColorRole::Danger));
+        let color = ColorRole::Client(client.id, Shade::Text);
+        let inside = label(LabelAnchor::Start(x - 4.0), lane.middle(), color);
+        let max_x = self.x(client.lock_lost_at.unwrap_or(client.hold_ended_at)) - 3.0;
+        let inside = Label {
+            constraints: LabelConstraints { max_x, ..inside.constraints },
+            visibility: Visibility::WithBar,
+            background: LabelBackground::Transparent,
+            ..inside
+        };
+        self.queue_alternatives(Priority::Detail, above.into_iter().chain([inside]).collect());
     }
 
     /// Draws a clock icon on the lane's top edge wherever the client's clock is changed.

@@ -94,6 +94,11 @@ pub fn delayed_message(client: ClientId, delayed: &DelayedMessage, setup: &Setup
     }
 }
 
+/// Labels a renewal that fails because the lock service is unavailable.
+pub fn failed_renewal() -> LabelVariants {
+    label_variants(["renewal fails"])
+}
+
 /// Labels a change to a client's clock.
 pub fn clock_change(client: ClientId, clock: &ClockChange) -> LabelVariants {
     let direction = clock.direction.keyword();

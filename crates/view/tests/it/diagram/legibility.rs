@@ -113,3 +113,23 @@ fn leader_has_arrows_for_its_first_and_last_writes() {
         assert!(client_polygons(&diagram).any(is_arrowhead), "{millis} ms");
     }
 }
+
+#[test]
+fn failed_renewal_is_labeled_where_it_is_due() {
+    let diagram = draw(LEADER_OUTAGE, 1_080.0);
+    let labels = texts(&diagram, "renewal fails");
+    assert_eq!(labels.len(), 1);
+    assert!((labels[0].at.0 - x_at(&diagram, 5_000)).abs() < 30.0);
+}
+
+#[test]
+fn renewal_is_not_marked_unless_it_is_due_during_outage_and_never_succeeds() {
+    for query in [
+        "workload=leader&scenario=outage&lease=15&pause=1",
+        "service=kubernetes&workload=leader&scenario=failover",
+        "service=redis&scenario=outage&renew=off&work=8",
+        "service=postgres&workload=leader&scenario=outage",
+    ] {
+        assert!(texts(&draw(query, 1_080.0), "renewal").is_empty(), "{query}");
+    }
+}
