@@ -250,7 +250,7 @@ pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
 
 /// Returns whether the timeline must extend to include an event. Client polling and server cleanup
 /// can continue long after the outcome is decided.
-fn extends_timeline(kind: &EventKind) -> bool {
+pub fn extends_timeline(kind: &EventKind) -> bool {
     !matches!(
         kind,
         EventKind::LockRequested

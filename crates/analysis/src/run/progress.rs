@@ -5,8 +5,8 @@ use locksim_model::{
     Trace,
 };
 
-use super::types::{Interval, Overlap};
-use super::{NEVER, Run, sorted_unique};
+use super::types::{ClientAttempt, Interval, Overlap};
+use super::{NEVER, Run, events, sorted_unique};
 use crate::repetition::RepetitionIndex;
 
 /// The number of distinct job periods that the diagram shows from the start of a run. It also shows
@@ -27,6 +27,8 @@ pub struct ScheduledJob {
     /// Whether the diagram shows this job period in detail. Periods that only repeat an earlier
     /// period are usually left out.
     pub is_featured: bool,
+    /// Whether this job period has the same kinds of event as an earlier period.
+    pub is_repeat: bool,
 }
 
 /// Returns each occurrence of the scheduled job in chronological order.
@@ -34,13 +36,15 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
     let (repetitions, mut jobs) = (RepetitionIndex::of(trace), Vec::new());
     for (index, event) in trace.events.iter().enumerate() {
         if let EventKind::PeriodBegan { period } = event.kind {
-            let is_featured = jobs.len() < 2 || !repetitions.is_repeat(index);
+            let is_repeat = repetitions.is_repeat(index);
+            let is_featured = jobs.len() < 2 || !is_repeat;
             jobs.push(ScheduledJob {
                 period,
                 due: event.at,
                 deliveries: 0,
                 is_missed: false,
                 is_featured,
+                is_repeat,
             });
         } else if let EventKind::WriteAccepted { write, .. } = event.kind
             && let Some(job) = write.period.and_then(|it| jobs.get_mut(it.number() as usize - 1))
@@ -151,6 +155,28 @@ impl Run {
     /// Returns the longest sequence of scheduled jobs that were missed in a row.
     pub fn longest_missed_streak(&self) -> &[ScheduledJob] {
         self.jobs.rsplit(|job| !job.is_missed).max_by_key(|jobs| jobs.len()).unwrap_or_default()
+    }
+
+    /// Returns the time of the last relevant event of the first job period, if that period tells
+    /// the whole story: it is finished well before the next job is due, and every later period
+    /// repeats it.
+    pub fn representative_period_end(&self) -> Option<Time> {
+        let [first, later @ ..] = self.jobs.as_slice() else { return None };
+        let next_due = later.first()?.due;
+        let repeats_first =
+            |job: &ScheduledJob| job.is_repeat && job.deliveries == first.deliveries;
+        if first.is_missed
+            || !later.iter().all(repeats_first)
+            || !self.service_faults.is_empty()
+            || self.attempts().any(ClientAttempt::has_faults)
+            || self.tenures.iter().any(|it| it.span.from < next_due && it.span.to >= next_due)
+        {
+            return None;
+        }
+        let period = self.trace.events.iter().take_while(|event| event.at < next_due);
+        let last = period.filter(|event| events::extends_timeline(&event.kind)).last()?;
+        let end = last.at.max(events::MIN_DISPLAY_END);
+        (end + end.since(Time::ZERO) / 2 < next_due).then_some(end)
     }
 
     /// Returns whether the diagram shows the job period that contains `at` in detail. Always

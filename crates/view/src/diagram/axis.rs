@@ -40,7 +40,7 @@ impl TimeAxis {
     ///
     /// The axis also covers the end of the first lease, unless that would require an axis break.
     pub fn new(runs: &[&Run], width: f64) -> TimeAxis {
-        let end = runs.iter().map(|run| seconds(run.end)).fold(0.0, f64::max);
+        let end = runs.iter().map(|run| seconds(displayed_end(run))).fold(0.0, f64::max);
         let leases = runs.iter().filter_map(|run| run.unused_lease());
         // No speech bubble follows the end of a lease, so the lease may extend into the space that
         // is reserved for labels on the right.
@@ -182,6 +182,12 @@ impl TimeAxis {
     }
 }
 
+/// Returns the time up to which the axis must show a run. Job periods that only repeat the first
+/// are left out.
+fn displayed_end(run: &Run) -> Time {
+    run.representative_period_end().unwrap_or(run.end)
+}
+
 /// Returns how many pixels of `width` the run may use. The rest is reserved for labels on the
 /// right.
 fn usable_width(width: f64) -> f64 {
@@ -231,7 +237,8 @@ fn min_compressed_width(runs: &[&Run], has_spare_width: bool) -> f64 {
 
 /// Returns the times of all events that appear in the diagram.
 fn visible_event_times(run: &Run) -> Vec<Time> {
-    let mut times = vec![Time::ZERO, run.end];
+    let end = displayed_end(run);
+    let mut times = vec![Time::ZERO, end];
     for tenure in &run.tenures {
         times.extend([tenure.span.from, tenure.lease_expired_at, tenure.span.to]);
     }
@@ -259,7 +266,7 @@ fn visible_event_times(run: &Run) -> Vec<Time> {
     times.extend(run.jobs.iter().map(|job| job.due));
     times.extend(run.service_faults.iter().flat_map(|fault| [fault.span.from, fault.span.to]));
     times.extend(run.lock_delays.iter().flat_map(|span| [span.from, span.to]));
-    times.retain(|&at| at == run.end || at < run.end && run.is_featured(at));
+    times.retain(|&at| at == end || at < end && run.is_featured(at));
     times
 }
 

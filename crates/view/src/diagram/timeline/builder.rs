@@ -57,8 +57,9 @@ impl<'a> DiagramBuilder<'a> {
 
     /// Returns only the items that would be visible in the diagram.
     ///
-    /// An item is dropped if it lies inside an axis break, or if it ends less than `spacing` pixels
-    /// after the previous visible item starts. `items` must be in chronological order.
+    /// An item is dropped if it lies inside an axis break or beyond the end of the axis, or if it
+    /// ends less than `spacing` pixels after the previous visible item starts. `items` must be in
+    /// chronological order.
     pub fn thin_out<T>(
         &self,
         items: impl IntoIterator<Item = T>,
@@ -70,6 +71,7 @@ impl<'a> DiagramBuilder<'a> {
             let (from, to) = span(item);
             let (from, to) = (self.axis.x(from), self.axis.x(to));
             let is_visible = to >= next_free_x
+                && from < self.axis.width()
                 && !self.axis.breaks().any(|(left, right)| left < from && to < right);
             if is_visible {
                 next_free_x = from + spacing;

@@ -68,6 +68,10 @@ impl DiagramBuilder<'_> {
     pub fn draw_job_schedule(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
         self.dotted_line(self.left, self.playhead_x(), lane.middle(), ColorRole::Border);
+        let later = run.jobs.get(1..).unwrap_or_default();
+        let is_beyond_axis = later.first().is_some_and(|job| job.due >= self.axis.end());
+        let is_summarized = is_beyond_axis && run.representative_period_end().is_some();
+        let omitted = if is_summarized { later } else { &[] };
         for job in self.thin_out(&run.jobs, 12.0, |job| (job.due, job.due)) {
             let x = self.x(job.due);
             if self.has_reached(job.due) {
@@ -79,7 +83,7 @@ impl DiagramBuilder<'_> {
                 );
             }
             if job.is_featured {
-                let candidates = labels::job_due(job.period);
+                let candidates = labels::job_due(job.period, omitted);
                 let label = self.label_below_storage(candidates, LabelAnchor::Start(x), job.due);
                 let constraints = LabelConstraints {
                     max_offset: 6.0,

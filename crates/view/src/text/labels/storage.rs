@@ -16,9 +16,22 @@ pub fn skipped_job() -> LabelVariants {
     label_variants(["skips"])
 }
 
-/// Labels the time at which a scheduled job is due.
-pub fn job_due(period: Period) -> LabelVariants {
-    vec![format!("job {period} is due"), format!("job {period}")]
+/// Labels the time at which a scheduled job is due. `omitted` lists the later jobs that the diagram
+/// leaves out because they repeat this job.
+pub fn job_due(period: Period, omitted: &[ScheduledJob]) -> LabelVariants {
+    let later = match omitted {
+        [] => None,
+        [job] => Some(format!("job {}", job.period)),
+        _ => Some("every later job".into()),
+    };
+    let summaries = later.map(|later| {
+        [
+            format!("job {period} is due; {later} runs the same way"),
+            format!("job {period}; same for {later}"),
+        ]
+    });
+    let others = [format!("job {period} is due"), format!("job {period}")];
+    summaries.into_iter().flatten().chain(others).collect()
 }
 
 /// Labels consecutive scheduled jobs that were missed, meaning that no email was sent.

@@ -133,3 +133,24 @@ fn renewal_is_not_marked_unless_it_is_due_during_outage_and_never_succeeds() {
         assert!(texts(&draw(query, 1_080.0), "renewal").is_empty(), "{query}");
     }
 }
+
+#[test]
+fn job_periods_that_repeat_first_are_summarized_instead_of_drawn() {
+    for storage in ["", "&storage=idempotent"] {
+        for width in WIDTHS {
+            let query = format!("workload=cron&scenario=late&lease=30&pause=2{storage}");
+            let diagram = draw(&query, width);
+            assert_eq!(diagram.axis.unbroken_ranges().count(), 1, "{query} at {width} px");
+            assert!(diagram.axis.end() < Time::from_micros(60_000_000), "{query} at {width} px");
+            let mentions = texts(&diagram, "job 2");
+            assert!(mentions.iter().all(|it| it.content.contains("same")), "{query} at {width} px");
+            assert!(width < 600.0 || mentions.len() == 1, "{query} at {width} px");
+        }
+    }
+}
+
+#[test]
+fn job_period_that_differs_from_first_is_drawn() {
+    let diagram = draw("workload=cron&scenario=crash", 1_080.0);
+    assert!(diagram.axis.end() > Time::from_micros(60_000_000));
+}
