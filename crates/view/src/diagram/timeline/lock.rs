@@ -376,16 +376,18 @@ impl DiagramBuilder<'_> {
             overlap.span.from,
             ColorRole::Danger,
         );
-        let constraints = LabelConstraints {
-            min_x: from + 3.0,
-            max_x: to - 3.0,
-            font_size: 13,
-            margin: 1.0,
-            ..label.constraints
-        };
-        self.queue_label(
-            Priority::Conflict,
-            Label { constraints, background: LabelBackground::Transparent, ..label },
+        let constraints = LabelConstraints { font_size: 13, margin: 1.0, ..label.constraints };
+        let bounded = LabelConstraints { min_x: from + 3.0, max_x: to - 3.0, ..constraints };
+        let inside =
+            Label { constraints: bounded, background: LabelBackground::Transparent, ..label };
+        // If the overlap is too narrow for any text, the shortest text goes next to it.
+        let shortest: Vec<String> = inside.candidates.last().cloned().into_iter().collect();
+        let beside = [LabelAnchor::Beside(from - 6.0, to + 6.0), LabelAnchor::Start(to + 6.0)].map(
+            |anchor| {
+                let constraints = LabelConstraints { anchor, max_offset: 2.0, ..constraints };
+                Label { candidates: shortest.clone(), constraints, ..inside }
+            },
         );
+        self.queue_alternatives(Priority::Conflict, [inside].into_iter().chain(beside).collect());
     }
 }

@@ -124,8 +124,8 @@ pub fn overlap(overlap: &Overlap, setup: &Setup) -> LabelVariants {
     vec![
         format!("{names} both hold {what}"),
         format!("both hold {what}"),
-        "both hold it".into(),
-        "both".into(),
+        "two holders".into(),
+        "2 holders".into(),
     ]
 }
 

@@ -154,3 +154,13 @@ fn job_period_that_differs_from_first_is_drawn() {
     let diagram = draw("workload=cron&scenario=crash", 1_080.0);
     assert!(diagram.axis.end() > Time::from_micros(60_000_000));
 }
+
+const REDLOCK_CLOCK_JUMP: &str = "service=redlock&scenario=clock-jump";
+
+#[test]
+fn lease_overlap_keeps_meaningful_label_on_phone() {
+    for width in [358.0, 288.0] {
+        let diagram = draw(REDLOCK_CLOCK_JUMP, width);
+        assert_eq!(texts(&diagram, "holders").len(), 1, "{width} px");
+    }
+}
