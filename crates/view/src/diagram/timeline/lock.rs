@@ -7,7 +7,7 @@ use super::lanes::Lane;
 use super::placement::{Label, LabelBackground, Visibility};
 use super::writes::rect_around;
 use super::{DiagramBuilder, Layer, Layout, PlacementRequest, Priority};
-use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
+use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind, PlacedLabel};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Point, Stroke, Style};
 use crate::text::labels;
@@ -15,6 +15,9 @@ use crate::text::labels;
 /// The style of a lock server that is unavailable.
 pub const SERVER_DOWN_STYLE: Style =
     Style { fill: Some(ColorRole::Hairline), stroke: None, transparency: 0 };
+
+/// The width of the icon before the label of a service fault, in pixels.
+const FAULT_ICON_WIDTH: f64 = 20.0;
 
 impl DiagramBuilder<'_> {
     pub fn draw_lock(&mut self) {
@@ -231,11 +234,18 @@ impl DiagramBuilder<'_> {
         self.space.reserve((from, lane.top, end, lane.bottom()), ObstacleKind::Solid);
     }
 
+    /// Returns the x coordinate of the first grant after `at`, if there is one.
+    pub fn next_grant_x(&self, at: Time) -> Option<f64> {
+        let tenures = &self.run.tenures;
+        let next = tenures.get(tenures.partition_point(|tenure| tenure.span.from <= at))?;
+        Some(self.x(next.span.from))
+    }
+
     /// Draws the label and icon for a lock service fault.
     ///
-    /// The label goes below the lock lane. If the fault affects one of several servers, the icon
-    /// goes on that server's lane. Otherwise, it precedes the label, and a line connects it to the
-    /// lock lane.
+    /// The label goes below the lock lane, after the icon. If the fault affects one of several
+    /// servers, the icon also goes on that server's lane, and the label moves there if it fits.
+    /// Otherwise, a line connects the icon to the lock lane.
     pub fn draw_service_fault(&mut self, fault: &ServiceFault) {
         let lane = self.lanes.lock;
         let y = (lane.bottom() + self.lanes.clients[0].top) / 2.0 - 2.0;
@@ -244,34 +254,25 @@ impl DiagramBuilder<'_> {
             self.draw_outage(lane, fault);
         }
         let strip = self.affected_server_lane(fault);
-        let candidates = labels::service_fault(self.run, fault);
-        let label = self.floating_label(
-            candidates,
-            LabelAnchor::Start(x - 7.0),
-            y,
-            fault.span.from,
-            ColorRole::Foreground,
-        );
-        let icon_width = if strip.is_some() { 0.0 } else { 20.0 };
-        let placed = self.space.place(
-            &label.candidates,
-            &LabelConstraints { max_offset: 40.0, icon_width, ..label.constraints },
-        );
-
-        let icon = match (strip, &placed) {
-            (Some(strip), _) => (x, strip.middle()),
-            (None, Some(placed)) => (placed.x + 7.0, y),
-            (None, None) => (x, y),
+        // On a server's lane, the icon follows the fault, so that it does not hide a short-lived key.
+        let icon_x = if strip.is_some() { (x + 9.0).min(self.right - 7.0) } else { x };
+        let placed = match strip {
+            Some(strip) if self.label_fault_in_lane(fault, icon_x + 11.0, strip) => None,
+            _ => self.place_fault_label(fault, (icon_x - 7.0, y), strip.is_some()),
         };
-        // If the label does not fit, draw only the icon. If the icon does not fit, draw only the
-        // line.
-        let area = rect_around(icon, 8.0, 8.0);
-        let has_icon =
-            strip.is_none() && placed.is_some() || self.space.is_free(area, ObstacleKind::Solid);
-        if has_icon {
-            self.space.reserve(area, ObstacleKind::Solid);
+        let label_icon = placed.as_ref().map(|placed| (placed.x + 7.0, y));
+        // Without a label, draw only the icon. If the icon does not fit either, draw only the line.
+        let lone_icon = match strip {
+            Some(strip) => Some((icon_x, strip.middle())),
+            None => placed.is_none().then_some((x, y)),
+        };
+        let lone_icon = lone_icon
+            .filter(|&at| self.space.is_free(rect_around(at, 8.0, 8.0), ObstacleKind::Solid));
+        let icons: Vec<Point> = label_icon.into_iter().chain(lone_icon).collect();
+        for &icon in &icons {
+            self.space.reserve(rect_around(icon, 8.0, 8.0), ObstacleKind::Solid);
         }
-        let line = [(x, lane.top - 3.0), (x, lane.bottom()), icon];
+        let line = [(x, lane.top - 3.0), (x, lane.bottom()), label_icon.unwrap_or((x, y))];
         if strip.is_none() {
             self.reserve_line(line[0], line[1]);
         }
@@ -284,18 +285,43 @@ impl DiagramBuilder<'_> {
         if let Some(placed) = &placed {
             let (at, size) = ((placed.x - 2.0, y - 8.0), (placed.width + 4.0, 16.0));
             self.rect(Layer::Message, at, size, Style::fill(ColorRole::Background));
-            self.text(
-                Layer::Text,
-                (placed.x + icon_width, y),
-                &placed.text,
-                self.font_size,
-                true,
-                ColorRole::Foreground,
-            );
+            let at = (placed.x + FAULT_ICON_WIDTH, y);
+            self.text(Layer::Text, at, &placed.text, self.font_size, true, ColorRole::Foreground);
         }
-        if has_icon {
+        for icon in icons {
             self.draw_fault_icon(fault.kind, icon);
         }
+    }
+
+    /// Finds a position near `(x, y)` for a service fault's label, preferably one where it does not
+    /// cover the line of the next grant.
+    ///
+    /// If `has_own_icon` is set, the fault is also marked on a server's lane, so the label may move
+    /// past that grant.
+    fn place_fault_label(
+        &mut self,
+        fault: &ServiceFault,
+        (x, y): Point,
+        has_own_icon: bool,
+    ) -> Option<PlacedLabel> {
+        let (candidates, at) = (labels::service_fault(self.run, fault), fault.span.from);
+        let label =
+            self.floating_label(candidates, LabelAnchor::Start(x), y, at, ColorRole::Foreground);
+        let near = LabelConstraints {
+            max_offset: 40.0,
+            icon_width: FAULT_ICON_WIDTH,
+            ..label.constraints
+        };
+        let mut alternatives = Vec::new();
+        if let Some(grant_x) = self.next_grant_x(at) {
+            let before =
+                LabelConstraints { min_x: (x - 4.0).max(self.left), max_x: grant_x - 3.0, ..near };
+            let after = LabelConstraints { min_x: grant_x + 16.0, max_offset: 260.0, ..near };
+            alternatives.push(before);
+            alternatives.extend(has_own_icon.then_some(after));
+        }
+        alternatives.push(near);
+        alternatives.iter().find_map(|constraints| self.space.place(&label.candidates, constraints))
     }
 
     fn draw_fault_icon(&mut self, kind: ServiceFaultKind, at: Point) {

@@ -38,9 +38,6 @@ pub enum LabelBackground {
     Transparent,
     /// A box that fits the label.
     Solid(ColorRole),
-    /// A fill that matches the bar behind the label, given the bar's color and its left and right
-    /// edges. The fill spans the whole bar, unless the bar is much wider than the label.
-    BarSegment(ColorRole, f64, f64),
 }
 
 /// An icon that precedes a label.
@@ -159,20 +156,9 @@ impl DiagramBuilder<'_> {
         // Text widths are overestimates, so narrow the background to avoid excess padding.
         let (font, estimated_width) =
             (f64::from(font_size), text_width(&text, font_size, is_bold) * 0.93);
-        let box_at = |left: f64, width: f64| ((left, y - font * 0.65), (width, font * 1.3));
-        let background = match label.background {
-            LabelBackground::Solid(color) => {
-                Some((color, box_at(placed.x - 4.0, icon_width + estimated_width + 8.0)))
-            }
-            LabelBackground::BarSegment(color, from, to) if to - from < estimated_width + 32.0 => {
-                Some((color, box_at(from + 1.0, to - from - 2.0)))
-            }
-            LabelBackground::BarSegment(color, ..) => {
-                Some((color, box_at(placed.x - 4.0, estimated_width + 8.0)))
-            }
-            LabelBackground::Transparent => None,
-        };
-        if let Some((color, (at, size))) = background {
+        if let LabelBackground::Solid(color) = label.background {
+            let at = (placed.x - 4.0, y - font * 0.65);
+            let size = (icon_width + estimated_width + 8.0, font * 1.3);
             self.round_rect(Layer::Text, at, size, 3.0, Style::fill(color));
         }
         self.text(Layer::Text, (placed.x + icon_width, y), &text, font_size, is_bold, label.color);

@@ -5,14 +5,14 @@ use locksim_model::{ServerId, Time};
 
 use super::lanes::Lane;
 use super::lock::SERVER_DOWN_STYLE;
-use super::placement::{Label, LabelBackground};
-use super::{DiagramBuilder, Layer, Priority};
+use super::placement::Label;
+use super::{DiagramBuilder, Layer, Layout, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints};
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
 use crate::text::{labels, server_name};
 
-/// The font size of server names.
+/// The font size of server names and labels in the wide layout.
 const SERVER_FONT_SIZE: i32 = 13;
 
 impl DiagramBuilder<'_> {
@@ -48,13 +48,23 @@ impl DiagramBuilder<'_> {
             }
         }
         for (_, tenure) in self.visible_tenures() {
-            self.label_majority(lane, strip, tenure);
+            match run.has_per_server_faults() {
+                true => self.label_majority_on_key(lane, strip, tenure),
+                false => self.label_majority_below(lane, tenure),
+            }
         }
     }
 
     fn draw_server_name(&mut self, server: ServerId, y: f64) {
         let name = server_name(server, self.run.setup());
-        self.text(Layer::Text, (0.0, y), &name, SERVER_FONT_SIZE, false, ColorRole::Foreground);
+        self.text(
+            Layer::Text,
+            (0.0, y),
+            &name,
+            self.server_font_size(),
+            false,
+            ColorRole::Foreground,
+        );
     }
 
     /// Returns the lane of the affected server, if a fault affects exactly one of several servers.
@@ -64,6 +74,32 @@ impl DiagramBuilder<'_> {
         let height =
             self.lanes.lock.height / self.run.multi_server_count().filter(|_| !affects_all)? as f64;
         Some(Lane { top: self.lanes.lock.top + fault.server.index() as f64 * height, height })
+    }
+
+    /// Places the label of an instantaneous fault at `x` in the lane of the affected server. Returns
+    /// whether the lane is empty for long enough to state the fault's effect.
+    pub fn label_fault_in_lane(&mut self, fault: &ServiceFault, x: f64, lane: Lane) -> bool {
+        let at = fault.span.from;
+        let next_key =
+            self.run.keys.iter().find(|key| key.server == fault.server && key.span.to > at);
+        let mut candidates = labels::service_fault(self.run, fault);
+        // The shortest variant omits the effect.
+        candidates.pop();
+        let label = self.floating_label(
+            candidates,
+            LabelAnchor::Start(x),
+            lane.middle(),
+            at,
+            ColorRole::Foreground,
+        );
+        let constraints = LabelConstraints {
+            max_offset: 0.0,
+            max_x: next_key.map_or(self.right, |key| self.x(key.span.from)),
+            font_size: self.server_font_size(),
+            is_bold: false,
+            ..label.constraints
+        };
+        fault.span.to == at && self.place_label(&Label { constraints, ..label })
     }
 
     /// Draws a heavy line along a server's lane while a client is partitioned from that server.
@@ -99,7 +135,7 @@ impl DiagramBuilder<'_> {
                     ColorRole::Foreground,
                 );
                 let constraints = LabelConstraints {
-                    font_size: SERVER_FONT_SIZE,
+                    font_size: self.server_font_size(),
                     is_bold: false,
                     min_x,
                     max_x: to.min(self.x(partition.span.to)),
@@ -147,7 +183,7 @@ impl DiagramBuilder<'_> {
                     ColorRole::Foreground,
                 );
                 let constraints = LabelConstraints {
-                    font_size: SERVER_FONT_SIZE,
+                    font_size: self.server_font_size(),
                     is_bold: false,
                     ..label.constraints
                 };
@@ -156,70 +192,51 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Labels a Redlock tenure. The label spans adjacent servers on which the client holds the lock
-    /// key.
-    fn label_majority(&mut self, lane: Lane, strip: f64, tenure: &Tenure) {
-        let run = self.run;
+    /// Labels a Redlock tenure below the lane, because the servers' strips are thinner than text.
+    fn label_majority_below(&mut self, lane: Lane, tenure: &Tenure) {
         let from = self.x(tenure.span.from);
+        let label = self.floating_label(
+            labels::quorum(self.run, tenure),
+            LabelAnchor::Start(from + 9.0),
+            lane.bottom() + 10.0,
+            tenure.span.from,
+            ColorRole::Client(tenure.client, Shade::Outline),
+        );
+        let constraints = LabelConstraints {
+            max_offset: 12.0,
+            min_x: from + 9.0,
+            max_x: self.next_grant_x(tenure.span.from).map_or(self.right, |x| x - 4.0),
+            font_size: SERVER_FONT_SIZE,
+            ..label.constraints
+        };
+        self.queue_label(Priority::Routine, Label { constraints, ..label });
+    }
+
+    /// Labels a Redlock tenure on the longest-lived of its lock keys, preferring the middle server.
+    fn label_majority_on_key(&mut self, lane: Lane, strip: f64, tenure: &Tenure) {
+        let run = self.run;
         // The remaining servers reply slightly later than those that form the majority.
         let latest_start = tenure.span.from + run.setup().latency * 2;
-        let key = |server: usize| {
-            run.keys.iter().find(|key| {
-                key.server.index() == server
-                    && key.client == tenure.client
-                    && key.span.from <= latest_start
-                    && key.span.to > tenure.span.from
-            })
+        let is_held = |key: &&ServerKey| {
+            key.client == tenure.client
+                && key.span.from <= latest_start
+                && key.span.to > tenure.span.from
         };
-        let servers = usize::from(run.setup().servers());
-        let font = f64::from(self.font_size);
-        // The best group of adjacent servers so far, as (score, server count, last server, end
-        // time).
-        let mut best: Option<(f64, usize, usize, Time)> = None;
-        for first in 0..servers {
-            let mut end = tenure.span.to;
-            for last in first..servers {
-                let Some(key) = key(last) else {
-                    break;
-                };
-                end = end.min(key.span.to);
-                let count = last - first + 1;
-                let score = (self.x(end) - from).min(220.0) + count as f64 * 3.0;
-                if count as f64 * strip >= font * 1.3 && best.is_none_or(|best| score > best.0) {
-                    best = Some((score, count, last, end));
-                }
-            }
-        }
-        let (count, last, end) = match best {
-            Some((_, count, last, end)) => (count, last, end),
-            None if run.has_per_server_faults() => (1, 0, tenure.span.to),
-            None => return,
-        };
-        let client = tenure.client;
-        let (candidates, to) = (labels::quorum(run, tenure), self.x(end));
-        let color = ColorRole::Client(client, Shade::Text);
-        if run.has_per_server_faults() {
-            let middle = (last - count / 2) as f64 + 0.5;
-            let label = self.bar_label(candidates, from, to, lane.top + strip * middle, color);
-            return self.queue_label(
-                Priority::Conflict,
-                Label {
-                    constraints: LabelConstraints {
-                        font_size: SERVER_FONT_SIZE,
-                        ..label.constraints
-                    },
-                    ..label
-                },
-            );
-        }
-        let middle = last as f64 + 1.0 - count as f64 / 2.0;
-        let label = self.bar_label(candidates, from, to, lane.top + strip * middle, color);
-        self.queue_label(
-            Priority::Conflict,
-            Label {
-                background: LabelBackground::BarSegment(ColorRole::for_client(client), from, to),
-                ..label
-            },
-        );
+        let end = |key: &ServerKey| key.span.to.min(tenure.span.to);
+        let Some(last_end) = run.keys.iter().filter(is_held).map(end).max() else { return };
+        let (from, to) = (self.x(tenure.span.from), self.x(last_end));
+        let keys: Vec<&ServerKey> =
+            run.keys.iter().filter(is_held).filter(|key| end(key) == last_end).collect();
+        let y = lane.top + strip * (keys[keys.len() / 2].server.index() as f64 + 0.5);
+        let color = ColorRole::Client(tenure.client, Shade::Text);
+        let label = self.bar_label(labels::quorum(run, tenure), from, to, y, color);
+        let constraints =
+            LabelConstraints { font_size: self.server_font_size(), ..label.constraints };
+        self.queue_label(Priority::Conflict, Label { constraints, ..label });
+    }
+
+    /// Returns the font size of text in the lane of one server.
+    fn server_font_size(&self) -> i32 {
+        SERVER_FONT_SIZE - i32::from(self.options.layout != Layout::Wide)
     }
 }

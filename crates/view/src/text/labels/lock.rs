@@ -139,8 +139,12 @@ pub fn quorum(run: &Run, tenure: &Tenure) -> LabelVariants {
     let (client, of) =
         (tenure.client, format!("{} of {}", tenure.server_count, run.setup().servers()));
     let lease = lease_text(run, tenure).map(|lease| format!("{client} has {of} servers, {lease}"));
-    let others =
-        [format!("{client} has {of} servers"), format!("{client}: {of}"), client.to_string()];
+    let others = [
+        format!("{client} has {of} servers"),
+        format!("{client}: {of}"),
+        format!("{client}: {}", of.replace(" of ", "/")),
+        client.to_string(),
+    ];
     lease.into_iter().chain(others).collect()
 }
 

@@ -164,3 +164,23 @@ fn lease_overlap_keeps_meaningful_label_on_phone() {
         assert_eq!(texts(&diagram, "holders").len(), 1, "{width} px");
     }
 }
+
+#[test]
+fn labels_do_not_cover_thin_server_strips() {
+    for width in WIDTHS {
+        let diagram = draw("service=redlock", width);
+        let is_on_strips =
+            |it: &&Text| it.at.0 > diagram.axis_left && it.bounds().1 < diagram.lanes.lock.bottom();
+        assert!(!texts(&diagram, "").iter().any(is_on_strips), "{width} px");
+        assert!(!texts(&diagram, "5 of 5").is_empty(), "{width} px");
+    }
+}
+
+#[test]
+fn fault_label_does_not_cover_next_grant() {
+    for width in WIDTHS {
+        let diagram = draw(REDLOCK_CLOCK_JUMP, width);
+        let (left, _, right, _) = texts(&diagram, "jumps")[0].bounds();
+        assert!(right < x_at(&diagram, 270) || left > x_at(&diagram, 290), "{width} px");
+    }
+}
