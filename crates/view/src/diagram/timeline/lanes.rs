@@ -4,6 +4,7 @@
 use locksim_analysis::Run;
 use locksim_model::{ClientId, StorageCheckKind};
 
+use super::handles::handles;
 use super::{DrawOptions, Layout};
 
 /// A horizontal band of the diagram.
@@ -144,12 +145,16 @@ impl Lanes {
             y += height + gap;
             lane
         };
-        let server = if options.layout == Layout::Wide { 18.0 } else { 16.0 };
+        let server = if options.layout == Layout::Wide { 18.0 } else { 15.0 };
         let height = match run.multi_server_count() {
             Some(servers) if run.has_per_server_faults() => servers as f64 * server,
             Some(_) => sizes.servers,
             None => sizes.bar,
         };
+        // Flags appear only during a drag, so without handles a tall lock lane can use their space.
+        if options.drag.is_none() && handles(run).is_empty() {
+            sizes.flag = (sizes.flag - (height - sizes.bar).max(0.0)).max(0.0);
+        }
         let lock = lane(height, sizes.gap);
         let clients = (0..clients).map(|_| lane(sizes.bar, sizes.gap)).collect();
         let storage = lane(sizes.storage, sizes.footer + options.compared.map_or(0.0, |_| 32.0));

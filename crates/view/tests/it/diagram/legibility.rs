@@ -184,3 +184,8 @@ fn fault_label_does_not_cover_next_grant() {
         assert!(right < x_at(&diagram, 270) || left > x_at(&diagram, 290), "{width} px");
     }
 }
+
+#[test]
+fn server_lanes_add_little_height_on_phone() {
+    assert!(draw(REDLOCK_CLOCK_JUMP, 358.0).height < draw("", 358.0).height + 30.0);
+}
