@@ -2,12 +2,14 @@
 
 mod client_view;
 mod events;
+mod failover;
 mod holders;
 mod progress;
 mod reads;
 mod renewals;
 mod types;
 
+pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolderReason};
 use locksim_model::{
     ClientId, Duration, EventKind, LockEndReason, MessageTopic, Proof, Property, Route, Setup,
@@ -319,12 +321,13 @@ impl Run {
     }
 
     /// Returns the first tenure and its lease deadline if the lock ended with time left on the
-    /// lease. Returns `None` for recurring workloads and multi-server locks.
+    /// lease. Returns `None` for recurring workloads, multi-server locks and failovers.
     pub fn unused_lease(&self) -> Option<(&Tenure, Time)> {
         let tenure = self
             .tenures
             .first()
-            .filter(|_| !self.is_recurring() && self.multi_server_count().is_none())?;
+            .filter(|_| !self.is_recurring() && self.multi_server_count().is_none())
+            .filter(|_| self.failover().is_none())?;
         let until = self.local_deadline(tenure.client, tenure.span.to)?;
         (tenure.span.to < until && until != NEVER).then_some((tenure, until))
     }

@@ -10,7 +10,7 @@ use crate::text::{
 
 impl DiagramBuilder<'_> {
     pub fn draw_lane_names(&mut self) {
-        if !self.run.has_per_server_faults() {
+        if !self.run.has_per_server_faults() && self.run.failover().is_none() {
             self.draw_lane_name(
                 self.lanes.lock,
                 "Lock service",

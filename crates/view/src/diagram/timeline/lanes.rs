@@ -149,6 +149,7 @@ impl Lanes {
         let height = match run.multi_server_count() {
             Some(servers) if run.has_per_server_faults() => servers as f64 * server,
             Some(_) => sizes.servers,
+            None if run.failover().is_some() => sizes.servers.max(2.0 * server + 6.0),
             None => sizes.bar,
         };
         // Flags appear only during a drag, so without handles a tall lock lane can use their space.

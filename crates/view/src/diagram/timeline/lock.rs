@@ -24,13 +24,15 @@ impl DiagramBuilder<'_> {
         let lane = self.lanes.lock;
         let run = self.run;
         for (index, tenure) in self.visible_tenures() {
-            self.draw_grant_line(lane, index, tenure);
+            self.draw_grant_line(self.lock_row_at(tenure.span.from), index, tenure);
         }
         if run.multi_server_count().is_some() {
             self.draw_servers(lane);
+        } else if let Some(failover) = run.failover() {
+            self.draw_failover(&failover);
         } else {
             for (_, tenure) in self.visible_tenures() {
-                self.draw_tenure(lane, tenure);
+                self.draw_tenure(lane, tenure, false);
             }
             self.draw_unused_lease(lane);
         }
@@ -38,6 +40,7 @@ impl DiagramBuilder<'_> {
             if !self.has_reached(span.from) {
                 continue;
             }
+            let lane = self.lock_row_at(span.from);
             let (from, to) = (self.x(span.from), self.visible_x(span.to));
             let (at, size) = ((from, lane.top + 1.0), (to - from, lane.height - 2.0));
             self.rect(
@@ -87,7 +90,9 @@ impl DiagramBuilder<'_> {
 
     /// Draws a tenure as a bar. The bar has its full height until the lease expires, and continues
     /// as a thin bar until the service detects the expiry.
-    fn draw_tenure(&mut self, lane: Lane, tenure: &Tenure) {
+    ///
+    /// `follows_failover` means that this is the first grant after a failover has lost the lock.
+    pub fn draw_tenure(&mut self, lane: Lane, tenure: &Tenure, follows_failover: bool) {
         if !self.has_reached(tenure.span.from) {
             return;
         }
@@ -105,7 +110,8 @@ impl DiagramBuilder<'_> {
             );
         }
         let (expiry_x, to) = (self.x(tenure.lease_expired_at), self.x(tenure.span.to));
-        if to - expiry_x > 64.0 && self.options.layout == Layout::Wide {
+        let has_room_below = lane == self.lanes.lock && self.options.layout == Layout::Wide;
+        if to - expiry_x > 64.0 && has_room_below {
             let candidates = labels::expiry_lag(self.run.setup().service.kind());
             let label = self.floating_label(
                 candidates,
@@ -129,6 +135,8 @@ impl DiagramBuilder<'_> {
         }
         let renewals = self.draw_renewals(lane, tenure);
         let candidates = labels::tenure(self.run, tenure, renewals.len());
+        let candidates =
+            if follows_failover { labels::grant_after_failover(candidates) } else { candidates };
         let label = self.bar_label(
             candidates,
             min_x,
@@ -250,7 +258,9 @@ impl DiagramBuilder<'_> {
         let lane = self.lanes.lock;
         let y = (lane.bottom() + self.lanes.clients[0].top) / 2.0 - 2.0;
         let x = self.x(fault.span.from).max(self.left + 7.0).min(self.right - 7.0);
-        if matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage) {
+        let is_unavailable =
+            matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage);
+        if is_unavailable && self.run.failover().is_none() {
             self.draw_outage(lane, fault);
         }
         let strip = self.affected_server_lane(fault);

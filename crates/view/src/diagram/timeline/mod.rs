@@ -11,6 +11,7 @@ mod client_view;
 mod clients;
 mod comparison;
 mod effects;
+mod failover;
 mod handles;
 mod jobs;
 mod lane_names;

@@ -236,7 +236,7 @@ impl DiagramBuilder<'_> {
     }
 
     /// Returns the font size of text in the lane of one server.
-    fn server_font_size(&self) -> i32 {
+    pub fn server_font_size(&self) -> i32 {
         SERVER_FONT_SIZE - i32::from(self.options.layout != Layout::Wide)
     }
 }

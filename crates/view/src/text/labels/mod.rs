@@ -1,10 +1,12 @@
 //! Diagram labels. Each label has several variants, and the diagram uses the longest that fits.
 
 mod clients;
+mod failover;
 mod lock;
 mod storage;
 
 pub use clients::*;
+pub use failover::*;
 pub use lock::*;
 use locksim_model::WorkloadKind;
 pub use storage::{rejected_write, *};

@@ -189,3 +189,41 @@ fn fault_label_does_not_cover_next_grant() {
 fn server_lanes_add_little_height_on_phone() {
     assert!(draw(REDLOCK_CLOCK_JUMP, 358.0).height < draw("", 358.0).height + 30.0);
 }
+
+/// Returns the y coordinate of the only text that contains `part`.
+fn row_of(diagram: &Diagram, part: &str) -> f64 {
+    let matches = texts(diagram, part);
+    assert_eq!(matches.len(), 1, "“{part}” at {} px", diagram.width);
+    matches[0].at.1
+}
+
+#[test]
+fn redis_failover_shows_replica_granting_lock_that_it_never_received() {
+    let query = "service=redis&scenario=failover";
+    let diagram = draw(query, 1_080.0);
+    let [primary, replica] = ["Redis primary", "Redis replica"].map(|name| row_of(&diagram, name));
+    assert_eq!(row_of(&diagram, "fails before A’s lock reaches the replica"), primary);
+    assert_eq!(row_of(&diagram, "takes over without A’s lock"), replica);
+    assert_eq!(row_of(&diagram, "grants the lock to B"), replica);
+    for width in WIDTHS {
+        let diagram = draw(query, width);
+        assert!(row_of(&diagram, "fails ") < row_of(&diagram, " to B"));
+        assert_eq!(diagram.height, draw("", width).height);
+    }
+}
+
+#[test]
+fn etcd_failover_shows_that_new_leader_knows_lock() {
+    for width in WIDTHS {
+        let diagram = draw("scenario=failover", width);
+        assert_eq!(row_of(&diagram, "knows A’s lock"), row_of(&diagram, "ollower"));
+    }
+}
+
+#[test]
+fn holder_quiz_does_not_reveal_effect_of_failover() {
+    let query = Query::parse("service=redis&scenario=failover&quiz=holder").0;
+    let diagram =
+        Scene::of(&query, Placement::Page).static_or_quiz_diagram(query.view.quiz, 1_080.0);
+    assert!(texts(&diagram, "A’s lock").is_empty());
+}

@@ -1,0 +1,147 @@
+//! Draws a failover as two rows of the lock lane: the server that fails, above the server that
+//! takes over.
+
+use locksim_analysis::run::{Failover, FailoverEffect, Interval, NEVER, Tenure};
+use locksim_model::{LockEndReason, Time};
+
+use super::lanes::Lane;
+use super::lock::SERVER_DOWN_STYLE;
+use super::placement::Label;
+use super::{DiagramBuilder, Layer, Priority};
+use crate::diagram::collision::LabelConstraints;
+use crate::diagram::metrics::text_width;
+use crate::diagram::palette::{ColorRole, Shade};
+use crate::diagram::shape::Style;
+use crate::text::labels;
+use crate::text::labels::LabelVariants;
+
+/// The gap between the two rows, in pixels.
+const ROW_GAP: f64 = 4.0;
+
+impl DiagramBuilder<'_> {
+    /// Returns the rows of the old and the new server.
+    fn failover_rows(&self) -> [Lane; 2] {
+        let lane = self.lanes.lock;
+        let height = (lane.height - ROW_GAP) / 2.0;
+        [lane.top, lane.bottom() - height].map(|top| Lane { top, height })
+    }
+
+    /// Returns the row of the server that manages the lock at `at`. Without a failover, that is the
+    /// whole lock lane.
+    pub fn lock_row_at(&self, at: Time) -> Lane {
+        self.run.failover().map_or(self.lanes.lock, |failover| {
+            self.failover_rows()[usize::from(at >= failover.span.from)]
+        })
+    }
+
+    pub fn draw_failover(&mut self, failover: &Failover) {
+        let [old, new] = self.failover_rows();
+        let Interval { from: failed_at, to: replaced_at } = failover.span;
+        self.draw_row_names(failover);
+        let size = (self.playhead_x() - self.left, new.height);
+        self.rect(Layer::Background, (self.left, new.top), size, Style::fill(ColorRole::Surface));
+        self.draw_failed_server(old, failover);
+
+        let lost = failover.holder.filter(|(_, effect)| *effect != FailoverEffect::Preserved);
+        let next =
+            self.run.tenures.iter().find(|it| it.span.from >= failed_at && it.span.to > failed_at);
+        if let Some((client, _)) = lost {
+            let span = Interval { from: failed_at, to: next.map_or(NEVER, |it| it.span.from) };
+            self.label_row(new, span, labels::missing_lock(client), ColorRole::Danger);
+        }
+        for (_, tenure) in self.visible_tenures() {
+            if tenure.span.from < failed_at || tenure.span.to <= failed_at {
+                self.draw_tenure(old, &clip(tenure, Time::ZERO, failed_at), false);
+                self.draw_replicated_lock(new, failover, tenure);
+            }
+            if tenure.span.to > replaced_at {
+                let follows_loss =
+                    lost.is_some() && next == Some(tenure) && tenure.span.from > failed_at;
+                self.draw_tenure(new, &clip(tenure, replaced_at, NEVER), follows_loss);
+            }
+        }
+    }
+
+    fn draw_row_names(&mut self, failover: &Failover) {
+        let names = labels::failover_lanes(failover, self.run.setup().service.kind());
+        let size = self.server_font_size();
+        // Both rows use the same variant, so that their names stay parallel.
+        let fits =
+            |name: &LabelVariants| text_width(&name[0], size, false) < self.lanes.sizes.gutter;
+        let variant = usize::from(!names.iter().all(fits));
+        for (row, name) in self.failover_rows().into_iter().zip(&names) {
+            self.text(
+                Layer::Text,
+                (0.0, row.middle()),
+                &name[variant],
+                size,
+                false,
+                ColorRole::Foreground,
+            );
+        }
+    }
+
+    /// Draws a band from the failure of the old server to the end of the diagram.
+    fn draw_failed_server(&mut self, row: Lane, failover: &Failover) {
+        let span = Interval { from: failover.span.from, to: NEVER };
+        let from = self.x(span.from);
+        self.rect(
+            Layer::Bar,
+            (from, row.top),
+            (self.playhead_x() - from, row.height),
+            SERVER_DOWN_STYLE,
+        );
+        let candidates = match self.run.client_on_old_primary(span.from) {
+            Some(client) => labels::old_primary(client),
+            None => labels::failed_server(failover),
+        };
+        self.label_row(row, span, candidates, ColorRole::Foreground);
+    }
+
+    /// Draws a faint bar while the new server has a copy of a lock but has not taken over yet.
+    fn draw_replicated_lock(&mut self, row: Lane, failover: &Failover, tenure: &Tenure) {
+        let Some(lag) = failover.replication_lag else { return };
+        let to = match tenure.end_reason {
+            Some(LockEndReason::StateLost) if tenure.span.to == failover.span.from => return,
+            // A copy expires on its own, but any other removal must be replicated.
+            Some(LockEndReason::Expired) | None => tenure.span.to,
+            Some(_) => tenure.span.to + lag,
+        };
+        let span = Interval { from: tenure.span.from + lag, to: to.min(failover.span.to) };
+        let style = Style::fill(ColorRole::Client(tenure.client, Shade::Faint))
+            .with_stroke(ColorRole::Client(tenure.client, Shade::Outline), 1.0);
+        let from = self.x(span.from);
+        self.rect(Layer::Bar, (from, row.top), (self.visible_x(span.to) - from, row.height), style);
+        let is_elected = failover.is_election && span.to == failover.span.to;
+        self.label_row(
+            row,
+            span,
+            labels::replicated_lock(tenure.client, is_elected),
+            ColorRole::Foreground,
+        );
+    }
+
+    fn label_row(
+        &mut self,
+        row: Lane,
+        span: Interval,
+        candidates: LabelVariants,
+        color: ColorRole,
+    ) {
+        let label =
+            self.bar_label(candidates, self.x(span.from), self.x(span.to), row.middle(), color);
+        let constraints = LabelConstraints {
+            font_size: self.server_font_size(),
+            is_bold: false,
+            ..label.constraints
+        };
+        self.queue_label(Priority::Conflict, Label { constraints, ..label });
+    }
+}
+
+/// Returns the part of a tenure between two times.
+fn clip(tenure: &Tenure, from: Time, to: Time) -> Tenure {
+    let clamp = |at: Time| at.clamp(from, to);
+    let span = Interval { from: clamp(tenure.span.from), to: clamp(tenure.span.to) };
+    Tenure { span, lease_expired_at: clamp(tenure.lease_expired_at), ..*tenure }
+}
