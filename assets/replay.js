@@ -45,7 +45,7 @@ const recorders = {
   },
   change({ target }) {
     isTyping = false;
-    if (target.closest("#simulator :is(.sentence, .intro)")) showWaiting();
+    if (target.closest("#simulator .sentence")) showWaiting();
     const { value, checked } = target;
     queue.push(() => {
       const control = successor(target);

@@ -22,6 +22,8 @@ export interface Keys {
   "lease"?: string | number;
   /** The duration of the scenario’s fault, in seconds. */
   "pause"?: string | number;
+  /** When client A pauses in the `pause` scenario, written like the start of a fault. With `auto`, it pauses shortly after it starts its work. */
+  "pause-at"?: string | number;
   /** How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted. */
   "outage-mode"?: "hang" | "refuse" | "forget";
   /** @deprecated Use `outage-mode`. */
@@ -128,6 +130,8 @@ export interface Keys {
   "quiz"?: string | number;
   /** With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings. */
   "ask"?: string | number;
+  /** Whether to show the failure map: the client’s pseudocode, and the pauses after each line that lose data. Scheduled jobs and leaders have no map. */
+  "map"?: boolean | "on" | "off";
   /** Whether to show only what client A knows, hiding the other lanes, the pause and the verdict. */
   "client-view"?: boolean | "on" | "off";
   /** @deprecated Use `client-view`. */

@@ -1,9 +1,9 @@
 //! Shows a preview of the run in the URL while the components are still loading.
 
 use locksim_params::{Query, ResolvedQuery};
-use locksim_view::course::LessonPosition;
+use locksim_view::course::{LessonPosition, introduction};
 use locksim_view::diagram::{Placement, Scene, SceneOptions, SceneSpec, Theme};
-use locksim_view::text::{premise, run_summary};
+use locksim_view::text::run_summary;
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser::canvas::paint;
@@ -23,9 +23,8 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     let stage = find("#simulator .diagram")?;
     let width = f64::from(stage.client_width());
     let scene = Scene::try_quick(SceneSpec::of(query), Placement::Page).filter(|_| width > 0.0)?;
-    let peers = LessonPosition::of(query)
-        .filter(|_| !scene.run.is_client_view)
-        .map(|step| step.chapter().runs());
+    let position = LessonPosition::of(query);
+    let peers = position.filter(|_| !scene.run.is_client_view).map(|step| step.chapter().runs());
     let axis = scene.shared_axis(&peers.unwrap_or_default(), width);
     let diagram =
         scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
@@ -38,7 +37,11 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
     stage.replace_children_with_node_1(&canvas);
 
-    find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
+    find("#simulator .intro")?.set_text_content(Some(&introduction(
+        position,
+        scene.run.setup(),
+        scene.run.is_client_view,
+    )));
     find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
     find("#simulator .explanation")?.set_text_content(Some(&scene.verdict.reason));

@@ -57,11 +57,13 @@ fn lecture_notes() -> String {
         let number = position.chapter_number().map(|it| format!("{it}. ")).unwrap_or_default();
         let is_first = LessonPosition::chapter_starts().any(|it| it == position);
         let title = if is_first { number + chapter.title } else { String::new() };
-        let query = step.query();
+        let query = step.opening_query();
         let slide = Query { view: ViewOptions { present: true, ..query.view }, ..*query }.resolve();
-        let verdict = Scene::of(&slide, Placement::Page).verdict.title.replace('\u{a0}', " ");
-        format!("| {title} | `?{}` | {} | {verdict} |\n", slide.print(), step.takeaway)
+        let verdict =
+            Scene::of(&step.query(), Placement::Page).verdict.title.replace('\u{a0}', " ");
+        let (link, premise) = (slide.print(), step.premise().unwrap_or_default());
+        format!("| {title} | `?{link}` | {premise} | {verdict} | {} |\n", step.takeaway)
     };
-    let head = "| chapter | link | what to say | verdict |\n| --- | --- | --- | --- |\n";
+    let head = "| chapter | link | before the class votes | verdict | what to say |\n| --- | --- | --- | --- | --- |\n";
     [head.into()].into_iter().chain(LessonPosition::all().map(row)).collect()
 }

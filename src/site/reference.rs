@@ -67,13 +67,13 @@ const KEY_GROUPS: [KeyGroup; 6] = [
     },
     KeyGroup {
         title: "Faults and timing",
-        keys: "faults outage-mode client-a starts latency jitter seed clock slew",
+        keys: "faults pause-at outage-mode client-a starts latency jitter seed clock slew",
     },
     KeyGroup {
         title: "Service options",
         keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries once worst-backoff restart nodes pool keepalive db-time",
     },
-    KeyGroup { title: "Display", keys: "compare t client-view theme controls present embed" },
+    KeyGroup { title: "Display", keys: "map compare t client-view theme controls present embed" },
     KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },
 ];
 

@@ -2,7 +2,7 @@
 
 use locksim_params::Resolved;
 use locksim_view::diagram::export::rasterize;
-use locksim_view::diagram::{ColorRole, Diagram, Scene, Shape, Style, Text, Theme, svg_file};
+use locksim_view::diagram::{ColorRole, Diagram, Font, Scene, Shape, Style, Text, Theme, svg_file};
 use resvg::tiny_skia::Pixmap;
 
 /// The size of a link preview, in pixels.
@@ -27,6 +27,7 @@ fn link_preview_svg() -> String {
             content,
             at,
             is_centered: false,
+            font: Font::Sans,
             size,
             is_bold,
             color,

@@ -19,6 +19,15 @@ export async function showAllSteps(page: Page) {
   return page.locator(".log:not(.story)");
 }
 
+/** Shows the editor's tools, which are behind a button while the page is in the lesson. */
+export async function showTools(page: Page) {
+  const button = page.getByRole("button", { name: "Tools", expanded: false });
+  if (await button.isVisible()) await button.click();
+}
+
+/** Leaves the lesson after an edit, so that the next button suggests a fix for the edited run. */
+export const leaveLesson = (page: Page) => page.getByRole("button", { name: "Leave the lesson" }).click();
+
 /** Blocks requests that match a pattern until the returned function is called. */
 export async function blockRequests(page: Page, pattern: string | RegExp): Promise<() => void> {
   let unblock = () => {};

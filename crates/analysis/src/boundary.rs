@@ -1,129 +1,110 @@
-//! Finds the values at which a run's outcome class changes as one duration parameter increases.
+//! Finds the fault durations at which a run's result changes.
 
-use locksim_model::{Duration, OutcomeClass};
+use locksim_model::Duration;
 
-/// The precision with which the binary search locates a boundary.
-const PRECISION: Duration = Duration::from_millis(1);
+/// The precision with which bisection locates a boundary.
+pub const PRECISION: Duration = Duration::from_millis(1);
 
-/// A parameter value at which the outcome class changes.
+/// The result of a run for one duration.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct Boundary {
-    /// The smallest value that has the new outcome class, in whole milliseconds.
-    pub from: Duration,
-    /// The outcome class from this value up to the next boundary.
-    pub class: OutcomeClass,
+pub struct Sample<T> {
+    pub duration: Duration,
+    pub result: T,
 }
 
-/// Returns all boundaries between zero and `max`. The first boundary is always at zero.
+/// A resumable bisection that samples durations until adjacent samples either have the same result
+/// or are [`PRECISION`] apart.
 ///
-/// Samples the range in `parts` equal steps and bisects wherever adjacent samples differ. If the
-/// class changes and then changes back between two samples, both changes may be missed.
-pub fn find_boundaries(
-    max: Duration,
-    parts: u64,
-    mut class_at: impl FnMut(Duration) -> OutcomeClass,
-) -> Vec<Boundary> {
-    let mut probe = |from| Boundary { from, class: class_at(from) };
-    let mut low = probe(Duration::ZERO);
-    let mut found = vec![low];
-    for part in 1..=parts {
-        let sample = probe(truncate_to_millis(max * part / parts));
-        // There may be several changes between two samples.
-        while low.class != sample.class {
-            let mut high = sample;
-            while high.from > low.from + PRECISION {
-                let middle = truncate_to_millis(low.from + high.from.saturating_sub(low.from) / 2);
-                let middle = probe(middle.max(low.from + PRECISION));
-                if middle.class == low.class { low = middle } else { high = middle }
-            }
-            found.push(high);
-            low = high;
-        }
-        low = sample;
-    }
-    found
+/// It misses a result that lies between two equal samples, so results must say enough about a run
+/// that none recurs as the duration grows.
+#[derive(Clone, Debug)]
+pub struct Bisection<T> {
+    /// The samples so far, in order of duration.
+    samples: Vec<Sample<T>>,
+    /// The durations that are yet to be sampled.
+    pending: Vec<Duration>,
 }
 
-fn truncate_to_millis(duration: Duration) -> Duration {
-    Duration::from_millis(duration.as_millis())
+impl<T: PartialEq> Bisection<T> {
+    /// Creates a bisection of the durations from zero to `max`.
+    pub fn new(max: Duration) -> Bisection<T> {
+        Bisection { samples: Vec::new(), pending: vec![max, Duration::ZERO] }
+    }
+
+    /// Makes the bisection sample `durations` as well.
+    pub fn include(&mut self, durations: impl IntoIterator<Item = Duration>) {
+        self.pending.extend(durations);
+    }
+
+    /// Takes the next sample. Returns false if there is none left to take.
+    pub fn step(&mut self, result_at: impl FnOnce(Duration) -> T) -> bool {
+        let Some(duration) = self.pending.pop() else { return false };
+        let Err(index) = self.samples.binary_search_by_key(&duration, |it| it.duration) else {
+            return true;
+        };
+        self.samples.insert(index, Sample { duration, result: result_at(duration) });
+        let around = &self.samples[index.saturating_sub(1)..self.samples.len().min(index + 2)];
+        for [low, high] in around.array_windows() {
+            if low.result != high.result && high.duration > low.duration + PRECISION {
+                let middle = Duration::from_millis((low.duration + high.duration).as_millis() / 2);
+                self.pending.push(middle.max(low.duration + PRECISION));
+            }
+        }
+        true
+    }
+
+    /// Returns the samples so far, in order of duration.
+    pub fn samples(&self) -> &[Sample<T>] {
+        &self.samples
+    }
+
+    /// Returns the first sample of each run of equal results.
+    pub fn boundaries(&self) -> impl Iterator<Item = &Sample<T>> {
+        self.samples.chunk_by(|one, next| one.result == next.result).filter_map(<[_]>::first)
+    }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn millis(millis: u64) -> Duration {
-        Duration::from_millis(millis)
-    }
-
-    /// Returns the boundaries between 0 and 1 s, in milliseconds, and the number of probes.
-    fn find(parts: u64, class_at: impl Fn(u64) -> OutcomeClass) -> (Vec<(u64, OutcomeClass)>, u32) {
-        let mut probes = 0;
-        let found = find_boundaries(millis(1_000), parts, |value| {
-            probes += 1;
-            class_at(value.as_millis())
-        });
-        (found.iter().map(|boundary| (boundary.from.as_millis(), boundary.class)).collect(), probes)
+    /// Returns the boundaries between 0 and 1 s, in milliseconds, and the number of samples.
+    fn find(included: &[u64], result_at: impl Fn(u64) -> u8) -> (Vec<(u64, u8)>, usize) {
+        let mut bisection = Bisection::new(Duration::from_secs(1));
+        bisection.include(included.iter().copied().map(Duration::from_millis));
+        while bisection.step(|duration| result_at(duration.as_millis())) {}
+        let found = bisection.boundaries().map(|it| (it.duration.as_millis(), it.result));
+        (found.collect(), bisection.samples().len())
     }
 
     #[test]
-    fn boundary_is_first_millisecond_of_new_class() {
+    fn boundary_is_first_millisecond_of_new_result() {
         for first in 1..=1_000 {
-            let (found, probes) =
-                find(
-                    8,
-                    |value| {
-                        if value < first { OutcomeClass::Safe } else { OutcomeClass::Corrupted }
-                    },
-                );
-            assert_eq!(found, [(0, OutcomeClass::Safe), (first, OutcomeClass::Corrupted)]);
-            assert!(probes <= 9 + 7, "{probes} probes exceed 9 samples plus 7 bisection steps");
+            let (found, samples) = find(&[], |value| u8::from(value >= first));
+            assert_eq!(found, [(0, 0), (first, 1)]);
+            assert!(samples <= 2 + 10, "{samples} samples exceed both ends plus 10 halvings");
         }
     }
 
     #[test]
     fn finds_multiple_boundaries_between_samples() {
-        let (found, _) = find(4, |value| match value {
-            0..=600 => OutcomeClass::Safe,
-            601..=602 => OutcomeClass::AtRisk,
-            603..=640 => OutcomeClass::Corrupted,
-            _ => OutcomeClass::Protected,
+        let (found, _) = find(&[], |value| match value {
+            0..=600 => 0,
+            601..=602 => 1,
+            603..=640 => 2,
+            _ => 3,
         });
-        let expected = [
-            (0, OutcomeClass::Safe),
-            (601, OutcomeClass::AtRisk),
-            (603, OutcomeClass::Corrupted),
-            (641, OutcomeClass::Protected),
-        ];
-        assert_eq!(found, expected);
+        assert_eq!(found, [(0, 0), (601, 1), (603, 2), (641, 3)]);
     }
 
     #[test]
-    fn sampled_value_keeps_its_class_when_boundaries_are_missed() {
-        let (found, _) = find(4, |value| match value {
-            100..200 | 240..260 => OutcomeClass::Corrupted,
-            _ => OutcomeClass::Safe,
-        });
-        let at_sample = found.iter().rev().find(|(from, _)| *from <= 250);
-        assert_eq!(at_sample.map(|(_, class)| *class), Some(OutcomeClass::Corrupted));
-        let expected =
-            [(0, OutcomeClass::Safe), (100, OutcomeClass::Corrupted), (260, OutcomeClass::Safe)];
-        assert_eq!(found, expected);
+    fn skips_bisection_if_result_never_changes() {
+        assert_eq!(find(&[], |_| 0), (vec![(0, 0)], 2));
     }
 
     #[test]
-    fn skips_bisection_if_class_never_changes() {
-        assert_eq!(find(10, |_| OutcomeClass::Safe), (vec![(0, OutcomeClass::Safe)], 11));
-    }
-
-    #[test]
-    fn finds_both_boundaries_when_class_changes_back() {
-        let (found, _) = find(20, |value| match value {
-            300..700 => OutcomeClass::Corrupted,
-            _ => OutcomeClass::Safe,
-        });
-        let expected =
-            [(0, OutcomeClass::Safe), (300, OutcomeClass::Corrupted), (700, OutcomeClass::Safe)];
-        assert_eq!(found, expected);
+    fn included_duration_reveals_result_between_equal_ends() {
+        let (found, _) = find(&[500], |value| u8::from((300..700).contains(&value)));
+        assert_eq!(found, [(0, 0), (300, 1), (700, 0)]);
     }
 }

@@ -9,6 +9,7 @@
 //!
 //! | Multiple runs | Result |
 //! | --- | --- |
+//! | [`failure_map`] | the outcome of every pause, at each place in the client's code |
 //! | [`data_loss_ranges`] | the fault durations that cause a lost update |
 //! | [`table`] | the outcome of every service in every scenario |
 //! | [`comparison`] | the point at which two runs diverge |
@@ -19,6 +20,7 @@ pub mod comparison;
 pub mod diagnosis;
 pub mod editor;
 pub mod explanation;
+pub mod failure_map;
 mod loss_ranges;
 pub mod quiz;
 mod repetition;

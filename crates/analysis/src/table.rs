@@ -35,13 +35,17 @@ pub fn best_storage_check(params: &Params) -> StorageCheckKind {
 
 /// Returns the run for one cell of the comparison table. It uses `params` with the given service
 /// and scenario, and with the given storage check if the service supports it.
+///
+/// Fencing tokens are sent with reads too. On writes alone, they protect against some pause
+/// durations but not others, which a single run would hide.
 pub fn run_for_cell(
     params: &Params,
     service: ServiceKind,
     scenario: Scenario,
     storage: StorageCheckKind,
 ) -> Resolved {
-    Params { service, scenario, storage, ..*params }.resolve()
+    let fence_reads = storage == StorageCheckKind::Fencing && !params.workload.is_scheduled();
+    Params { service, scenario, storage, fence_reads, ..*params }.resolve()
 }
 
 /// Returns whether the lease and the pause both have their default durations.

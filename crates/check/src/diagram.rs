@@ -5,7 +5,7 @@ use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration};
 use locksim_view::Resource;
 use locksim_view::diagram::{
-    ColorRole, Diagram, DrawOptions, Layout, Point, Shape, Stroke, Style, Text, axis, draw,
+    ColorRole, Diagram, DrawOptions, Font, Layout, Point, Shape, Stroke, Style, Text, axis, draw,
     text_width,
 };
 use locksim_view::text::format_approx;
@@ -75,6 +75,7 @@ pub fn draw_plot(
             content: content.into(),
             at,
             is_centered: false,
+            font: Font::Sans,
             size: FONT_SIZE,
             is_bold,
             color,

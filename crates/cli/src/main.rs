@@ -21,6 +21,7 @@ use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property, SearchTier};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
 use locksim_params::{Keyword, Query, ResolvedQuery};
+use locksim_view::course::Exercise;
 use locksim_view::diagram;
 use locksim_view::diagram::{Diagram, Placement, Scene, Theme, export, svg_file};
 use locksim_view::text::library::validation_error;
@@ -205,7 +206,10 @@ fn extract_query(argument: &str) -> &str {
 /// Parses the query string of a run and prints any non-fatal notices to stderr. The error lists
 /// every problem, one per line.
 fn parse_query(text: &str) -> Result<ResolvedQuery, String> {
-    let (query, notices) = Query::parse(text);
+    let (mut query, notices) = Query::parse(text);
+    if query.view.exercise > 0 {
+        query = Exercise::by_number(query.view.exercise)?.resolve_query(&query);
+    }
     if let Some(message) = validation_error(query.run()) {
         eprintln!("notice: {message}");
     }
@@ -228,7 +232,7 @@ type Output = Result<Vec<u8>, Box<dyn Error + Send + Sync>>;
 fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     let scene = Scene::of(query, Placement::Page);
     let Scene { run, verdict, .. } = &scene;
-    let titled_diagram = || diagram::titled_diagram(&scene, query.view.quiz);
+    let titled_diagram = || diagram::titled_diagram(&scene, query);
     match format {
         RunFormat::Text => {
             let (summary, log) = (run_summary(run), log_text(run));

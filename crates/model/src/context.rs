@@ -76,8 +76,14 @@ impl FaultSchedule {
         self.scheduled.contains(&false)
     }
 
-    /// Schedules each unscheduled fault for which `due` returns a start time.
-    pub fn schedule(&mut self, event_queue: &mut EventQueue, due: impl Fn(Start) -> Option<Time>) {
+    /// Schedules each unscheduled fault for which `due` returns a start time, and returns the
+    /// earliest of those times.
+    pub fn schedule(
+        &mut self,
+        event_queue: &mut EventQueue,
+        due: impl Fn(Start) -> Option<Time>,
+    ) -> Option<Time> {
+        let mut first: Option<Time> = None;
         for (index, fault) in self.list.iter().enumerate() {
             if self.scheduled[index] {
                 continue;
@@ -86,8 +92,10 @@ impl FaultSchedule {
                 self.scheduled[index] = true;
                 self.horizon = self.horizon.max(at + fault.duration() + self.recovery_window);
                 event_queue.schedule(at, ScheduledEvent::FaultBegins(index));
+                first = Some(first.map_or(at, |first| first.min(at)));
             }
         }
+        first
     }
 }
 
@@ -192,14 +200,14 @@ impl Context<'_> {
     }
 
     /// Schedules the faults that are triggered when client `id` reaches the point `reached` in its
-    /// job.
-    pub fn trigger_faults_at(&mut self, id: ClientId, reached: Anchor) {
+    /// job. Returns whether any of them begins at this instant.
+    pub fn trigger_faults_at(&mut self, id: ClientId, reached: Anchor) -> bool {
         let now = self.now;
         self.faults.schedule(self.event_queue, |start| match start {
             Start::After { client, anchor, offset } if client == id && anchor == reached => {
                 Some(now + offset)
             }
             Start::After { .. } | Start::At(_) => None,
-        });
+        }) == Some(now)
     }
 }

@@ -76,8 +76,8 @@ pub enum Timer {
     Acquire,
     /// Finish the work, unless it was interrupted.
     WorkDone,
-    /// Send the write.
-    SendWrite,
+    /// Take the next action of the critical section, now that faults have had a chance to begin.
+    Proceed,
     /// Check whether the local lease has expired.
     LocalLeaseExpiry,
     /// Check whether the lease has expired according to the client's adjusted clock.
@@ -224,10 +224,10 @@ mod tests {
         for shuffled in [4, 2, 3, 1, 0] {
             event_queue.schedule(at, in_order[shuffled]);
         }
-        event_queue.schedule(Time::ZERO, timer(ClientId::B, Timer::SendWrite));
+        event_queue.schedule(Time::ZERO, timer(ClientId::B, Timer::Proceed));
         let popped: Vec<ScheduledEvent> =
             std::iter::from_fn(|| event_queue.pop()).map(|(_, event)| event).collect();
-        assert_eq!(popped[0], timer(ClientId::B, Timer::SendWrite));
+        assert_eq!(popped[0], timer(ClientId::B, Timer::Proceed));
         assert_eq!(popped[1..], in_order);
     }
 }

@@ -216,14 +216,21 @@ pub enum Start {
 enumerable! {
     /// A point in a client's job that can trigger a fault.
     pub enum Anchor {
-        /// The client learns that it holds the lock.
+        /// The client learns that it holds the lock. It sends its read before a fault can stop it.
         Acquired,
+        /// The client holds the lock and is about to send its read. A scheduled job never reads.
+        Read,
         /// The client starts its work.
         Work,
+        /// The client has finished its work, and has not checked its lease yet.
+        WorkDone,
         /// The client has checked its lease and found it valid.
         Checked,
         /// The client is about to send its write.
         Write,
+        /// The client has written and is about to release the lock. A leader never gets here, and
+        /// neither does a client that aborts.
+        Release,
     }
 }
 

@@ -174,7 +174,22 @@ fn parse_server_or_all(text: &str) -> Option<Option<ServerId>> {
     if text == SERVICE { Some(None) } else { parse_server(text).map(Some) }
 }
 
-fn parse_start(text: &str, client: ClientId) -> Option<Start> {
+/// Prints the start of a fault, with its keyword truncated to `max_len` letters.
+pub(crate) fn print_start(start: Start, max_len: usize) -> String {
+    match start {
+        Start::At(at) => print_duration(at.since(Time::ZERO)),
+        Start::After { anchor, offset, .. } => {
+            let keyword = anchor.keyword().get(..max_len).unwrap_or(anchor.keyword());
+            match offset.is_zero() {
+                true => keyword.into(),
+                false => [keyword, "~", &print_duration(offset)].concat(),
+            }
+        }
+    }
+}
+
+/// Parses the start of a fault: a time, or a point in the job of `client`.
+pub(crate) fn parse_start(text: &str, client: ClientId) -> Option<Start> {
     let (anchor, offset) = text.split_once('~').unwrap_or((text, "0"));
     match expand_prefix(anchor, Anchor::KEYWORDS).and_then(Anchor::from_keyword) {
         Some(anchor) => Some(Start::After { client, anchor, offset: parse_duration(offset)? }),
@@ -239,15 +254,7 @@ fn print_truncated(fault: &Fault, max_len: usize) -> String {
         Target::Server(server) => name(server),
         Target::Service => end(None),
     };
-    let start = match fault.start {
-        Start::At(at) => print_duration(at.since(Time::ZERO)),
-        Start::After { anchor, offset, .. } if offset.is_zero() => {
-            truncate(anchor.keyword()).into()
-        }
-        Start::After { anchor, offset, .. } => {
-            [truncate(anchor.keyword()), "~", &print_duration(offset)].concat()
-        }
-    };
+    let start = print_start(fault.start, max_len);
     let duration = fault
         .extent
         .amount()

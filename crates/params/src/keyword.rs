@@ -54,9 +54,12 @@ macro_rules! keyword_enum {
 
 impl_keyword!(Anchor {
     Acquired = "acquired",
+    Read = "read",
     Work = "work",
+    WorkDone = "done",
     Checked = "checked",
     Write = "write",
+    Release = "unlock",
 });
 
 impl_keyword!(FaultKind {

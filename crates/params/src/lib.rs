@@ -116,6 +116,8 @@ pub struct ViewOptions {
     pub quiz: Option<Quiz>,
     /// The analysis to open below the run, such as a fault search.
     pub analysis: Option<AnalysisRequest>,
+    /// Whether the user requested the failure map; see [`ResolvedQuery::shows_map`].
+    pub map: bool,
     /// Whether the user requested the client view; see [`ViewOptions::is_client_view`].
     pub client_view: bool,
     /// Whether the run is shown in full-screen presentation mode.
@@ -160,6 +162,7 @@ impl Default for Query {
             controls: Controls::default(),
             quiz: None,
             analysis: None,
+            map: false,
             client_view: false,
             present: false,
             exercise: 0,
@@ -268,7 +271,7 @@ impl Query {
     ///
     /// Settings that currently have no effect are kept, because a later change may make them
     /// relevant. They are dropped only if the result would exceed [`MAX_PRINTED_LEN`]. If it is
-    /// still too long, the fault keywords are abbreviated as well.
+    /// still too long, the fault keywords and switches are abbreviated as well.
     pub fn print(&self) -> String {
         let text = self.print_with(ValueKind::print, false);
         if text.len() <= MAX_PRINTED_LEN {

@@ -3,7 +3,7 @@
 use locksim_model::{
     Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageMode, PollingPolicy, Postgres,
     Ppm, Redis, Redlock, ReleaseMode, ReleaseTiming, RenewMode, Service, ServiceKind,
-    ServiceProfile, ShedLock, StorageCheckKind, WorkloadKind, ZooKeeper,
+    ServiceProfile, ShedLock, Start, StorageCheckKind, WorkloadKind, ZooKeeper,
 };
 
 use super::choices::{
@@ -32,6 +32,8 @@ pub struct Params {
     pub lease: Duration,
     /// The duration of the scenario's fault; see [`Params::pause_meaning`].
     pub pause: Duration,
+    /// When client A pauses in [`Scenario::Pause`]. `None` is shortly after it starts its work.
+    pub pause_at: Option<Start>,
     /// How the service fails in [`Scenario::Outage`].
     pub outage_mode: OutageMode,
     /// Whether a holder renews its lease.
@@ -128,6 +130,7 @@ impl Default for Params {
             fence_reads: false,
             lease: Duration::from_secs(5),
             pause: Duration::from_secs(8),
+            pause_at: None,
             outage_mode: OutageMode::Hang,
             renew: RenewalChoice::Auto,
             check: false,

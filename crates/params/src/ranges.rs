@@ -57,10 +57,15 @@ pub const KEEPALIVE: RangeInclusive<Duration> = millis(1_000, MAX_MILLIS);
 /// Returns whether a fault's start time and its duration (or the size of its clock jump) are in
 /// range.
 pub fn is_fault_in_range(fault: &Fault) -> bool {
-    let start = match fault.start {
-        Start::At(at) => at,
-        Start::After { offset, .. } => Time::ZERO + offset,
-    };
     let range = if let Extent::By(_) = fault.extent { JUMP } else { FAULT };
-    start <= MAX_FAULT_START && fault.extent.amount().is_none_or(|amount| range.contains(&amount))
+    is_start_in_range(fault.start)
+        && fault.extent.amount().is_none_or(|amount| range.contains(&amount))
+}
+
+/// Returns whether a fault's start time, or its offset from a point in a client's job, is in range.
+pub fn is_start_in_range(start: Start) -> bool {
+    match start {
+        Start::At(at) => at <= MAX_FAULT_START,
+        Start::After { offset, .. } => Time::ZERO + offset <= MAX_FAULT_START,
+    }
 }

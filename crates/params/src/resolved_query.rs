@@ -35,6 +35,19 @@ impl ResolvedQuery {
         self.compared.as_ref()
     }
 
+    /// Returns whether the run has a failure map, which only the single-update workload does. The
+    /// map would reveal what the client view hides, and the solution of an exercise.
+    pub fn can_show_map(&self) -> bool {
+        !self.run.setup().workload.kind().repeats()
+            && !self.view.is_client_view()
+            && self.view.exercise == 0
+    }
+
+    /// Returns whether the failure map is shown with the run.
+    pub fn shows_map(&self) -> bool {
+        self.view.map && self.can_show_map()
+    }
+
     /// Applies `change` to a copy of the query and validates the result.
     #[must_use]
     pub fn edit(&self, change: impl FnOnce(&mut Query)) -> ResolvedQuery {

@@ -197,7 +197,7 @@ impl Params {
         if let Protocol::Keys(rules) = params.profile().protocol {
             params.lag = rules.replication_lag.unwrap_or(params.lag);
         }
-        params.faults = setup.faults;
+        (params.faults, params.pause_at) = (setup.faults, None);
         (params.scenario, params.outage_mode) = (Scenario::Custom, Params::default().outage_mode);
         params
     }
@@ -226,7 +226,10 @@ impl Params {
         let step = Extent::By(profile.finite_lease() + Duration::from_secs(1));
         match self.scenario {
             Scenario::Normal | Scenario::Overrun | Scenario::SchedulerSkew => FaultList::default(),
-            Scenario::Pause => during_work(Fault::pause(a, duration)),
+            Scenario::Pause => match self.pause_at {
+                Some(start) => single(Fault::pause(a, duration), start),
+                None => during_work(Fault::pause(a, duration)),
+            },
             Scenario::CheckPause => {
                 single(Fault::pause(a, duration), Start::at_anchor(a, Anchor::Checked))
             }

@@ -9,7 +9,7 @@ use locksim_model::{
     Duration, FailoverMode, FaultKind, LeaseClock, OutageMode, Ppm, ReleaseMode, ReleaseTiming,
     RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
 };
-use value::{Value, ValueKind};
+use value::{AUTO, Value, ValueKind};
 
 use super::choices::{
     ClientABehavior, ClockAdjustment, PoolMode, RenewalChoice, RestartMode, Scenario,
@@ -68,10 +68,12 @@ impl Key {
 
     /// Returns whether the page has a control for this URL parameter.
     ///
-    /// Three settings have none: `starts` can only be set in a URL, `client-a` is set in a URL or
-    /// by editing the faults, and `workload` is selected together with the scenario.
+    /// Four settings have none: `starts` can only be set in a URL, `client-a` is set in a URL or by
+    /// editing the faults, `pause-at` is set on the failure map, and `workload` is selected together
+    /// with the scenario.
     pub fn has_control(&self) -> bool {
-        self.affects_run() && ![CLIENT_A.name, STARTS.name, WORKLOAD.name].contains(&self.name)
+        self.affects_run()
+            && ![CLIENT_A.name, PAUSE_AT.name, STARTS.name, WORKLOAD.name].contains(&self.name)
     }
 }
 
@@ -173,6 +175,9 @@ keys! {
         |value: Value| value.duration().or(Some(Duration::FOREVER));
     PAUSE "pause" as "Pause": ValueKind::Seconds(ranges::PAUSE), "The duration of the scenario’s fault, in seconds.",
         |params| params.pause_meaning().is_some(), params.pause, Value::Duration, Value::duration;
+    PAUSE_AT "pause-at" as "The pause starts": ValueKind::FaultStart,
+        "When client A pauses in the `pause` scenario, written like the start of a fault. With `auto`, it pauses shortly after it starts its work.",
+        |params| params.scenario == Scenario::Pause, params.pause_at, Value::FaultStart, Value::fault_start;
     OUTAGE_MODE "outage-mode" as "During the outage": ValueKind::Choice(OutageMode::KEYWORDS),
         "How the service fails in the `outage` scenario: requests hang until the client times out, requests are refused immediately, or the servers restart and lose any state that they had not persisted.",
         |params| params.scenario == Scenario::Outage, params.outage_mode, to_keyword_value(OutageMode::keyword), from_keyword_value(OutageMode::from_keyword);
@@ -279,6 +284,9 @@ keys! {
     ASK "ask": ValueKind::Analysis,
         "With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings.",
         always_relevant, view.analysis, Value::Analysis, Value::analysis;
+    MAP "map": ValueKind::Switch,
+        "Whether to show the failure map: the client’s pseudocode, and the pauses after each line that lose data. Scheduled jobs and leaders have no map.",
+        |params| !params.workload.repeats(), view.map, Value::Switch, Value::switch;
     CLIENT_VIEW "client-view": ValueKind::Switch,
         "Whether to show only what client A knows, hiding the other lanes, the pause and the verdict.",
         always_relevant, view.client_view, Value::Switch, Value::switch;
@@ -290,7 +298,6 @@ keys! {
 
 const NO_EXPIRY: &str = "none";
 const UNLIMITED: &str = "unlimited";
-const AUTO: &str = "auto";
 
 fn duration_or_auto(duration: Option<Duration>) -> Value {
     duration.map_or(Value::Keyword(AUTO), Value::Duration)
@@ -381,7 +388,7 @@ pub fn reference_rows() -> Vec<[String; 4]> {
                 format!("{}, `{keyword}`", key.kind.range_text())
             }
             ValueKind::Switch => "`on`, `off`".into(),
-            ValueKind::Faults | ValueKind::Starts => "see below".into(),
+            ValueKind::Faults | ValueKind::FaultStart | ValueKind::Starts => "see below".into(),
             ValueKind::Controls => "a list, such as `service:locked,pause`, or `none`".into(),
             ValueKind::Analysis => {
                 "`none`, `search`, `lease`; with options, such as `search:late:2`".into()

@@ -122,6 +122,7 @@ impl Params {
         Params {
             lease: self.lease.finite().map_or(Duration::FOREVER, |it| clamp_to(it, ranges::LEASE)),
             pause: clamp_to(self.pause, ranges::PAUSE),
+            pause_at: self.pause_at.filter(|it| ranges::is_start_in_range(*it)),
             work: clamp_to(self.work, ranges::WORK),
             every: clamp_to(self.every, ranges::EVERY),
             hold: clamp_to(self.hold, ranges::HOLD),

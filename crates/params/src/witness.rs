@@ -1,9 +1,11 @@
 //! Converts a witness back into URL parameters. A witness is an example run that the model has
 //! found to demonstrate a failure or a limit.
 
-use locksim_model::{AbortPolicy, ClientId, PollingPolicy, Protocol, RenewalPolicy, Setup, Time};
+use locksim_model::{
+    AbortPolicy, ClientId, Fault, FaultList, PollingPolicy, Protocol, RenewalPolicy, Setup, Time,
+};
 
-use crate::choices::{ClientABehavior, RenewalChoice};
+use crate::choices::{ClientABehavior, RenewalChoice, Scenario};
 use crate::params::Params;
 use crate::resolved::Resolved;
 use crate::schema::{self, KEYS};
@@ -28,6 +30,30 @@ impl Resolved {
             .iter()
             .map(|&client_a| Params { client_a, renew: renewal, ..base }.resolve());
         candidates.find(|it| it.setup() == witness).map(minimized)
+    }
+
+    /// Returns this run with `fault` as its only fault, and everything else in its setup unchanged.
+    ///
+    /// The result uses the `pause` or `delay` scenario if it can, so that the fault's duration has
+    /// a control of its own, and the `custom` scenario otherwise.
+    #[must_use]
+    pub fn with_only_fault(&self, fault: Fault) -> Resolved {
+        let wanted = self.setup().with_faults([fault]);
+        let custom = Params { faults: [fault].into(), ..*self.to_custom().params() };
+        let named = Params {
+            pause: fault.duration(),
+            faults: FaultList::default(),
+            client_a: ClientABehavior::Normal,
+            ..custom
+        };
+        let delay = Params { scenario: Scenario::Delay, ..named };
+        let candidates = [
+            Params { scenario: Scenario::Pause, pause_at: Some(fault.start), ..named },
+            delay,
+            Params { renew: RenewalChoice::On, ..delay },
+        ];
+        let mut runs = candidates.iter().map(Params::resolve);
+        runs.find(|it| *it.setup() == wanted).unwrap_or_else(|| custom.resolve())
     }
 
     /// Returns the query string that [reproduces](Self::reproduce) `witness`, if there is one.

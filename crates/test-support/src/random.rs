@@ -265,6 +265,11 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
                 Value::Faults(FaultList::of(list).expect("fault list should have room"))
             })
             .boxed(),
+        ValueKind::FaultStart => or_default(
+            one_of(Anchor::ALL)
+                .prop_map(|anchor| Value::FaultStart(Some(Start::at_anchor(ClientId::A, anchor))))
+                .boxed(),
+        ),
         ValueKind::Starts => or_default(
             durations_up_to(Duration::from_secs(2))
                 .prop_map(|at| Value::Starts(StartTimes::default().with(ClientId::A, at)))
@@ -276,10 +281,10 @@ fn small_value(key: &'static Key) -> BoxedStrategy<Value> {
     }
 }
 
-/// Returns the URL parameters to generate values for. `client-view` is excluded because it does not
-/// affect a run, and generating a value for it would change all later random values.
+/// Returns the URL parameters to generate values for. `client-view` and `map` are excluded because
+/// they do not affect a run.
 fn sampled_keys() -> impl Iterator<Item = &'static Key> {
-    KEYS.iter().copied().filter(|key| key.name != "client-view")
+    KEYS.iter().copied().filter(|key| !["client-view", "map"].contains(&key.name))
 }
 
 /// Generates short runs that vary every URL parameter, so new parameters are covered automatically.

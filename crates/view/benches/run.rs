@@ -5,6 +5,7 @@ use std::hint::black_box;
 use divan::Bencher;
 use divan::counter::ItemsCount;
 use locksim_analysis::Run;
+use locksim_analysis::failure_map::FailureMap;
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::{Scene, Theme, svg_file};
 
@@ -46,6 +47,13 @@ fn layout(bencher: Bencher, query: &str) {
 fn render_svg(bencher: Bencher, query: &str) {
     let diagram = scene(query).static_diagram(WIDTH);
     bencher.bench(|| svg_file(black_box(&diagram), Theme::Light));
+}
+
+/// Computes the failure map, as the page does after a toggle.
+#[divan::bench(args = ["", "renew=off&check=on&work=2&storage=fencing", "service=redis", "service=redlock"])]
+fn failure_map(bencher: Bencher, query: &str) {
+    let setup = *Query::parse(query).0.run().setup();
+    bencher.bench(|| FailureMap::of(black_box(&setup)));
 }
 
 /// Cases from public incident reports, with runs of up to a day.

@@ -4,7 +4,7 @@
 //! | module | content |
 //! | --- | --- |
 //! | [`text`] | the summary sentence, step log, captions, labels and verdict |
-//! | [`diagram`] | the timeline's layout, animation and painting; exports and embed snippets |
+//! | [`diagram`] | the timeline's layout, animation and painting; the failure map; exports and embed snippets |
 //! | [`course`] | the lesson's chapters, the exercises and their grading |
 
 pub mod course;

@@ -10,6 +10,7 @@ use leptos::prelude::*;
 use locksim_params::{Keyword, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
+use web_sys::js_sys::Array;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
 /// Returns the query string of the current URL.
@@ -39,21 +40,42 @@ pub fn set_query_string(query: &str, push: bool) {
         ["?", query].concat()
     };
     if let Ok(history) = window().history() {
-        let index = history_index();
+        let state = history_state(history_index() + u32::from(push), history_lesson_step());
         // This fails if the document has no URL of its own. Ignore the error, because the app works
         // without updating the address bar.
         let _ = if push {
-            history.push_state_with_url(&(index + 1).into(), "", Some(&url))
+            history.push_state_with_url(&state, "", Some(&url))
         } else {
-            history.replace_state_with_url(&index.into(), "", Some(&url))
+            history.replace_state_with_url(&state, "", Some(&url))
         };
     }
 }
 
 /// Returns the index of the current history entry, which is the number of edits that can be undone.
 pub fn history_index() -> u32 {
-    let state = window().history().and_then(|it| it.state()).ok();
-    state.and_then(|it| it.as_f64()).unwrap_or_default() as u32
+    history_field(0).unwrap_or_default()
+}
+
+/// Returns the number that [`set_history_lesson_step`] stored in the current history entry.
+pub fn history_lesson_step() -> Option<u32> {
+    history_field(1)
+}
+
+/// Stores the lesson step in the current history entry, so that it survives Back and a reload
+/// without becoming part of the URL.
+pub fn set_history_lesson_step(step: u32) {
+    if let Some(history) = window().history().ok().filter(|_| history_lesson_step() != Some(step)) {
+        let _ = history.replace_state(&history_state(history_index(), Some(step)), "");
+    }
+}
+
+fn history_state(index: u32, lesson_step: Option<u32>) -> Array {
+    Array::of2(&index.into(), &lesson_step.into())
+}
+
+fn history_field(position: u32) -> Option<u32> {
+    let state: Array = window().history().ok()?.state().ok()?.dyn_into().ok()?;
+    Some(state.get(position).as_f64()? as u32)
 }
 
 /// Undoes or redoes an edit by moving through the history.
@@ -120,8 +142,11 @@ pub fn focus(selector: &str) {
 /// Scrolls to the simulator at the top of the page, and focuses its play button.
 pub fn scroll_to_run() {
     focus("#simulator .play");
-    // Scroll to the caption and the heading, because the timeline is sticky and already counts as
-    // visible.
+    scroll_to_chapter();
+}
+
+/// Scrolls to the chapter heading, and shows as much of the run below it as fits.
+pub fn scroll_to_chapter() {
     scroll_into_view("#simulator .strip");
     scroll_into_view(".chapter");
 }
@@ -164,6 +189,26 @@ pub fn is_visible(id: &'static str) -> Signal<bool> {
         }
     });
     is_visible.into()
+}
+
+/// Keeps `width` equal to the width of an element.
+pub fn track_width(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
+    Effect::new(move || {
+        let Some(stage) = stage.get() else {
+            return;
+        };
+        let element = stage.clone();
+        let update = move || {
+            let current = f64::from(element.client_width());
+            if current > 0.0 && width.try_get_untracked().is_some_and(|before| before != current) {
+                width.set(current);
+            }
+        };
+        // Measure immediately, because an embedded figure reports its height to the host page
+        // before the resize observer first fires.
+        update();
+        on_resize(&stage, update);
+    });
 }
 
 /// Observes an element's size until the current reactive owner is cleaned up.

@@ -46,7 +46,11 @@ pub fn Caption() -> impl IntoView {
         None if shows_whole_run() && url.place() == Placement::Embedded => {
             intro_caption(url.run().setup().workload.kind()).into()
         }
-        None if shows_whole_run() && url.place() == Placement::Page && !lesson.is_presenting() => {
+        None if shows_whole_run()
+            && url.place() == Placement::Page
+            && !lesson.is_presenting()
+            && lesson.step().is_none() =>
+        {
             "To quiz someone else, send them a link to this page.".into()
         }
         None => String::new(),
@@ -58,8 +62,8 @@ pub fn Caption() -> impl IntoView {
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
                 <p class="explanation" class:feedback=move || feedback().is_some()>{explanation}</p>
             </div>
-            <NextButton />
             {move || question().map(|question| view! { <Answers question /> })}
+            <NextButton />
             {(url.place() == Placement::Embedded).then(|| view! { <SimulatorLink /> })}
         </div>
     }

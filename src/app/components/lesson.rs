@@ -1,12 +1,13 @@
-//! The lesson's chapter heading, takeaway and summary.
+//! The lesson's chapter heading, introduction and summary.
 
 use leptos::prelude::*;
-use locksim_view::course::{LessonPosition, NUMBERED_CHAPTERS, TAKEAWAYS};
+use locksim_view::course::{LessonPosition, NUMBERED_CHAPTERS, TAKEAWAYS, introduction};
 
-use crate::app::context::{use_lesson, use_player};
+use crate::app::browser;
+use crate::app::context::{use_lesson, use_navigator, use_player, use_quiz, use_url};
 
 fn step_url(step: LessonPosition) -> String {
-    ["?", step.step().query_string].concat()
+    ["?", &step.step().opening_query().print()].concat()
 }
 
 /// The chapter title, with a back link and the list of chapters.
@@ -14,7 +15,7 @@ fn step_url(step: LessonPosition) -> String {
 pub fn ChapterHeading() -> impl IntoView {
     let lesson = use_lesson();
     let last = Memo::new(move |last| lesson.step().or(last.copied()).unwrap_or_default());
-    // If the user has left the lesson by editing the run, go back to the step that they left.
+    // If the user has left the lesson, go back to the step that they left.
     let back = move || lesson.step().map_or(Some(last.get()), LessonPosition::previous);
     let number_label = move || match lesson.step().and_then(LessonPosition::chapter_number) {
         Some(number) => format!("{number} of {NUMBERED_CHAPTERS}"),
@@ -50,15 +51,41 @@ fn ChapterList() -> impl IntoView {
         <nav id="chapters" popover aria-label="Chapters" node_ref=overview on:click=close>
             <ol class="contents">{LessonPosition::chapter_starts().map(chapter).collect_view()}</ol>
             <button class="txt line" data-id="summary" on:click=move |_| player.show_summary()>"Three things to remember"</button>
+            <a class="credential" href="conformance.html">"Tested against real servers"</a>
         </nav>
     }
 }
 
-/// The takeaway of the current lesson step, if any.
+/// The text above the diagram: what the current step asks or teaches, or else what the clients do.
 #[component]
-pub fn Takeaway() -> impl IntoView {
-    let lesson = use_lesson();
-    view! { <p class="lesson">{move || lesson.step().map(|it| it.step().takeaway)}</p> }
+pub fn Introduction() -> impl IntoView {
+    let (url, quiz, lesson) = (use_url(), use_quiz(), use_lesson());
+    let is_concealed = move || quiz.open_question().is_some() || url.is_client_view();
+    let text = move || introduction(lesson.step(), url.run().setup(), is_concealed());
+    view! { <p class="intro" class:lesson=move || lesson.step().is_some() aria-live="polite">{text}</p> }
+}
+
+/// The ways back to the step's own run and out of the lesson, once the user has edited the run.
+#[component]
+pub fn Experiment() -> impl IntoView {
+    let (lesson, navigator) = (use_lesson(), use_navigator());
+    let reset = move |_| {
+        if let Some(position) = lesson.step() {
+            navigator.open(*position.step().query());
+        }
+        browser::focus("#simulator .play");
+    };
+    let leave = move |_| {
+        lesson.leave();
+        browser::focus("#simulator .play");
+    };
+    view! {
+        <p class="experiment" hidden=move || !lesson.is_edited()>
+            "You changed this run."
+            <button class="txt line" on:click=reset>"Reset"</button>
+            <button class="txt line" on:click=leave>"Leave the lesson"</button>
+        </p>
+    }
 }
 
 /// The lesson summary, with links to further material.
@@ -75,6 +102,7 @@ pub fn Summary() -> impl IntoView {
         <section class="summary">
             <h2 tabindex="-1">"Three things to remember"</h2>
             <ol>{takeaways}</ol>
+            <p class="small">"The model behind these runs is " <a href="conformance.html">"tested against real servers"</a> "."</p>
             <p class="row">{LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS).map(chapter_link).collect_view()}</p>
             <p class="row">
                 <button class="txt line" on:click=move |_| player.show_whole_run()>"Back to the run"</button>

@@ -1,7 +1,9 @@
 //! The components that display a run, on any page.
 
 pub mod caption;
+pub mod inline_figure;
 pub mod lesson;
+pub mod map;
 mod next_button;
 pub mod panels;
 pub mod run_view;

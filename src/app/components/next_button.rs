@@ -12,14 +12,16 @@ pub fn NextButton() -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (quiz, lesson, next_step) = (use_quiz(), use_lesson(), use_next_step());
     let shows_whole_run = Memo::new(move |_| player.progress().elapsed.is_none());
+    let is_asking = move || quiz.open_question().is_some();
     let label = Memo::new(move |_| match lesson.step() {
         _ if !shows_whole_run.get() => ButtonLabel::new("Skip to the end", ""),
+        _ if is_asking() => ButtonLabel::new("Skip the question", ""),
+        _ if url.is_client_view() => ButtonLabel::new("Show what really happened", ""),
         Some(step) => {
             let [title, hint] =
                 step.next().map_or(["Key takeaways", ""], |it| it.step().button_label);
             ButtonLabel::new(title, hint)
         }
-        None if url.is_client_view() => ButtonLabel::new("Show what really happened", ""),
         None => match run.follow_ups().recent() {
             Some(follow_up) => follow_up.reply.button.clone(),
             None if run.follow_ups().has_failed() => {
@@ -32,8 +34,8 @@ pub fn NextButton() -> impl IntoView {
     view! {
         <button
             data-id="next"
-            class=move || if shows_whole_run.get() { "next-btn" } else { "next-btn skip" }
-            hidden=move || shows_whole_run.get() && (quiz.open_question().is_some() || url.is_read_only())
+            class=move || if shows_whole_run.get() && !is_asking() { "next-btn" } else { "next-btn skip" }
+            hidden=move || shows_whole_run.get() && (is_asking() && lesson.step().is_none() || url.is_read_only())
             on:click=move |_| next_step.advance()
         >
             <span>{move || label.get().title}</span>

@@ -5,13 +5,14 @@ use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
 use super::caption::Caption;
-use super::lesson::{ChapterHeading, Takeaway};
-use super::sentence::{Premise, Sentence};
+use super::lesson::{ChapterHeading, Experiment, Introduction};
+use super::sentence::Sentence;
 use super::shortcuts;
 use super::timeline::Timeline;
 use super::timeline::keyframes::Keyframes;
-use crate::app::context;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
+use crate::app::lazy::views::{Chunk, Lazy};
+use crate::app::{browser, context};
 
 /// Creates the page's state from a query string, and sets up history navigation and keyboard
 /// shortcuts.
@@ -21,11 +22,12 @@ pub fn init_page(query_string: &str, placement: Placement) {
     shortcuts::listen();
 }
 
-/// The main view of a run: the sentence that describes its settings, the timeline and the caption.
+/// The main view of a run: the sentence that describes its settings, the failure map, the timeline and the caption.
 #[component]
 pub fn RunView() -> impl IntoView {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
     let is_asking = move || quiz.open_question().is_some();
+    let shows_map = Memo::new(move |_| url.query().shows_map());
     let class = move || {
         let progress = player.progress();
         match (progress.elapsed, progress.has_played) {
@@ -37,12 +39,37 @@ pub fn RunView() -> impl IntoView {
     view! {
         <Notices />
         <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view() hidden=move || player.progress().shows_summary>
-            {(url.place() == Placement::Page).then(|| view! { <ChapterHeading /> <Premise /> })}
-            <Sentence />
+            {(url.place() == Placement::Page).then(|| view! { <ChapterHeading /> <Introduction /> })}
+            <div class="stage" class:with-map=shows_map>
+                <section class="map-slot" aria-label="Failure map" hidden=move || !shows_map.get()>
+                    <Lazy chunk=Chunk::Map is_wanted=shows_map />
+                </section>
+                <div class="run">
+                    <Sentence />
+                    <Player />
+                </div>
+            </div>
+        </div>
+    }
+}
+
+/// The timeline and its caption. They stick to the top of the page together, so that neither covers
+/// the other.
+#[component]
+fn Player() -> impl IntoView {
+    let (url, element, height) = (use_url(), NodeRef::<leptos::html::Div>::new(), RwSignal::new(0));
+    Effect::new(move || {
+        if let Some(element) = element.get() {
+            let measured = element.clone();
+            browser::on_resize(&element, move || height.set(measured.client_height()));
+        }
+    });
+    view! {
+        <div class="player" node_ref=element style=move || format!("--player-height: {}px", height.get())>
             <Timeline />
             <div class="progress-row">
                 <Keyframes />
-                {(url.place() == Placement::Page).then(|| view! { <Takeaway /> })}
+                {(url.place() == Placement::Page).then(|| view! { <Experiment /> })}
             </div>
             <Caption />
         </div>

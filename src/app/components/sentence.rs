@@ -9,9 +9,10 @@ use locksim_params::{
     supported_storage_checks,
 };
 use locksim_view::text::{
-    describe_non_defaults, duration_preposition, extra_faults_suffix, granted_lease_suffix,
-    premise, receiver_name, scenario_option_label, scenario_suffix, service_name,
-    short_scenario_suffix, storage_check_name, unsupported_reason, workload_clause, workload_name,
+    describe_non_defaults, describe_non_defaults_beside_code, duration_preposition,
+    duration_suffix, granted_lease_suffix, receiver_name, scenario_option_label, scenario_suffix,
+    service_name, short_scenario_suffix, storage_check_name, unsupported_reason, workload_clause,
+    workload_name,
 };
 
 use crate::app::browser;
@@ -33,17 +34,10 @@ pub fn Sentence() -> impl IntoView {
     }
 }
 
-/// The workload selector, with a description of what its clients do.
+/// The workload selector.
 #[component]
-pub fn Premise() -> impl IntoView {
-    let url = use_url();
-    view! {
-        <p class="intro">
-            <InlineSelect key=&schema::WORKLOAD label="Workload" options=workload_options />
-            " "
-            {move || premise(url.run().setup())}
-        </p>
-    }
+pub fn WorkloadSelect() -> impl IntoView {
+    view! { <InlineSelect key=&schema::WORKLOAD label="Workload" options=workload_options /> }
 }
 
 /// A list of the non-default settings that the sentence does not mention, so that the user sees
@@ -51,7 +45,11 @@ pub fn Premise() -> impl IntoView {
 #[component]
 fn OtherSettings() -> impl IntoView {
     let url = use_url();
-    view! { <small>{move || describe_non_defaults(&url.run())}</small> }
+    let text = move || match url.query().shows_map() {
+        true => describe_non_defaults_beside_code(&url.run()),
+        false => describe_non_defaults(&url.run()),
+    };
+    view! { <small>{text}</small> }
 }
 
 /// The short version of the sentence, in which only the lease and pause durations are editable.
@@ -72,7 +70,7 @@ fn ShortSentence() -> impl IntoView {
             <span class="w" hidden=move || !has_duration()>
                 {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
             </span>
-            {move || extra_faults_suffix(&url.run()) + "."}
+            {move || duration_suffix(&url.run()) + "."}
             <OtherSettings />
         </p>
     }

@@ -9,7 +9,8 @@ use crate::app::browser;
 use crate::app::context::{use_lesson, use_playback, use_player, use_presenter, use_quiz, use_url};
 
 /// A CSS selector for the elements that handle keyboard input themselves.
-const CONTROLS: &str = "input, select, textarea, button, summary, a, [contenteditable]";
+const CONTROLS: &str =
+    "input, select, textarea, button, summary, a, [contenteditable], [role=slider]";
 
 /// Listens for keyboard shortcuts until the current reactive owner is cleaned up.
 pub fn listen() {
@@ -33,7 +34,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
         let is_presenting = untrack(|| lesson.is_presenting());
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = player.progress_untracked().elapsed.is_none();
-        let navigates_slides = is_presenting && !matches("input, select");
+        let navigates_slides = is_presenting && !matches("input, select, [role=slider]");
         match event.key().to_ascii_lowercase().as_str() {
             "z" if is_presenting || quiz.open_question().is_some() => return,
             // Text fields have their own undo.

@@ -57,6 +57,7 @@ impl Navigator {
         Effect::new(move || self.url.sync_history(true));
         Effect::new(move || {
             let listener = window_event_listener(leptos::ev::popstate, move |_| {
+                self.lesson.restore();
                 self.load(&browser::query_string());
                 self.url.sync_history(false);
             });
@@ -107,6 +108,7 @@ impl Navigator {
             Change::Step,
             Query { view: ViewOptions { theme, present, ..query.view }, ..query },
         );
+        self.lesson.follow_run();
         if let Some(panel) = Panel::opened_by(&query) {
             self.panels.open(panel);
         }
@@ -143,6 +145,13 @@ impl Navigator {
     pub fn start_quiz(self) {
         self.panels.close_all();
         self.edit_view(|view| view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }));
+    }
+
+    /// Dismisses the quiz question and displays the whole run.
+    pub fn skip_quiz(self) {
+        self.quiz.clear();
+        self.url.update_view(|view| view.quiz = None);
+        self.player.show_whole_run();
     }
 
     /// Records the user's answer and plays the rest of the run.

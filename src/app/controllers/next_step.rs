@@ -1,11 +1,11 @@
-//! Handles clicks on the next button, which skips to the end of playback, continues the lesson, or
+//! Handles clicks on the next button, which skips to the end of playback, reveals a hidden outcome, continues the lesson, or
 //! opens a suggested follow-up run.
 
 use leptos::prelude::*;
 use locksim_check::next_step::FollowUpAction;
 use locksim_params::Query;
 use locksim_view::course::LessonPosition;
-use locksim_view::diagram::Placement;
+use locksim_view::diagram::{Placement, Story};
 
 use super::navigator::Navigator;
 use super::playback::Playback;
@@ -14,6 +14,7 @@ use crate::app::browser;
 use crate::app::state::lesson::LessonState;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
+use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
 use crate::app::state::url::{Change, UrlState};
 
@@ -33,6 +34,7 @@ pub struct NextStep {
     url: UrlState,
     run: RunState,
     player: PlayerState,
+    quiz: QuizState,
     lesson: LessonState,
     panels: PanelState,
     playback: Playback,
@@ -48,6 +50,7 @@ impl NextStep {
             url: expect_context(),
             run: expect_context(),
             player: expect_context(),
+            quiz: expect_context(),
             lesson: expect_context(),
             panels: expect_context(),
             playback: expect_context(),
@@ -69,17 +72,15 @@ impl NextStep {
             self.player.show_whole_run();
             return true;
         }
-        match untrack(|| self.lesson.step()).map(LessonPosition::next) {
-            Some(Some(step)) => self.navigate_and_play(|| {
-                self.panels.close_all();
-                self.navigator.open(*step.step().query());
-            }),
-            Some(None) => self.player.show_summary(),
-            None if untrack(|| self.url.is_client_view()) => {
-                self.navigate_and_play(|| {
-                    self.navigator.edit_view(|view| view.client_view = false)
-                });
+        let step = untrack(|| self.lesson.step());
+        match step.map(LessonPosition::next) {
+            _ if untrack(|| self.quiz.open_question().is_some()) => self.navigator.skip_quiz(),
+            _ if untrack(|| self.url.is_client_view()) => {
+                self.navigator.edit_view(|view| view.client_view = false);
+                self.playback.play(Story::first_fault_ms);
             }
+            Some(Some(next)) => self.open_step(next),
+            Some(None) => self.player.show_summary(),
             None => {
                 let Some(follow_up) = untrack(|| self.run.follow_ups().current()) else {
                     self.deferred
@@ -109,6 +110,21 @@ impl NextStep {
         {
             untrack(click.retry);
         }
+    }
+
+    fn open_step(self, position: LessonPosition) {
+        let query = position.step().opening_query();
+        let open = || {
+            self.panels.close_all();
+            self.navigator.open(*query);
+        };
+        // If the step introduces a map, an animation beside it would only distract.
+        let is_about_map = query.shows_map() && query.view.quiz.is_none();
+        match is_about_map && !untrack(|| self.lesson.is_presenting()) {
+            true => open(),
+            false => self.navigate_and_play(open),
+        }
+        request_animation_frame(browser::scroll_to_chapter);
     }
 
     fn activity(self) -> Activity {

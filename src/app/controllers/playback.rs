@@ -51,8 +51,9 @@ impl Playback {
         self.run.when_ready(move || {
             self.drag.release();
             let scene = self.run.scene_untracked();
-            let from = from(scene.story());
-            self.player.play(scene, from, self.end_ms());
+            let until = self.end_ms();
+            let from = Some(from(scene.story())).filter(|from| *from < until).unwrap_or_default();
+            self.player.play(scene, from, until);
         });
     }
 

@@ -80,7 +80,7 @@ impl Presenter {
         if progress.elapsed.is_some() {
             return self.playback.step(1);
         }
-        if self.quiz.open_question().is_some() || progress.shows_summary {
+        if self.waits_for_answer() || progress.shows_summary {
             return;
         }
         let previous = self.url.query_untracked();
@@ -95,10 +95,15 @@ impl Presenter {
             if let Some(first) = first {
                 self.player.seek(scene.story().keyframe_shown_ms(first));
             }
-            if self.url.query_untracked() != previous {
+            if self.url.query_untracked() != previous && previous.view.quiz.is_none() {
                 self.visited.write_value().push((previous, first.unwrap_or(usize::MAX)));
             }
         });
+    }
+
+    /// Returns whether a quiz blocks the slides. The lesson's own questions can be skipped.
+    fn waits_for_answer(self) -> bool {
+        self.quiz.open_question().is_some() && self.lesson.step().is_none()
     }
 
     /// Undoes the last [`Presenter::forward`]. On the first slide, goes to the previous lesson
@@ -108,9 +113,11 @@ impl Presenter {
             return self.player.show_whole_run();
         }
         let frame = self.timeline.frame_untracked();
-        let keyframe = frame.playhead.as_ref().map_or(usize::MAX, |it| it.keyframe);
+        let is_playing = self.player.progress_untracked().elapsed.is_some();
+        let playhead = frame.playhead.as_ref().filter(|_| is_playing);
+        let keyframe = playhead.map_or(usize::MAX, |it| it.keyframe);
         let previous = match self.visited.with_value(|visited| visited.last().copied()) {
-            _ if self.quiz.open_question().is_some() => None,
+            _ if self.waits_for_answer() => None,
             Some((previous, first)) => (keyframe <= first).then_some(previous),
             None => {
                 let step = untrack(|| self.lesson.step()).and_then(LessonPosition::previous);

@@ -9,6 +9,7 @@ use web_sys::HtmlElement;
 
 use super::{LoadError, replace_content};
 use crate::app::browser;
+use crate::app::components::map::Map;
 use crate::app::components::panels::compare::Compare;
 use crate::app::components::panels::faults::Faults;
 use crate::app::components::panels::log::Log;
@@ -35,6 +36,7 @@ chunk!(options from run: view! { <Options /> });
 chunk!(compare from run: view! { <Compare /> });
 chunk!(faults from faults: view! { <Faults /> });
 chunk!(course from faults: view! { <Course /> });
+chunk!(map from map: view! { <Map /> });
 chunk!(share from share: view! { <Share /> });
 chunk!(service_table from run: view! { <ServiceTable /> });
 
@@ -45,6 +47,7 @@ pub enum Chunk {
     Options,
     Compare,
     Faults,
+    Map,
     Share,
     ServiceTable,
     Course,
@@ -61,6 +64,7 @@ impl Chunk {
             Chunk::Compare => Box::pin(async move { compare(container, contexts).await.is_ok() }),
             Chunk::Faults => Box::pin(async move { faults(container, contexts).await.is_ok() }),
             Chunk::Course => Box::pin(async move { course(container, contexts).await.is_ok() }),
+            Chunk::Map => Box::pin(async move { map(container, contexts).await.is_ok() }),
             Chunk::Share => Box::pin(async move { share(container, contexts).await.is_ok() }),
             Chunk::ServiceTable => {
                 Box::pin(async move { service_table(container, contexts).await.is_ok() })

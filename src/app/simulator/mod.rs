@@ -1,6 +1,5 @@
 //! The main page: the simulator, and the sections below it.
 
-mod inline_figure;
 mod sections;
 pub mod service_table;
 

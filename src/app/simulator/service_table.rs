@@ -13,8 +13,8 @@ use locksim_view::text::{
     storage_check_short_name,
 };
 
-use super::inline_figure::InlineFigure;
 use crate::app::browser;
+use crate::app::components::inline_figure::{InlineFigure, OpenLink};
 use crate::app::context::use_url;
 use crate::app::tasks::slices::run_in_slices;
 
@@ -56,8 +56,9 @@ pub fn ServiceTable() -> impl IntoView {
     // Ignore the parameters that the table sets itself, so that changing them does not recompute
     // the table.
     let params = Memo::new(move |_| {
-        let Params { service, scenario, storage, faults, .. } = Params::default();
-        Params { service, scenario, storage, faults, ..url.query().params }
+        let Params { service, scenario, storage, fence_reads, pause_at, faults, .. } =
+            Params::default();
+        Params { service, scenario, storage, fence_reads, pause_at, faults, ..url.query().params }
     });
     let shown = RwSignal::new(None);
     let table = move || {
@@ -73,17 +74,19 @@ pub fn ServiceTable() -> impl IntoView {
     let checks = move || match params.get().workload.is_scheduled() {
         true => "each email’s idempotency key.",
         false => {
-            "the fencing token or, if there is none, the version. A lock in a SQL database is checked at commit."
+            "the fencing token of reads and writes or, if there is none, the version. A lock in a SQL database is checked at commit."
         }
     };
     view! {
-        <p class="lead">"In the left column, storage checks nothing. In the right column, it checks " {checks}</p>
-        {table}
-        <p class="small">
-            "Select a cell to see its run. The lease is "{move || format_duration(params.get().lease)}" and faults last "
+        <p class="lead">
+            "Each cell is one run, with a lease of "{move || format_duration(params.get().lease)}" and a fault of "
             {move || format_duration(params.get().pause)}
             {move || has_default_durations(&params.get()).then_some(" (longer for Kubernetes and Consul)")}
-            ". In the right column, storage checks "
+            ". In the left column, storage checks nothing. In the right column, it checks " {checks}
+        </p>
+        {table}
+        <p class="small">
+            "Select a cell to see its run. In the right column, storage checks "
             <select
                 name="check"
                 data-id="check"
@@ -217,7 +220,7 @@ fn render_table(
             let (params, is_here) = (*params, move |it: &Cell| it.scenario == scenario && services.contains(&it.service));
             let run = move || shown.get().filter(is_here).map(|cell| {
                 let run = Signal::stored(cell.run(&params, check).into());
-                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><InlineFigure query=run /></figure></td></tr> }
+                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><InlineFigure query=run><OpenLink /></InlineFigure></figure></td></tr> }
             });
             view! { <tr><th scope="row">{scenario_name(scenario)}</th>{cells}</tr> {run} }
         })

@@ -1,37 +1,73 @@
-//! The position in the lesson, and presentation mode. Both are derived from the query.
+//! The position in the lesson, and presentation mode.
 
 use leptos::prelude::*;
 use locksim_view::course::LessonPosition;
 use locksim_view::diagram::Placement;
 
 use super::url::UrlState;
+use crate::app::browser;
 
 /// The current lesson step, and whether presentation mode is on. Only the main page has a lesson.
+///
+/// Opening the run of a step enters that step, and editing the run does not leave it.
 #[derive(Clone, Copy)]
 pub struct LessonState {
-    step: Memo<Option<LessonPosition>>,
+    url: UrlState,
+    step: RwSignal<Option<LessonPosition>>,
     is_presenting: Memo<bool>,
 }
 
 impl LessonState {
     pub fn new(url: UrlState) -> LessonState {
         let is_page = url.place() == Placement::Page;
-        LessonState {
-            step: Memo::new(move |_| LessonPosition::of(&url.query()).filter(|_| is_page)),
-            is_presenting: Memo::new(move |_| {
-                let view = url.query().view;
-                view.present && view.exercise == 0 && is_page
-            }),
+        let is_presenting = Memo::new(move |_| {
+            let view = url.query().view;
+            view.present && view.exercise == 0 && is_page
+        });
+        let lesson = LessonState { url, step: RwSignal::new(None), is_presenting };
+        lesson.follow_run();
+        if is_page && cfg!(not(feature = "ssr")) {
+            lesson.restore();
+            Effect::new(move || {
+                url.track();
+                let index = LessonPosition::all().position(|it| Some(it) == lesson.step());
+                browser::set_history_lesson_step(index.map_or(0, |index| index as u32 + 1));
+            });
         }
+        lesson
     }
 
-    /// Returns the lesson step that matches the current run, if any.
+    /// Returns the current step, or `None` outside the lesson.
     pub fn step(self) -> Option<LessonPosition> {
         self.step.get()
+    }
+
+    /// Returns whether the user has changed the run of the current step.
+    pub fn is_edited(self) -> bool {
+        self.step().is_some_and(|it| *it.step().query().run() != self.url.run())
     }
 
     /// Returns whether the run is displayed as full-screen slides.
     pub fn is_presenting(self) -> bool {
         self.is_presenting.get()
+    }
+
+    /// Enters the step that shows the current run, or leaves the lesson if there is none.
+    pub fn follow_run(self) {
+        let step = LessonPosition::of(&self.url.query_untracked());
+        self.step.set(step.filter(|_| self.url.place() == Placement::Page));
+    }
+
+    /// Returns to the step of the current history entry, if one was recorded. Zero stands for a run
+    /// outside the lesson.
+    pub fn restore(self) {
+        if let Some(number) = browser::history_lesson_step() {
+            let index = (number as usize).checked_sub(1);
+            self.step.set(index.and_then(|index| LessonPosition::all().nth(index)));
+        }
+    }
+
+    pub fn leave(self) {
+        self.step.set(None);
     }
 }

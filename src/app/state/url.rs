@@ -5,7 +5,7 @@ use locksim_check::query::CheckQuery;
 use locksim_model::Duration;
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{
-    Controls, EditSequence, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
+    Controls, EditSequence, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
 };
 use locksim_view::diagram::Placement;
 use locksim_view::text::unsupported_reason;
@@ -104,6 +104,12 @@ impl UrlState {
     /// Returns whether this is an embedded figure without any controls.
     pub fn is_read_only(self) -> bool {
         self.query().view.controls == Controls::NONE && self.place == Placement::Embedded
+    }
+
+    /// Returns whether the author of an embedded figure has made a setting read-only.
+    pub fn is_locked(self, key: &Key) -> bool {
+        self.is_read_only()
+            || self.place == Placement::Embedded && self.query().view.controls.is_locked(key.name)
     }
 
     /// Returns the URL that opens the current settings on the "Check my lock" page.

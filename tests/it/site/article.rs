@@ -13,7 +13,8 @@ use super::{generated, links};
 const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
     ("service=redis&scenario=crash", "from B", OutcomeClass::Safe),
     ("scenario=check-pause&client-view=on", "from A", OutcomeClass::Corrupted),
-    ("scenario=custom&faults=pause:A:work~4:8&client-a=works", "from A", OutcomeClass::Corrupted),
+    ("lease=10&pause-at=work~3.25&work=6", "from B", OutcomeClass::Corrupted),
+    ("renew=off&work=2&map=on", "from A", OutcomeClass::Corrupted),
     ("service=redlock&scenario=normal", "from B", OutcomeClass::Safe),
     ("service=kubernetes&workload=leader&lease=15&pause=30", "from B", OutcomeClass::Corrupted),
     ("service=postgres", "from B", OutcomeClass::Safe),
@@ -42,7 +43,7 @@ const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
     ("scenario=failover&compare=service:redis", "from B", OutcomeClass::Safe),
     ("", "from A", OutcomeClass::Corrupted),
     ("pause=3", "from B", OutcomeClass::Safe),
-    ("scenario=delay", "from A", OutcomeClass::Corrupted),
+    ("scenario=delay&renew=off&check=on&work=2", "from A", OutcomeClass::Corrupted),
     ("scenario=overrun", "from B", OutcomeClass::Safe),
     ("service=redis&scenario=overrun", "from A", OutcomeClass::Corrupted),
     ("scenario=check-pause", "from A", OutcomeClass::Corrupted),
@@ -51,7 +52,7 @@ const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
     ("storage=fencing", "from B", OutcomeClass::Protected),
     ("storage=fencing&pause=5.2", "from B", OutcomeClass::Corrupted),
     ("storage=fencing&fence-reads=on&pause=5.2", "from B", OutcomeClass::Protected),
-    ("service=redlock&storage=conditional", "from B", OutcomeClass::Protected),
+    ("storage=conditional", "from B", OutcomeClass::Protected),
     ("storage=conditional&pause=5.2", "from A", OutcomeClass::Protected),
     (
         "service=chubby&storage=fencing&lock-delay=10&sequencer=checked",

@@ -65,7 +65,7 @@ fn presets_are_420_px_tall_unless_they_need_extra_rows() {
             ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());
         let has_extra_line = !locksim_view::text::describe_non_defaults(preset.run()).is_empty();
         let expected = match (has_server_lanes, has_extra_line) {
-            (true, _) => 500..=500,
+            (true, _) => 490..=490,
             (false, true) => 440..=450,
             (false, false) => 420..=420,
         };

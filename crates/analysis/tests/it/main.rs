@@ -4,4 +4,5 @@ mod annotation;
 mod diagnosis;
 mod editor;
 mod explanation;
+mod failure_map;
 mod run;

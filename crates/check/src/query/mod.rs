@@ -33,6 +33,7 @@ const DEFAULT_FAILOVER_TIME: Duration = Duration::from_secs(60);
 static SCENARIO_KEYS: &[&Key] = &[
     &schema::SCENARIO,
     &schema::PAUSE,
+    &schema::PAUSE_AT,
     &schema::OUTAGE_MODE,
     &schema::WORK,
     &schema::SEED,

@@ -136,3 +136,17 @@ fn prints_png_and_animated_gif() {
     let delays: Vec<u16> = frames.map(|frame| frame.expect("a frame").delay).collect();
     assert!(delays.len() > 20 && delays.iter().sum::<u16>() > 1_000, "{delays:?}");
 }
+
+#[test]
+fn exercise_opens_its_own_run_and_unknown_exercise_is_an_error() {
+    assert!(stdout_of("run", &["exercise=5"]).contains("The storage checks fencing tokens."));
+    let output = locksim("run", &["exercise=99"]);
+    assert!(!output.status.success());
+    assert!(text(&output.stderr).contains("Invalid value for exercise: 99. Expected 1 to 13."));
+}
+
+#[test]
+fn svg_contains_failure_map_on_request() {
+    let has_code = |map| stdout_of("run", &[map, "--format", "svg"]).contains("lock.release()");
+    assert_eq!([has_code("map=on"), has_code("map=off")], [true, false]);
+}

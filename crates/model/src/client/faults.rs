@@ -231,7 +231,7 @@ impl Client {
             | Phase::Working { .. }
             | Phase::Suspended { .. }
             | Phase::Hung { .. }
-            | Phase::AboutToWrite
+            | Phase::AboutTo(_)
             | Phase::AwaitingMinHold => self.release(context),
         }
     }

@@ -10,6 +10,7 @@ use super::clock::{ClientClock, LeaseDeadline};
 use super::context::Context;
 use super::event::EventKind;
 use super::event_queue::Timer;
+use super::fault::Anchor;
 use super::message::Message;
 use super::node::{ClientId, LockValue, Node, Period, Token, Version};
 use super::protocol::LockClient;
@@ -40,8 +41,8 @@ enum Phase {
     Suspended {
         remaining: Duration,
     },
-    /// The client has decided to write. A fault can still occur before it sends the write.
-    AboutToWrite,
+    /// The client has decided on its next action. A fault can still occur before it takes it.
+    AboutTo(Action),
     Writing,
     /// Stopping, and waiting for the reply to the last write before releasing the lock.
     Draining,
@@ -60,6 +61,16 @@ enum Phase {
     },
     Done,
     Dead,
+}
+
+/// An action of the critical section that a fault can precede.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+enum Action {
+    Read,
+    /// Check the lease if the client does so, and decide whether to write.
+    Check,
+    Write,
+    Release,
 }
 
 /// A client's local view of the lock that it acquired.
@@ -128,7 +139,7 @@ impl Client {
 
     /// Returns the 1-based number of the write that the client is about to send, if any.
     pub fn pending_write(&self) -> Option<u32> {
-        (self.phase == Phase::AboutToWrite).then_some(self.write_count)
+        (self.phase == Phase::AboutTo(Action::Write)).then_some(self.write_count)
     }
 
     /// Returns the client's status, which is used to decide when the run ends.
@@ -139,7 +150,7 @@ impl Client {
             Phase::Reading
             | Phase::Working { .. }
             | Phase::Suspended { .. }
-            | Phase::AboutToWrite
+            | Phase::AboutTo(_)
             | Phase::Writing
             | Phase::Draining
             | Phase::AwaitingMinHold => ClientStatus::Working,
@@ -227,12 +238,12 @@ impl Client {
             }
             Input::Timer(Timer::WorkDone) => {
                 if self.phase == (Phase::Working { ends_at: context.now }) {
-                    self.finish_work(context);
+                    self.reach(Anchor::WorkDone, Action::Check, context);
                 }
             }
-            Input::Timer(Timer::SendWrite) => {
-                if self.phase == Phase::AboutToWrite {
-                    self.send_write(context);
+            Input::Timer(Timer::Proceed) => {
+                if let Phase::AboutTo(action) = self.phase {
+                    self.perform(action, context);
                 }
             }
             Input::Timer(Timer::LocalLeaseExpiry) => self.abort_if_lease_expired(context),

@@ -1,6 +1,6 @@
 //! A client's critical section: read, work, write and release.
 
-use super::{Client, Phase};
+use super::{Action, Client, Phase};
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind, SkipReason, Write};
 use crate::event_queue::Timer;
@@ -69,8 +69,33 @@ impl Client {
         if self.task.period().is_some() {
             self.start_full_work(context);
         } else {
-            self.phase = Phase::Reading;
-            self.read(context);
+            self.reach(Anchor::Read, Action::Read, context);
+        }
+    }
+
+    /// Takes `action`, but lets the faults that `anchor` triggers begin first.
+    pub(super) fn reach(&mut self, anchor: Anchor, action: Action, context: &mut Context) {
+        match context.trigger_faults_at(self.id, anchor) {
+            true => self.yield_before(action, context),
+            false => self.perform(action, context),
+        }
+    }
+
+    /// Takes `action` in a step of its own. Faults that start at this instant precede that step.
+    fn yield_before(&mut self, action: Action, context: &mut Context) {
+        self.phase = Phase::AboutTo(action);
+        context.set_timer(self.id, context.now, Timer::Proceed);
+    }
+
+    pub(super) fn perform(&mut self, action: Action, context: &mut Context) {
+        match action {
+            Action::Read => {
+                self.phase = Phase::Reading;
+                self.read(context);
+            }
+            Action::Check => self.decide_to_write(context),
+            Action::Write => self.send_write(context),
+            Action::Release => self.release_after_min_hold(context),
         }
     }
 
@@ -102,7 +127,7 @@ impl Client {
         context.send(Node::Client(self.id), Node::Storage, Message::Read { token, value, attempt });
     }
 
-    pub(super) fn finish_work(&mut self, context: &mut Context) {
+    fn decide_to_write(&mut self, context: &mut Context) {
         if self.setup.checks_lease {
             let valid = self.held_lock.is_some() && !self.considers_lease_expired(context.now);
             context.emit(Node::Client(self.id), EventKind::LeaseChecked { valid });
@@ -113,14 +138,12 @@ impl Client {
             context.trigger_faults_at(self.id, Anchor::Checked);
         }
         context.trigger_faults_at(self.id, Anchor::Write);
-        self.phase = Phase::AboutToWrite;
         self.write_count += 1;
-        // Faults that start at this instant run before this timer, so the client can pause between
-        // its lease check and its write.
-        context.set_timer(self.id, context.now, Timer::SendWrite);
+        // Always yield here, because the search injects faults between the check and the write.
+        self.yield_before(Action::Write, context);
     }
 
-    pub(super) fn send_write(&mut self, context: &mut Context) {
+    fn send_write(&mut self, context: &mut Context) {
         if self.fault_state.active_hangs > 0 {
             return self.work_for(Duration::ZERO, context);
         }
@@ -143,7 +166,7 @@ impl Client {
         );
         context.send(Node::Client(self.id), Node::Storage, Message::Write(write));
         if self.workload.releases_early() {
-            self.release_after_min_hold(context);
+            self.reach(Anchor::Release, Action::Release, context);
         }
     }
 
@@ -174,7 +197,7 @@ impl Client {
             self.begin_work(context);
             self.abort_if_lease_expired(context);
         } else if accepted.is_some() {
-            self.release_after_min_hold(context);
+            self.reach(Anchor::Release, Action::Release, context);
         } else {
             self.abort(AbortReason::StorageTimeout, context);
         }

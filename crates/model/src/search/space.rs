@@ -3,6 +3,7 @@
 use super::bounds::{Bounds, FaultKinds};
 use crate::fault::table::SearchExtent;
 use crate::fault::{Extent, Fault, FaultList};
+use crate::node::ClientId;
 use crate::setup::Setup;
 use crate::time::Duration;
 
@@ -25,6 +26,8 @@ pub struct SearchSpace {
     /// A lower bound on `max_duration`, regardless of the setup.
     covered_duration: Duration,
     horizon: Duration,
+    /// The only client that an added fault may target, if there is such a restriction.
+    client: Option<ClientId>,
 }
 
 /// The reason that no fault can be added to a run.
@@ -39,7 +42,13 @@ pub enum SearchObstacle {
 impl SearchSpace {
     /// Creates a space of schedules that add faults within `bounds` to those of `base`.
     pub fn new(base: Setup, bounds: Bounds) -> SearchSpace {
-        SearchSpace { base, bounds, covered_duration: Duration::ZERO, horizon: Duration::FOREVER }
+        SearchSpace {
+            base,
+            bounds,
+            covered_duration: Duration::ZERO,
+            horizon: Duration::FOREVER,
+            client: None,
+        }
     }
 
     /// Returns the space with [`max_duration`](Self::max_duration) raised to at least `duration`.
@@ -53,6 +62,12 @@ impl SearchSpace {
     #[must_use]
     pub fn with_horizon(self, horizon: Duration) -> SearchSpace {
         SearchSpace { horizon, ..self }
+    }
+
+    /// Returns the space limited to the faults of `client`, its connections and its messages.
+    #[must_use]
+    pub fn only_client(self, client: ClientId) -> SearchSpace {
+        SearchSpace { client: Some(client), ..self }
     }
 
     /// Returns the run to which faults are added.
@@ -152,7 +167,8 @@ impl SearchSpace {
         for kind in self.bounds().kinds.iter() {
             let extents: Vec<Extent> =
                 kind.rules().search_extents.iter().flat_map(|&it| self.extents(it)).collect();
-            for target in self.base.search_targets(kind) {
+            let targets = self.base.search_targets(kind).into_iter();
+            for target in targets.filter(|it| self.client.is_none() || it.client() == self.client) {
                 faults.extend(extents.iter().map(|&extent| Fault::new(kind, target, extent)));
             }
         }

@@ -79,7 +79,7 @@ impl Schedule {
     /// Begins the job period `period`, or ends the simulation if it has reached a steady state or
     /// `MAX_PERIODS`.
     pub fn advance(&mut self, period: Period, now: Time, run: &impl RunStatus) {
-        if run.has_pending_fault() {
+        if run.has_pending_fault() || run.is_split_brain_settling() {
             (self.fault_free_since, self.first_repeated_period) = (None, None);
             self.backlogs.clear();
         } else if self.fault_free_since <= run.last_fault_time() {

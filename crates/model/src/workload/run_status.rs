@@ -44,6 +44,9 @@ pub trait RunStatus {
     fn is_lock_pooled(&self) -> bool;
     /// Returns whether multiple clients can hold the lock indefinitely without another fault.
     fn is_lock_shared(&self) -> bool;
+    /// Returns whether the two primaries of a split brain may still have leases from before the
+    /// last fault. Such a lease expires on one primary even if it is renewed on the other.
+    fn is_split_brain_settling(&self) -> bool;
     /// Returns whether the holder, and every other working client, has kept its lock and written
     /// since the last fault, and will continue to do so.
     fn has_stable_leader(&self) -> bool;

@@ -197,15 +197,20 @@ impl RunStatus for World {
         }
     }
 
+    fn is_split_brain_settling(&self) -> bool {
+        self.service.has_split_brain() && !self.has_settled_after_faults()
+    }
+
     fn has_stable_leader(&self) -> bool {
         let last_fault = self.faults.last_activity.unwrap_or_default();
         let is_stable = |id: ClientId| self.clients[id.index()].is_stable_leader(last_fault);
         !self.config.can_expire_without_fault
-            && self.service.holder().is_some_and(|id| self.clients[id.index()].is_between_updates() && is_stable(id))
+            && self
+                .service
+                .holder()
+                .is_some_and(|id| self.clients[id.index()].is_between_updates() && is_stable(id))
             && self.clients_in(&[Working]).all(is_stable)
-            // In a split brain, a lease that is renewed on only one primary still expires on the
-            // other, so wait for that to happen.
-            && (!self.service.has_split_brain() || self.has_settled_after_faults())
+            && !self.is_split_brain_settling()
     }
 
     fn is_stuck(&self) -> bool {

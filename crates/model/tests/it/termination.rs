@@ -96,3 +96,10 @@ fn leader_keeps_writing_in_partition_scenario() {
     assert_eq!(scenario.events, run_query(custom).events);
     assert_eq!(scenario.outcome.class(), OutcomeClass::Corrupted);
 }
+
+#[test]
+fn job_continues_until_stale_key_on_old_primary_has_expired() {
+    let query = "service=redis&workload=cron&scenario=custom&work=1.5&every=2.5&faults=split:B:4";
+    let outcome = Outcome::of(*locksim_test_support::resolve_query(query).setup());
+    assert!(outcome.duplicates > 0);
+}

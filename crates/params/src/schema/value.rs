@@ -2,7 +2,7 @@
 
 use std::ops::RangeInclusive;
 
-use locksim_model::{ClientId, Duration, FaultList};
+use locksim_model::{Anchor, ClientId, Duration, FaultList, Start};
 
 use super::controls::Controls;
 use crate::alias::Scope;
@@ -29,6 +29,8 @@ pub enum Value {
     Switch(bool),
     /// A list of faults.
     Faults(FaultList),
+    /// The start of a fault of client A, or `None` for the keyword `auto`.
+    FaultStart(Option<Start>),
     /// The times at which the clients request the lock.
     Starts(StartTimes),
     /// The controls that an embedded simulator shows.
@@ -58,6 +60,11 @@ impl Value {
     /// Returns the faults if this is a [`Value::Faults`].
     pub fn faults(self) -> Option<FaultList> {
         if let Value::Faults(faults) = self { Some(faults) } else { None }
+    }
+
+    /// Returns the optional start if this is a [`Value::FaultStart`].
+    pub fn fault_start(self) -> Option<Option<Start>> {
+        if let Value::FaultStart(start) = self { Some(start) } else { None }
     }
 
     /// Returns the start times if this is a [`Value::Starts`].
@@ -105,6 +112,8 @@ pub enum ValueKind {
     Switch,
     /// A list of faults.
     Faults,
+    /// `auto`, or the start of a fault of client A as it is written in a list of faults.
+    FaultStart,
     /// The time at which each client requests the lock, starting with client A. Clients that are
     /// not listed keep their default time.
     Starts,
@@ -164,6 +173,10 @@ impl ValueKind {
                 let (list, invalid) = faults::parse(text);
                 invalid.is_empty().then_some(Value::Faults(list))
             }
+            ValueKind::FaultStart if text == AUTO => Some(Value::FaultStart(None)),
+            ValueKind::FaultStart => faults::parse_start(text, ClientId::A)
+                .filter(|start| ranges::is_start_in_range(*start))
+                .map(|start| Value::FaultStart(Some(start))),
             ValueKind::Starts => parse_starts(text).map(Value::Starts),
             ValueKind::Controls => {
                 let (controls, invalid) = Controls::parse(text);
@@ -186,6 +199,9 @@ impl ValueKind {
             (_, Value::Number(number)) => number.to_string(),
             (_, Value::Switch(on)) => if on { "on" } else { "off" }.into(),
             (_, Value::Faults(list)) => faults::print(&list),
+            (_, Value::FaultStart(start)) => {
+                start.map_or(AUTO.into(), |start| faults::print_start(start, usize::MAX))
+            }
             (_, Value::Starts(starts)) => print_starts(&starts),
             (_, Value::Controls(controls)) => controls.print(),
             (_, Value::Quiz(quiz)) => print_quiz(quiz),
@@ -222,6 +238,7 @@ impl ValueKind {
     pub(crate) fn print_abbreviated(&self, value: Value) -> String {
         match value {
             Value::Faults(list) => faults::print_abbreviated(&list),
+            Value::Switch(on) => u8::from(on).to_string(),
             _ => self.print(value),
         }
     }
@@ -240,6 +257,7 @@ impl ValueKind {
             ValueKind::Choice(_)
             | ValueKind::Switch
             | ValueKind::Faults
+            | ValueKind::FaultStart
             | ValueKind::Starts
             | ValueKind::Controls
             | ValueKind::Quiz
@@ -268,6 +286,10 @@ impl ValueKind {
             ValueKind::Integer(_) => format!("an integer from {}", self.range_text()),
             ValueKind::Switch => "on or off".into(),
             ValueKind::Faults => faults::describe_allowed(),
+            ValueKind::FaultStart => format!(
+                "{AUTO}, a time from 0 to 48h, or one of {}, optionally followed by ~ and a delay",
+                Anchor::KEYWORDS.join(", ")
+            ),
             ValueKind::Starts => "up to five comma-separated times from 0 to 48h".into(),
             ValueKind::Controls => {
                 "none, or a comma-separated list of controls, such as service:locked,pause,steps".into()
@@ -305,6 +327,9 @@ fn print_starts(starts: &StartTimes) -> String {
     let printed = starts.iter().take(last_changed.map_or(0, |last| last + 1));
     printed.copied().map(print_duration).collect::<Vec<String>>().join(",")
 }
+
+/// The keyword that leaves a value to the scenario or the client library.
+pub const AUTO: &str = "auto";
 
 /// The keyword that turns off the quiz or the analysis.
 const NONE_KEYWORD: &str = "none";

@@ -199,6 +199,10 @@ fn long_value(key: &Key, taken: Option<Value>) -> Value {
         ValueKind::Integer(range) | ValueKind::IntegerOr(range, _) => {
             Value::Number(range.end() - step as u32)
         }
+        ValueKind::FaultStart => {
+            let start = format!("acquired~{}", below(ranges::FAULT.end()));
+            key.kind.parse(&start).expect("the start is in range")
+        }
         ValueKind::Starts => {
             let start = below(ranges::START.end());
             let clients = ClientId::first(ClientId::MAX);

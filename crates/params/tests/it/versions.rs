@@ -61,6 +61,9 @@ const V1_URLS: &[&str] = &[
     "library=curator&maxsession=60&pause=50",
     "library=laravel&scenario=late&once=on",
     "service=redlock&nodes=1&tries=3",
+    "pause=5.5&pause-at=read&map=on",
+    "lease=10&pause-at=work~3.25&work=6",
+    "scenario=custom&check=on&faults=pause:A:done:8,pause:B:unlock:1",
 ];
 
 /// Describes what a URL means: the parameters that differ from their defaults, and the outcome of

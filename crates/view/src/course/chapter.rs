@@ -1,17 +1,18 @@
 //! Lesson chapters and their steps.
 
 use locksim_analysis::Run;
-use locksim_params::{Query, ResolvedQuery};
+use locksim_model::Duration;
+use locksim_params::{Query, Quiz, QuizSubject, ResolvedQuery};
 
 /// A lesson chapter: one idea and the runs that demonstrate it. The Next button, the slides, the
 /// article and the lecture notes are all derived from the chapter list.
 pub struct Chapter {
     /// The HTML `id` of the chapter's section in the article.
     pub id: &'static str,
-    /// The chapter's main idea, as a sentence without a final period.
+    /// The question that the chapter answers. Only the first chapter has a statement instead.
     pub title: &'static str,
     /// The chapter's steps, in order. There is at least one. No two steps in the lesson have the
-    /// same query string.
+    /// same run.
     pub steps: &'static [Step],
     /// The zero-based index of the step that is shown as a figure beside the article section.
     pub figure_step: usize,
@@ -25,13 +26,53 @@ pub struct Step {
     /// The title and subtitle of the button that leads to this step. The title is a question or a
     /// goal, and the subtitle says what changes.
     pub button_label: [&'static str; 2],
-    /// The query string of the step's run.
+    /// The query string of the step's run, once its outcome is revealed.
     pub query_string: &'static str,
-    /// What the step teaches, in one or two sentences.
+    /// What the user sees first.
+    pub opening: Opening,
+    /// What the step teaches. It appears above the diagram once the outcome is revealed.
     pub takeaway: &'static str,
 }
 
+/// How a step begins. A premise sets up the run without giving away its outcome.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Opening {
+    /// The outcome is shown immediately.
+    Revealed,
+    /// The run stops before its outcome, and the user predicts it.
+    Prediction {
+        /// The text above the diagram until the user answers.
+        premise: &'static str,
+        /// When the run stops, or `None` for just before its decisive write arrives.
+        at: Option<Duration>,
+    },
+    /// The run is shown as client A observes it.
+    ClientView {
+        /// The text above the diagram until the user leaves the client view.
+        premise: &'static str,
+    },
+}
+
 impl Step {
+    /// Returns the query with which the step begins.
+    pub fn opening_query(&self) -> ResolvedQuery {
+        self.query().edit(|query| match self.opening {
+            Opening::Revealed => {}
+            Opening::Prediction { at, .. } => {
+                query.view.quiz = Some(Quiz { subject: QuizSubject::Stored, at });
+            }
+            Opening::ClientView { .. } => query.view.client_view = true,
+        })
+    }
+
+    /// Returns the text to show while the outcome is hidden, if the step has one.
+    pub fn premise(&self) -> Option<&'static str> {
+        match self.opening {
+            Opening::Revealed => None,
+            Opening::Prediction { premise, .. } | Opening::ClientView { premise } => Some(premise),
+        }
+    }
+
     /// Returns the step's parsed query.
     pub fn query(&self) -> ResolvedQuery {
         Query::parse(self.query_string).0

@@ -1,10 +1,20 @@
 //! Lesson navigation. Finds the step in [`CHAPTERS`] that shows a given run, and the steps before
 //! and after it.
 
+use locksim_model::Setup;
 use locksim_params::ResolvedQuery;
 
 use super::chapter::{Chapter, Step};
 use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
+use crate::text::premise;
+
+/// Returns the text above the diagram. While a quiz or the client view conceals the outcome, and
+/// outside the lesson, it only sets up the run.
+pub fn introduction(position: Option<LessonPosition>, setup: &Setup, is_concealed: bool) -> String {
+    let step = position.map(LessonPosition::step);
+    let text = step.and_then(|it| if is_concealed { it.premise() } else { Some(it.takeaway) });
+    text.map_or_else(|| premise(setup), String::from)
+}
 
 /// The position of a step in the lesson. Defaults to the first step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
@@ -27,11 +37,9 @@ impl LessonPosition {
         LessonPosition::all().filter(|it| it.step == 0)
     }
 
-    /// Returns the position of the step that shows the same run and view as `query`, if any.
+    /// Returns the position of the step that shows the same run as `query`, if any.
     pub fn of(query: &ResolvedQuery) -> Option<LessonPosition> {
-        let shown = |query: &ResolvedQuery| (*query.run(), query.view.is_client_view());
-        let wanted = shown(query);
-        LessonPosition::all().find(|it| shown(&it.step().query()) == wanted)
+        LessonPosition::all().find(|it| it.step().query().run() == query.run())
     }
 
     /// Returns the chapter that contains this position.

@@ -12,9 +12,6 @@ use super::palette::{ColorRole, Rgb, Theme};
 use super::shape::{Point, Shape, Stroke, Style, Text};
 use super::timeline::Diagram;
 
-/// The CSS font family for all text.
-pub const FONT: &str = "system-ui, sans-serif";
-
 /// The number of backend pixels per CSS pixel.
 ///
 /// plotters supports only integer coordinates, which would make animations jerky. Shapes are
@@ -133,8 +130,11 @@ impl<B: DrawingBackend> Painter<'_, B> {
     fn draw_text(&mut self, text: &Text) -> DrawResult<(), B> {
         let alignment = if text.is_centered { HPos::Center } else { HPos::Left };
         let weight = if text.is_bold { FontStyle::Bold } else { FontStyle::Normal };
-        let font =
-            FontDesc::new(FontFamily::Name(FONT), f64::from(text.size) * self.font_scale, weight);
+        let font = FontDesc::new(
+            FontFamily::Name(text.font.css()),
+            f64::from(text.size) * self.font_scale,
+            weight,
+        );
         let color = self.rgba(text.color, 0);
         let style = TextStyle::from(font).color(&color).pos(Pos::new(alignment, VPos::Center));
         let result = self.backend.draw_text(&text.content, &style, to_backend_point(text.at));

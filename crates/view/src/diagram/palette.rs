@@ -58,6 +58,10 @@ pub enum ColorRole {
     OnDanger,
     /// A pale red background.
     DangerSurface,
+    /// The background of a run in which storage rejected a stale write.
+    ProtectedSurface,
+    /// The background of the code that a defense has added.
+    Highlight,
     /// A shade of a client's color.
     Client(ClientId, Shade),
 }
@@ -115,6 +119,8 @@ impl ColorRole {
             ColorRole::Danger,
             ColorRole::OnDanger,
             ColorRole::DangerSurface,
+            ColorRole::ProtectedSurface,
+            ColorRole::Highlight,
         ];
         let clients = ClientId::first(ClientId::MAX)
             .flat_map(|client| Shade::ALL.map(|(shade, _)| ColorRole::Client(client, shade)));
@@ -142,6 +148,8 @@ impl ColorRole {
             ColorRole::Danger => pick((0xc2122b, 0xff7380)),
             ColorRole::OnDanger => pick((0xffffff, 0x2b0006)),
             ColorRole::DangerSurface => pick((0xfbe3e6, 0x45191f)),
+            ColorRole::ProtectedSurface => pick((0x9bd5ad, 0x1f5c37)),
+            ColorRole::Highlight => pick((0xfff1b8, 0x473d14)),
             ColorRole::Client(client, shade) => {
                 let [base, text, outline] = CLIENT_COLORS[client.index()];
                 let pale = |percent: i32| {
@@ -171,6 +179,8 @@ impl ColorRole {
             ColorRole::Danger => "bad",
             ColorRole::OnDanger => "on-bad",
             ColorRole::DangerSurface => "bad-surface",
+            ColorRole::ProtectedSurface => "protected-surface",
+            ColorRole::Highlight => "highlight",
             ColorRole::Client(client, shade) => {
                 let name = Shade::ALL.iter().find(|(other, _)| *other == shade);
                 let letter = client.letter().to_ascii_lowercase();
@@ -222,6 +232,8 @@ mod tests {
             (ColorRole::Foreground, ColorRole::Background),
             (ColorRole::Muted, ColorRole::Background),
             (ColorRole::Foreground, ColorRole::Surface),
+            (ColorRole::Foreground, ColorRole::ProtectedSurface),
+            (ColorRole::Foreground, ColorRole::Highlight),
             (ColorRole::Danger, ColorRole::Background),
             (ColorRole::OnDanger, ColorRole::Danger),
         ];

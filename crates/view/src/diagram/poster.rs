@@ -1,14 +1,17 @@
 //! Exportable images: a titled diagram, an annotated poster and animation frames.
 
 use locksim_analysis::explain;
+use locksim_analysis::failure_map::FailureMap;
 use locksim_model::Time;
-use locksim_params::Quiz;
+use locksim_params::ResolvedQuery;
 
+use super::map::{MapImage, Selection};
 use super::metrics::text_width;
 use super::palette::ColorRole;
 use super::scene::{Scene, SceneOptions};
-use super::shape::{Shape, Style, Text};
+use super::shape::{Font, Shape, Style, Text};
 use super::timeline::Diagram;
+use crate::text::map::headline;
 use crate::text::{Verdict, format_duration, run_summary, verdict};
 
 /// The diagram width, in pixels.
@@ -23,11 +26,23 @@ const FRAME_MS: u16 = 80;
 /// How long the animation shows the verdict, in milliseconds.
 const VERDICT_FRAME_MS: u16 = 3_000;
 
-/// Returns the diagram with the run's summary as its title. If there is a quiz, the diagram shows
-/// the run only up to the time of the question.
-pub fn titled_diagram(scene: &Scene, quiz: Option<Quiz>) -> Diagram {
-    let diagram = scene.static_or_quiz_diagram(quiz, WIDTH);
-    let column = TextColumn::with_summary_and_diagram(scene, &diagram);
+/// Returns the image of a query: the run's summary, its failure map if that is shown, and its
+/// diagram. If there is a quiz, the image shows the run only up to the time of the question.
+///
+/// `scene` must be the scene of `query`. Computing the map can take seconds if the run is long.
+pub fn titled_diagram(scene: &Scene, query: &ResolvedQuery) -> Diagram {
+    let diagram = scene.static_or_quiz_diagram(query.view.quiz, WIDTH);
+    let mut column = TextColumn::with_summary(scene);
+    if query.shows_map() && query.view.quiz.is_none() {
+        let map = FailureMap::of(scene.run.setup());
+        let image = MapImage::new(&map, &scene.run);
+        column.append(&image.shapes, image.height - 6.0);
+        column.write_wrapped(&headline(&map), 15, true, ColorRole::Foreground);
+        if let Some(note) = Selection::of(&scene.run.trace, &map).note() {
+            column.write_wrapped(note, 13, false, ColorRole::Muted);
+        }
+    }
+    column.append(&diagram.shapes, diagram.height);
     with_background(column.shapes, column.y, diagram)
 }
 
@@ -117,14 +132,25 @@ struct TextColumn {
 }
 
 impl TextColumn {
-    /// Creates a column that starts with the run's summary and diagram.
-    fn with_summary_and_diagram(scene: &Scene, diagram: &Diagram) -> TextColumn {
+    /// Creates a column that starts with the run's summary.
+    fn with_summary(scene: &Scene) -> TextColumn {
         let mut column = TextColumn { y: MARGIN + 12.0, shapes: Vec::new() };
         column.write_wrapped(&run_summary(&scene.run), 17, true, ColorRole::Foreground);
-        let top = column.y + 4.0;
-        column.shapes.extend(diagram.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
-        column.y = top + diagram.height + 24.0;
         column
+    }
+
+    /// Creates a column that starts with the run's summary and diagram.
+    fn with_summary_and_diagram(scene: &Scene, diagram: &Diagram) -> TextColumn {
+        let mut column = TextColumn::with_summary(scene);
+        column.append(&diagram.shapes, diagram.height);
+        column
+    }
+
+    /// Appends a drawing of the given height.
+    fn append(&mut self, shapes: &[Shape], height: f64) {
+        let top = self.y + 4.0;
+        self.shapes.extend(shapes.iter().map(|shape| shape.translated((MARGIN, top))));
+        self.y = top + height + 24.0;
     }
 
     /// Appends word-wrapped text. A word that is wider than a line is split.
@@ -147,7 +173,16 @@ impl TextColumn {
 
     fn push_line(&mut self, content: String, size: i32, is_bold: bool, color: ColorRole) {
         let at = (MARGIN, self.y);
-        let text = Text { content, at, is_centered: false, size, is_bold, color, is_moving: false };
+        let text = Text {
+            content,
+            at,
+            is_centered: false,
+            font: Font::Sans,
+            size,
+            is_bold,
+            color,
+            is_moving: false,
+        };
         self.shapes.push(Shape::Text(text));
         self.y += f64::from(size) * 1.5;
     }

@@ -200,13 +200,13 @@ impl Scene {
 
     /// Returns whether the diagram should keep the time scale that it used for the `earlier` run.
     ///
-    /// The scale is kept if only the lease or pause duration changed, unless this run would then be
+    /// The scale is kept if only the lease or the pause changed, unless this run would then be
     /// drawn too small.
     pub fn should_keep_scale_of(&self, earlier: &Run) -> bool {
-        let Params { lease, pause, .. } = *self.run.params();
+        let Params { lease, pause, pause_at, .. } = *self.run.params();
         let duration = |run: &Run| run.end.since(Time::ZERO);
         !self.run.is_client_view
-            && *self.run.params() == Params { lease, pause, ..*earlier.params() }
+            && *self.run.params() == Params { lease, pause, pause_at, ..*earlier.params() }
             && duration(earlier) <= duration(&self.run) * 4
     }
 

@@ -89,12 +89,36 @@ pub struct Text {
     pub is_centered: bool,
     /// The font size.
     pub size: i32,
+    /// The font family.
+    pub font: Font,
     /// Whether the font is bold.
     pub is_bold: bool,
     /// The text color.
     pub color: ColorRole,
     /// Whether the text is animated, and therefore allowed to overlap other text.
     pub is_moving: bool,
+}
+
+/// A font family.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Font {
+    /// The font of the page's text.
+    Sans,
+    /// A fixed-width font, for code.
+    Monospace,
+}
+
+impl Font {
+    /// The width of a character in [`Font::Monospace`], as a fraction of the font size.
+    pub(crate) const MONOSPACE_ADVANCE: f64 = 0.602;
+
+    /// Returns the value of the CSS property `font-family`.
+    pub(crate) fn css(self) -> &'static str {
+        match self {
+            Font::Sans => "system-ui, sans-serif",
+            Font::Monospace => "Menlo, monospace",
+        }
+    }
 }
 
 impl Style {
@@ -129,7 +153,12 @@ impl Stroke {
 impl Text {
     /// Returns the bounding box as `(left, top, right, bottom)`.
     pub fn bounds(&self) -> (f64, f64, f64, f64) {
-        let width = text_width(&self.content, self.size, self.is_bold);
+        let width = match self.font {
+            Font::Sans => text_width(&self.content, self.size, self.is_bold),
+            Font::Monospace => {
+                self.content.chars().count() as f64 * f64::from(self.size) * Font::MONOSPACE_ADVANCE
+            }
+        };
         let left = if self.is_centered { self.at.0 - width / 2.0 } else { self.at.0 };
         let half = f64::from(self.size) * 0.42;
         (left, self.at.1 - half, left + width, self.at.1 + half)

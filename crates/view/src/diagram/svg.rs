@@ -4,11 +4,10 @@
 use html_escape::{encode_double_quoted_attribute, encode_text};
 
 use super::paint::{
-    FONT, circle_layers, closed_outline, line_segments, svg_size, to_backend_point,
-    to_backend_units,
+    circle_layers, closed_outline, line_segments, svg_size, to_backend_point, to_backend_units,
 };
 use super::palette::{ColorRole, style_sheet};
-use super::shape::{Point, Shape, Stroke, Style, Text};
+use super::shape::{Font, Point, Shape, Stroke, Style, Text};
 use super::timeline::Diagram;
 
 /// Renders a diagram as an inline SVG element. The page must define the color of each
@@ -33,7 +32,8 @@ pub fn adaptive_svg_file(diagram: &Diagram, label: &str) -> String {
 fn attributes(diagram: &Diagram, label: &str) -> String {
     let ((width, height), label) = (svg_size(diagram), encode_double_quoted_attribute(label));
     format!(
-        "viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{label}\" font-family=\"{FONT}\""
+        "viewBox=\"0 0 {width} {height}\" role=\"img\" aria-label=\"{label}\" font-family=\"{}\"",
+        Font::Sans.css()
     )
 }
 
@@ -92,9 +92,13 @@ fn stroke_element(lines: impl IntoIterator<Item = Vec<Point>>, stroke: Stroke) -
 fn text_element(text: &Text) -> String {
     let ((x, y), size) = (to_backend_point(text.at), to_backend_units(text.size.into()));
     let anchor = if text.is_centered { " text-anchor=\"middle\"" } else { "" };
+    let family = match text.font {
+        Font::Sans => String::new(),
+        Font::Monospace => format!(" font-family=\"{}\"", text.font.css()),
+    };
     let weight = if text.is_bold { " font-weight=\"bold\"" } else { "" };
     format!(
-        "<text x=\"{x}\" y=\"{y}\" dy=\"0.5ex\"{anchor} font-size=\"{size}\" {}{weight}>{}</text>",
+        "<text x=\"{x}\" y=\"{y}\" dy=\"0.5ex\"{anchor} font-size=\"{size}\" {}{weight}{family}>{}</text>",
         fill_attributes(text.color, 0),
         encode_text(&text.content)
     )

@@ -3,7 +3,7 @@
 use locksim_analysis::editor::{FaultTimes, available_faults};
 use locksim_model::{Anchor, ClientId, Fault, Node, Setup, Time};
 
-use super::faults::fault_option_label;
+use super::faults::{anchor_clause, fault_option_label};
 use super::phrases::format_duration;
 
 /// Returns the name of a fault's target, capitalized for the start of a sentence.
@@ -26,13 +26,7 @@ pub fn fault_option_labels(target: Node, times: &FaultTimes) -> Vec<String> {
 /// Returns a label for the event that triggers a fault, such as "just before A writes". If the
 /// fault starts at a fixed time instead, the label is "at" and the caller appends the time.
 pub fn anchor_label(anchor: Option<(ClientId, Anchor)>) -> String {
-    match anchor {
-        None => "at".into(),
-        Some((client, Anchor::Acquired)) => format!("as soon as {client} holds the lock"),
-        Some((client, Anchor::Work)) => format!("right after {client} reads"),
-        Some((client, Anchor::Checked)) => format!("right after {client} checks its lease"),
-        Some((client, Anchor::Write)) => format!("just before {client} writes"),
-    }
+    anchor.map_or("at".into(), |(client, anchor)| anchor_clause(client, anchor))
 }
 
 /// Describes the fault that clicking the diagram would add at time `at`.

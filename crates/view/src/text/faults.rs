@@ -2,7 +2,8 @@
 //! [`fault_option_label`].
 
 use locksim_model::{
-    ClientId, Extent, Fault, FaultKind, MessageTopic, OutageMode, Route, ServerId, Setup, Target,
+    Anchor, ClientId, Extent, Fault, FaultKind, MessageTopic, OutageMode, Route, ServerId, Setup,
+    Start, Target, Time,
 };
 
 use super::names::{backend_name, format_exact, format_thousands, server_name, service_name};
@@ -47,6 +48,40 @@ pub fn fault_names(kind: FaultKind) -> FaultNames {
         FaultKind::Revoke => ("a lock revocation", None),
     };
     FaultNames { noun, extent_prefix }
+}
+
+/// Describes a point in a client's job, such as "just before A writes".
+pub fn anchor_clause(client: ClientId, anchor: Anchor) -> String {
+    match anchor {
+        Anchor::Acquired => format!("as soon as {client} holds the lock"),
+        Anchor::Read => format!("just before {client} reads"),
+        Anchor::Work => format!("right after {client} reads"),
+        Anchor::WorkDone => format!("right after {client}’s work"),
+        Anchor::Checked => format!("right after {client} checks its lease"),
+        Anchor::Write => format!("just before {client} writes"),
+        Anchor::Release => format!("just before {client} releases the lock"),
+    }
+}
+
+/// Describes when a client's own fault starts, as in "A pauses for 8 s *just before its write*".
+pub fn start_clause(start: Start) -> String {
+    let (anchor, offset) = match start {
+        Start::At(at) => return format!("at {}", format_duration(at.since(Time::ZERO))),
+        Start::After { anchor, offset, .. } => (anchor, offset),
+    };
+    let (at, after) = match anchor {
+        Anchor::Acquired => ("during its read", "after acquiring the lock"),
+        Anchor::Read => ("before its read", "after acquiring the lock"),
+        Anchor::Work => ("after its read", "into its work"),
+        Anchor::WorkDone => ("after its work", "after its work"),
+        Anchor::Checked => ("after its check", "after its check"),
+        Anchor::Write => ("just before its write", "after its work"),
+        Anchor::Release => ("after its write", "after its write"),
+    };
+    match offset.is_zero() {
+        true => at.into(),
+        false => format!("starting {} {after}", format_duration(offset)),
+    }
 }
 
 /// Whether a fault is described in the present or past tense. This also decides whether numbers are

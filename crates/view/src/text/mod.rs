@@ -13,6 +13,7 @@ pub mod labels;
 pub mod library;
 pub mod limits;
 mod log;
+pub mod map;
 mod names;
 mod phrases;
 pub mod quiz;
@@ -44,8 +45,8 @@ pub use phrases::{
 pub use services::service_text;
 pub use status::status_at;
 pub use summary::{
-    describe_non_defaults, duration_preposition, extra_faults_suffix, granted_lease_suffix,
-    premise, run_summary, scenario_clause, scenario_option_label, scenario_suffix,
-    short_scenario_suffix, workload_clause,
+    describe_non_defaults, describe_non_defaults_beside_code, duration_preposition,
+    duration_suffix, granted_lease_suffix, premise, run_summary, scenario_clause,
+    scenario_option_label, scenario_suffix, short_scenario_suffix, workload_clause,
 };
 pub use verdict::{Verdict, client_view_verdict, loss_threshold_verdict, verdict};

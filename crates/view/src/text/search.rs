@@ -116,9 +116,12 @@ fn describe_fault(fault: &Fault, setup: &Setup) -> String {
         Start::After { client, anchor, offset } => {
             let event = match anchor {
                 Anchor::Acquired => "acquires the lock",
+                Anchor::Read => "decides to read",
                 Anchor::Work => "starts its work",
+                Anchor::WorkDone => "finishes its work",
                 Anchor::Checked => "checks its lease",
                 Anchor::Write => "decides to write",
+                Anchor::Release => "decides to release the lock",
             };
             let delay = match offset.is_zero() {
                 true => "immediately".into(),

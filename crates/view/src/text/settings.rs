@@ -10,6 +10,7 @@ use locksim_params::{
     Scenario, SequencerCheck, ShutdownMode, TokenSource, Value, faults,
 };
 
+use super::faults::start_clause;
 use super::names::{
     format_exact, format_instant, scenario_name, service_name, storage_check_name, workload_name,
 };
@@ -26,6 +27,7 @@ pub fn format_value(key: &Key, run: &Resolved) -> String {
         (_, Value::Faults(list)) => {
             list.iter().map(faults::print_fault).collect::<Vec<String>>().join(", ")
         }
+        (_, Value::FaultStart(start)) => start.map_or(printed, start_clause),
         (_, Value::Starts(starts)) => {
             let start = |client| format!("{client} at {}", format_instant(starts.get(client)));
             run.setup().client_ids().map(start).collect::<Vec<String>>().join(", ")

@@ -5,12 +5,14 @@ use locksim_analysis::Run;
 use locksim_model::{
     ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, Target, Time, WorkloadKind,
 };
-use locksim_params::schema::{FENCE_READS, LAG, OUTAGE_MODE, PAUSE};
+use locksim_params::schema::{
+    CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RENEW, RETRY_WORK, WORK,
+};
 use locksim_params::{
-    ClientABehavior, Params, PauseMeaning, RenewalChoice, Resolved, Scenario, changed_options,
+    ClientABehavior, Key, Params, PauseMeaning, RenewalChoice, Resolved, Scenario, changed_options,
 };
 
-use super::faults::{Tense, fault_clause};
+use super::faults::{Tense, fault_clause, start_clause};
 use super::names::{backend_name, join_with_and, nowrap_units, receiver_name, service_name};
 use super::phrases::{format_duration, spell_number, storage_check_clause};
 use super::settings::describe_setting;
@@ -131,14 +133,17 @@ pub fn scenario_option_label(scenario: Scenario, run: &Resolved) -> String {
 pub fn scenario_suffix(run: &Resolved) -> String {
     match is_fault_list(run.params().scenario, run.params()) {
         true => [": ", &custom_faults_clause(run.setup())].concat(),
-        false => extra_faults_suffix(run),
+        false => duration_suffix(run),
     }
 }
 
-/// Lists the faults that follow "A works for 8 s" in the summary of a custom scenario, such as "
-/// and B crashes". Returns an empty string if the summary does not start that way.
-pub fn extra_faults_suffix(run: &Resolved) -> String {
+/// Returns what follows the duration in the summary: when the pause starts, or the faults of a
+/// custom scenario that begins with "A works for 8 s", such as " and B crashes". May be empty.
+pub fn duration_suffix(run: &Resolved) -> String {
     let params = run.params();
+    if let Some(start) = params.pause_at.filter(|_| (PAUSE_AT.is_relevant)(params)) {
+        return [" ", &start_clause(start)].concat();
+    }
     if params.scenario != Scenario::Custom || !starts_with_work(params) || params.faults.is_empty()
     {
         return String::new();
@@ -199,8 +204,18 @@ pub fn granted_lease_suffix(setup: &Setup) -> String {
 /// Describes the non-default settings that the rest of the summary does not mention, including
 /// those that the scenario implies. Each sentence starts with a space.
 pub fn describe_non_defaults(run: &Resolved) -> String {
+    describe_options_except(run, &[])
+}
+
+/// Returns the same as [`describe_non_defaults`], but without the settings that the failure map's
+/// code shows.
+pub fn describe_non_defaults_beside_code(run: &Resolved) -> String {
+    describe_options_except(run, &[&RENEW, &CHECK, &RETRY_WORK, &WORK])
+}
+
+fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
-    let options = changed_options(run).filter(|key| **key != OUTAGE_MODE);
+    let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
     describe_implied_settings(run)
         + &options
             .map(|key| format!(" {}.", nowrap_units(&describe_setting(key, run))))
@@ -249,7 +264,7 @@ pub fn run_summary(run: &Run) -> String {
                 "{}{}{}",
                 duration_preposition(params),
                 format_duration(params.pause),
-                extra_faults_suffix(run)
+                duration_suffix(run)
             )
         }
         false => String::new(),

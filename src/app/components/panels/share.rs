@@ -50,9 +50,9 @@ impl Format {
         run_url: &str,
     ) -> Result<Blob, &'static str> {
         let (text, media_type) = match self {
-            Format::Png => return encode_png(&diagram::titled_diagram(scene, None)).await,
+            Format::Png => return encode_png(&diagram::titled_diagram(scene, query)).await,
             Format::Svg => (
-                diagram::svg_file(&diagram::titled_diagram(scene, None), Theme::Light),
+                diagram::svg_file(&diagram::titled_diagram(scene, query), Theme::Light),
                 "image/svg+xml",
             ),
             Format::Poster => {

@@ -6,7 +6,8 @@ use locksim_view::diagram::Placement;
 
 use super::steps::Steps;
 use crate::app::browser;
-use crate::app::context::{use_navigator, use_panels, use_presenter, use_run, use_url};
+use crate::app::components::sentence::WorkloadSelect;
+use crate::app::context::{use_lesson, use_navigator, use_panels, use_presenter, use_run, use_url};
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
 use crate::app::state::url::UrlState;
@@ -30,6 +31,16 @@ pub fn Toolbar() -> impl IntoView {
         wants_steps.set(!shows_steps.get_untracked());
         panels.close_all();
     };
+    // The lesson does not need the editor's tools, so it keeps them behind one button.
+    let (lesson, presenter, wants_editor) = (use_lesson(), use_presenter(), RwSignal::new(false));
+    let shows_editor = Memo::new(move |_| {
+        let has_editor_panel = panels.current().is_some_and(|panel| panel != Panel::Share);
+        lesson.step().is_none() || wants_editor.get() || has_editor_panel
+    });
+    let toggle_editor = move || {
+        wants_editor.set(!shows_editor.get_untracked());
+        panels.close_all();
+    };
     let (steps, tools) = (url.offers("steps"), url.offers("tools"));
     let faults = tools || url.offers(schema::FAULTS.name);
     let options = tools || options().any(|key| url.offers(key.name));
@@ -40,14 +51,21 @@ pub fn Toolbar() -> impl IntoView {
             // Hide these tools in the client view, because they would reveal what client A cannot
             // know.
             <span class="tools" hidden=move || url.is_client_view()>
-                {tools.then(|| view! { <PanelToggle panel=Panel::Compare>"Compare"</PanelToggle> })}
-                {faults.then(|| view! { <PanelToggle panel=Panel::Faults>"Faults"</PanelToggle> })}
-                {options.then(|| view! { <PanelToggle panel=Panel::Options>"Options"</PanelToggle> })}
-                {tools.then(|| view! { <PanelToggle panel=Panel::Share>"Share"</PanelToggle> })}
-                <span class="actions">
+                {tools.then(|| view! { <MapToggle /> })}
+                {is_page.then(|| view! {
+                    <span class="tools" hidden=move || lesson.step().is_none()>
+                        <Toggle id="Tools" is_open=shows_editor on_click=toggle_editor>"Tools"</Toggle>
+                    </span>
+                })}
+                <span class="tools" hidden=move || !shows_editor.get()>
+                    {tools.then(|| view! { <PanelToggle panel=Panel::Compare>"Compare"</PanelToggle> })}
+                    {faults.then(|| view! { <PanelToggle panel=Panel::Faults>"Faults"</PanelToggle> })}
+                    {options.then(|| view! { <PanelToggle panel=Panel::Options>"Options"</PanelToggle> })}
+                    {is_page.then(|| view! { <WorkloadSelect /> <QuizButton /> })}
                     <UndoRedo />
-                    {is_page.then(|| view! { <TeachingButtons /> })}
                 </span>
+                {tools.then(|| view! { <PanelToggle panel=Panel::Share>"Share"</PanelToggle> })}
+                {is_page.then(|| view! { <button class="txt present" data-id="present" on:click=move |_| presenter.enter()>"Present"</button> })}
             </span>
         </div>
         <div hidden=move || url.is_client_view()>
@@ -116,10 +134,27 @@ fn PanelToggle(panel: Panel, children: Children) -> impl IntoView {
     view! { <Toggle id=format!("{panel:?}") is_open=Signal::derive(is_open) on_click=toggle>{children()}</Toggle> }
 }
 
-/// The buttons that start a quiz or a presentation.
+/// The button that shows or hides the failure map.
 #[component]
-fn TeachingButtons() -> impl IntoView {
-    let (navigator, presenter) = (use_navigator(), use_presenter());
+fn MapToggle() -> impl IntoView {
+    let url = use_url();
+    let toggle = move || {
+        url.update_view(|view| view.map = !view.map);
+        if url.place() == Placement::Page {
+            request_animation_frame(browser::scroll_to_chapter);
+        }
+    };
+    view! {
+        <span class="tools" hidden=move || !url.query().can_show_map()>
+            <Toggle id="Map" is_open=Signal::derive(move || url.query().view.map) on_click=toggle>"Failure map"</Toggle>
+        </span>
+    }
+}
+
+/// The button that starts a quiz.
+#[component]
+fn QuizButton() -> impl IntoView {
+    let navigator = use_navigator();
     let guess = move |_| {
         navigator.start_quiz();
         browser::scroll_to_run();
@@ -129,7 +164,6 @@ fn TeachingButtons() -> impl IntoView {
     };
     view! {
         <button class="txt" data-id="guess" on:click=guess>"Guess first"</button>
-        <button class="txt" data-id="present" on:click=move |_| presenter.enter()>"Present"</button>
     }
 }
 

@@ -34,7 +34,7 @@ pub fn Timeline() -> impl IntoView {
     let (run, lesson, timeline) = (use_run(), use_lesson(), use_timeline());
     let stage = NodeRef::<leptos::html::Div>::new();
     let available = RwSignal::new(untrack(|| timeline.width()));
-    track_width(stage, available);
+    browser::track_width(stage, available);
     Effect::new(move || {
         let width =
             if lesson.is_presenting() { available.get().min(SLIDE_WIDTH) } else { available.get() };
@@ -64,26 +64,6 @@ pub fn Timeline() -> impl IntoView {
             <Handle stage kind=HandleKind::Pause />
         </div>
     }
-}
-
-/// Keeps `width` equal to the width of an element.
-fn track_width(stage: NodeRef<leptos::html::Div>, width: RwSignal<f64>) {
-    Effect::new(move || {
-        let Some(stage) = stage.get() else {
-            return;
-        };
-        let element = stage.clone();
-        let update = move || {
-            let current = f64::from(element.client_width());
-            if current > 0.0 && width.try_get_untracked().is_some_and(|before| before != current) {
-                width.set(current);
-            }
-        };
-        // Measure immediately, because an embedded figure reports its height to the host page
-        // before the resize observer first fires.
-        update();
-        browser::on_resize(&stage, update);
-    });
 }
 
 /// Renders the timeline as SVG at several widths. CSS displays the version that fits the screen.

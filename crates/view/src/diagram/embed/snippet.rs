@@ -1,5 +1,7 @@
 //! Generates the embed snippet for each platform.
 
+use locksim_analysis::failure_map::FaultSite;
+use locksim_model::Setup;
 use locksim_params::{Query, ResolvedQuery, schema};
 
 use super::escape;
@@ -7,6 +9,7 @@ use super::host::Host;
 use super::options::EmbedOptions;
 use crate::diagram;
 use crate::diagram::export;
+use crate::diagram::map::{client_code, storage_code};
 use crate::diagram::palette::Theme;
 use crate::diagram::scene::{Placement, Scene};
 use crate::text::{describe_non_defaults, scenario_suffix};
@@ -90,7 +93,7 @@ fn fill_template(template: &str, site: &str, run: &Query, options: &EmbedOptions
         "height" => figure_height(&query).to_string(),
         "parameters" => attributes(escape::shortcode(&title)),
         "diagram" => diagram::svg_file(
-            &diagram::titled_diagram(&Scene::of(&query, Placement::Embedded), query.view.quiz),
+            &diagram::titled_diagram(&Scene::of(&query, Placement::Embedded), &query),
             Theme::Light,
         ),
         "query" => escape::attribute(&printed),
@@ -110,6 +113,14 @@ fn script_url(site: &str, options: &EmbedOptions) -> String {
         }
         None => [site, VERSION_DIR, "embed.js"].concat(),
     }
+}
+
+/// Returns the height of the failure map in a narrow figure, in pixels.
+fn map_height(setup: &Setup) -> u32 {
+    /// The height of the toggles, captions, axis and notes.
+    const CHROME_HEIGHT: usize = 340;
+    let lines = client_code(setup).len() + storage_code(setup).len();
+    (CHROME_HEIGHT + 20 * lines + 24 * FaultSite::all(setup).count()) as u32
 }
 
 /// Returns the height that a figure needs at any width, in pixels. The result is at least
@@ -132,5 +143,6 @@ pub fn figure_height(query: &ResolvedQuery) -> u32 {
     let sentence = if controls.has(schema::SERVICE.name) { 60 } else { 0 };
     let tools = if controls.has("tools") { 90 } else { 0 };
 
-    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + sentence + tools).next_multiple_of(10)
+    let map = if query.shows_map() { map_height(query.run().setup()) } else { 0 };
+    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + sentence + tools + map).next_multiple_of(10)
 }

@@ -15,6 +15,8 @@ pub fn rasterize(svg: &str, (width, height): (u32, u32)) -> Pixmap {
     let mut fonts = Database::new();
     fonts.load_font_data(dejavu::sans::regular().into());
     fonts.load_font_data(dejavu::sans::bold().into());
+    fonts.load_font_data(dejavu::sans_mono::regular().into());
+    fonts.set_monospace_family("DejaVu Sans Mono");
     fonts.set_sans_serif_family("DejaVu Sans");
     let options = Options { fontdb: Arc::new(fonts), ..Options::default() };
     let tree = Tree::from_str(svg, &options).expect("the SVG is valid");

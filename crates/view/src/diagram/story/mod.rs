@@ -241,6 +241,12 @@ impl Story {
         decisive.map_or(0.0, |keyframe| keyframe.start_ms)
     }
 
+    /// Returns the playback time of the first fault in milliseconds, or 0 if there is none.
+    pub fn first_fault_ms(&self) -> f64 {
+        let fault = self.keyframes.iter().find(|keyframe| keyframe.kind == KeyframeKind::Fault);
+        fault.map_or(0.0, |keyframe| keyframe.start_ms)
+    }
+
     /// Returns the playback time at which the animation reaches simulation time `at`, in
     /// milliseconds.
     pub fn ms_to_reach(&self, at: Time, axis: &TimeAxis) -> f64 {

@@ -9,7 +9,7 @@ use super::placement::{Label, LabelBackground};
 use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
+use crate::diagram::shape::{Font, Point, Shape, Stroke, Style, Text};
 use crate::text::{labels, token_or_version};
 
 /// The arrow for a routine write, which is omitted if it would cross a label.
@@ -191,6 +191,7 @@ impl DiagramBuilder<'_> {
                 content: label.into(),
                 at,
                 is_centered: true,
+                font: Font::Sans,
                 size,
                 is_bold: true,
                 color: ColorRole::Client(client, Shade::Text),

@@ -1,12 +1,16 @@
 //! Tests of the lesson and of what its diagrams show.
 
 use locksim_analysis::Run;
+use locksim_analysis::failure_map::FailureMap;
+use locksim_model::limits::Limits;
 use locksim_params::{Query, Quiz, QuizSubject};
 use locksim_test_support::{any_setups, query_string, run_query, sample, sweep};
-use locksim_view::course::{CHAPTERS, Chapter, LessonPosition, NUMBERED_CHAPTERS};
+use locksim_view::course::{CHAPTERS, Chapter, LessonPosition, NUMBERED_CHAPTERS, introduction};
+use locksim_view::diagram::map::Selection;
 use locksim_view::diagram::{
     DrawOptions, Layout, Placement, Question, Scene, SceneOptions, Shape, Story, axis, draw,
 };
+use locksim_view::text::map::headline;
 
 use crate::support::Analyze as _;
 use crate::support::layout::find_layout_defect;
@@ -56,18 +60,63 @@ fn step_verdicts_match_lesson_text() {
     };
     let expected = [
         "B’s write is lost.",
-        "B’s write is safe.",
-        "Client B never acquires the lock. Nothing is lost.",
-        "To A, everything looks fine. B’s write is lost.",
-        "Nothing is lost. B’s write is lost.",
-        "A’s write is lost. A’s and B’s writes are safe.",
-        "B’s write is lost. B’s write is safe.",
+        "Client B never acquires the lock.",
+        "A’s write is lost.",
+        "B’s write is lost. B’s write is lost.",
+        "B’s write is lost.",
+        "B’s write is safe. A’s write is lost. A’s and B’s writes are safe.",
+        "A’s and B’s writes are safe.",
         "A’s write is lost. Nothing is lost.",
+        "The email is sent twice.",
+        "Each email arrives once.",
         "Nothing is lost. Nothing is lost. A’s write is lost.",
-        "The email is sent twice. Each email arrives once. Each email arrives once.",
         "Client A stepped down while healthy. Client A remains leader. No leader for 13.5 s.",
     ];
     assert_eq!(CHAPTERS.iter().map(verdicts).collect::<Vec<String>>(), expected);
+}
+
+#[test]
+fn main_path_has_14_steps_and_every_title_after_the_first_is_a_question() {
+    assert_eq!(path_from(LessonPosition::default()).len(), 14);
+    assert!(CHAPTERS.iter().skip(1).all(|chapter| chapter.title.ends_with('?')));
+}
+
+#[test]
+fn opening_of_step_stays_in_step_and_hides_takeaway() {
+    for position in LessonPosition::all() {
+        let (step, opening) = (position.step(), position.step().opening_query());
+        assert_eq!(LessonPosition::of(&opening), Some(position));
+        let is_concealed = opening.view.quiz.is_some() || opening.view.is_client_view();
+        let text = introduction(Some(position), opening.run().setup(), is_concealed);
+        assert_eq!(text, step.premise().unwrap_or(step.takeaway));
+    }
+}
+
+#[test]
+fn renewal_chapter_states_tolerance_of_its_run() {
+    let step = &CHAPTERS[2].steps[0];
+    let tolerance = Limits::of(step.query().run().setup()).pause.duration;
+    assert_eq!(tolerance.map(|it| it.as_millis() / 100), Ok(66));
+    assert!(step.takeaway.contains("6.6\u{a0}s"));
+}
+
+#[test]
+fn maps_of_lesson_show_what_their_steps_say() {
+    let steps = LessonPosition::all().map(|it| it.step().query()).filter(|it| it.shows_map());
+    let headlines: Vec<String> = steps
+        .map(|query| {
+            let (map, run) = (FailureMap::of(query.run().setup()), Run::of(query.run()));
+            assert!(matches!(Selection::of(&run.trace, &map), Selection::Point { .. }));
+            headline(&map).replace('\u{a0}', " ")
+        })
+        .collect();
+    let after_check =
+        "A pause of 3.48 s or more after the check can lose data. So can a delayed write.";
+    let band =
+        "Only a pause of 3.48 s to 5.52 s after the check can lose data. So can a delayed write.";
+    let safe = "No single pause or delayed write loses data.";
+    let any = "A pause of 3.48 s or more can lose data. So can a delayed write.";
+    assert_eq!(headlines, [any, after_check, after_check, band, band, safe, safe]);
 }
 
 #[test]
@@ -75,7 +124,7 @@ fn diagrams_in_chapter_share_axis_and_have_no_layout_defects() {
     for chapter in CHAPTERS {
         let scenes = chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page));
         let scenes: Vec<Scene> = scenes.filter(|it| !it.run.is_client_view).collect();
-        for width in [288.0, 358.0, 1_080.0] {
+        for width in [288.0, 358.0, 608.0, 1_080.0] {
             let axes: Vec<_> =
                 scenes.iter().map(|it| it.shared_axis(&chapter.runs(), width)).collect();
             for (scene, axis) in scenes.iter().zip(&axes) {

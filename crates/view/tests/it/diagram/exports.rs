@@ -156,6 +156,9 @@ fn imports_run_with_legacy_map_option() {
 #[test]
 fn exported_diagram_includes_summary() {
     let scene = Scene::of(&Query::default().resolve(), Placement::Page);
-    let svg = diagram::svg_file(&diagram::titled_diagram(&scene, None), Theme::Light);
+    let svg = diagram::svg_file(
+        &diagram::titled_diagram(&scene, &scene.run.resolved.into()),
+        Theme::Light,
+    );
     assert!(svg.contains("With etcd, A pauses for 8"));
 }

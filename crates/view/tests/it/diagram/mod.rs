@@ -4,5 +4,6 @@ mod embedding;
 mod exports;
 mod layout;
 mod legibility;
+mod map;
 mod scenes;
 mod slider;

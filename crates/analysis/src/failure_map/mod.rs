@@ -1,0 +1,247 @@
+//! The failure map: for each place in client A's code, the outcome of every pause at that place.
+//!
+//! A [`Strip`] divides the durations of a fault into [`Band`]s of equal outcome, whose boundaries
+//! are found to the millisecond. Jitter, or several waiters that race for the lock, can make
+//! outcomes alternate faster than the map samples them. Each [stop](Band::stops) is therefore
+//! simulated as well, so that it always has the outcome of its band.
+
+mod crossing;
+mod probe;
+mod site;
+mod statement;
+
+pub use crossing::Crossing;
+use locksim_model::search::{Bounds, SearchSpace};
+use locksim_model::{Duration, Fault, Setup, Trace};
+use locksim_params::ranges;
+pub use probe::DataOutcome;
+pub(crate) use probe::Probe;
+pub use site::FaultSite;
+pub use statement::Statement;
+
+use crate::boundary::{Bisection, PRECISION};
+
+/// The possible ends of the duration axis, in seconds. They are far apart so that a longer lease
+/// usually moves the bands rather than the scale, and each has round thirds and sixtieths.
+const AXIS_ENDS: [u64; 9] = [3, 15, 60, 180, 900, 3_600, 10_800, 43_200, 172_800];
+
+/// The number of equal steps between the selectable durations of the axis.
+const AXIS_STEPS: u64 = 60;
+
+/// The outcomes of all runs in which client A pauses once, or its write is delayed.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct FailureMap {
+    /// The setup to which each fault is added. It has no faults of its own.
+    pub base: Setup,
+    /// The longest duration to draw. No outcome changes between it and `max_duration`.
+    pub axis_end: Duration,
+    /// The longest duration that was simulated, which is at least the search's.
+    pub max_duration: Duration,
+    /// One strip per site, in the order of [`FaultSite::all`].
+    pub strips: Vec<Strip>,
+}
+
+/// The outcomes of a fault at one site. If the fault can start at several moments of a statement,
+/// each duration has the worst of their outcomes.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Strip {
+    /// Where the fault occurs.
+    pub site: FaultSite,
+    /// The bands in order of duration. The first starts at zero, and the last has no end.
+    pub bands: Vec<Band>,
+}
+
+/// A range of durations with the same outcome.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Band {
+    /// The shortest duration in the band.
+    pub from: Duration,
+    /// The outcome from there up to the next band.
+    pub outcome: DataOutcome,
+    /// Why the previous band ends, if there is one and the reason is a single event.
+    pub crossing: Option<Crossing>,
+    /// The faults that a user can select, in order of duration. There is at least one, however
+    /// narrow the band is.
+    pub stops: Vec<Fault>,
+}
+
+impl FailureMap {
+    /// Computes the map of `setup`, ignoring its faults. The workload must be a single update.
+    pub fn of(setup: &Setup) -> FailureMap {
+        let mut mapper = Mapper::new(setup);
+        while mapper.advance(u64::MAX) {}
+        mapper.map()
+    }
+
+    /// Returns the strip of `site`, or `None` if client A's code has no such site.
+    pub fn strip(&self, site: FaultSite) -> Option<&Strip> {
+        self.strips.iter().find(|strip| strip.site == site)
+    }
+}
+
+impl Strip {
+    /// Returns the index of the band that contains `duration`.
+    pub fn band_index(&self, duration: Duration) -> usize {
+        self.bands.partition_point(|band| band.from <= duration).saturating_sub(1)
+    }
+
+    /// Iterates over the selectable faults, in order of duration.
+    pub fn stops(&self) -> impl DoubleEndedIterator<Item = &Fault> {
+        self.bands.iter().flat_map(|band| &band.stops)
+    }
+}
+
+/// The outcomes of one fault, as its duration varies.
+struct Sweep {
+    site: FaultSite,
+    fault: Fault,
+    bisection: Bisection<Probe>,
+}
+
+impl Sweep {
+    fn outcome_at(&self, duration: Duration) -> DataOutcome {
+        let samples = self.bisection.samples();
+        let index = samples.partition_point(|it| it.duration <= duration).saturating_sub(1);
+        samples.get(index).map_or(DataOutcome::Unknown, |it| it.result.outcome)
+    }
+
+    /// Iterates over zero and each duration at which the outcome changes.
+    fn changes(&self) -> impl Iterator<Item = Duration> {
+        let samples = self.bisection.samples();
+        let bands = samples.chunk_by(|one, next| one.result.outcome == next.result.outcome);
+        bands.filter_map(|band| Some(band.first()?.duration))
+    }
+}
+
+/// A resumable computation of a [`FailureMap`], which can take seconds if the runs are long.
+pub struct Mapper {
+    base: Setup,
+    search_bound: Duration,
+    sweeps: Vec<Sweep>,
+}
+
+impl Mapper {
+    /// Prepares the map of `setup`, ignoring its faults. The workload must be a single update.
+    pub fn new(setup: &Setup) -> Mapper {
+        let base = Trace::of(setup.with_faults([]));
+        let space = SearchSpace::new(base.setup, Bounds::default());
+        let search_bound = space.with_horizon(*ranges::FAULT.end()).max_duration();
+        let sweeps = FaultSite::all(setup).flat_map(|site| {
+            let sweep = move |fault| Sweep { site, fault, bisection: Bisection::new(search_bound) };
+            site.candidates(&base).into_iter().map(sweep)
+        });
+        Mapper { base: base.setup, search_bound, sweeps: sweeps.collect() }
+    }
+
+    /// Simulates whole runs until they have taken `steps` steps. Returns whether work remains.
+    pub fn advance(&mut self, steps: u64) -> bool {
+        let mut taken = 0;
+        loop {
+            for Sweep { fault, bisection, .. } in &mut self.sweeps {
+                let with = |duration| self.base.with_faults([fault.with_amount(duration)]);
+                while bisection.step(|duration| Probe::of(with(duration), &mut taken)) {
+                    if taken >= steps {
+                        return true;
+                    }
+                }
+            }
+            if !self.include_stops() {
+                return false;
+            }
+        }
+    }
+
+    /// Schedules a run for the end of the axis and for every stop.
+    /// Returns whether any of those runs is new.
+    fn include_stops(&mut self) -> bool {
+        let map = self.map_without_crossings();
+        let stops = map.strips.iter().flat_map(Strip::stops);
+        let mut has_new = false;
+        let mut include = |sweep: &mut Sweep, duration| {
+            let samples = sweep.bisection.samples();
+            if samples.binary_search_by_key(&duration, |it| it.duration).is_err() {
+                sweep.bisection.include([duration]);
+                has_new = true;
+            }
+        };
+        self.sweeps.iter_mut().for_each(|sweep| include(sweep, map.axis_end));
+        for stop in stops {
+            let sweeps = self.sweeps.iter_mut();
+            let own = sweeps.filter(|it| it.fault.with_amount(stop.duration()) == *stop);
+            own.for_each(|sweep| include(sweep, stop.duration()));
+        }
+        has_new
+    }
+
+    /// Returns the map. It is complete once [`Mapper::advance`] has returned false.
+    pub fn map(&self) -> FailureMap {
+        let mut map = self.map_without_crossings();
+        for Strip { site, bands } in &mut map.strips {
+            for index in 1..bands.len() {
+                // The fault that matters is the one that causes the worse of the two outcomes.
+                let (longer, is_worse) =
+                    (bands[index].from, bands[index].outcome > bands[index - 1].outcome);
+                let shorter = longer.saturating_sub(PRECISION);
+                let worst = self.worst(*site, if is_worse { longer } else { shorter });
+                bands[index].crossing = worst.and_then(|(fault, _)| {
+                    let with = |duration| self.base.with_faults([fault.with_amount(duration)]);
+                    Crossing::between(with(shorter), with(longer))
+                });
+            }
+        }
+        map
+    }
+
+    fn map_without_crossings(&self) -> FailureMap {
+        let last_change = self.sweeps.iter().flat_map(Sweep::changes).max().unwrap_or_default();
+        // Half of the search's bound is the time that another client needs to take over and write.
+        let needed = (last_change + last_change / 8).max(self.search_bound / 2);
+        let mut ends = AXIS_ENDS.into_iter().map(Duration::from_secs);
+        let axis_end = ends.find(|end| *end >= needed).unwrap_or(*ranges::FAULT.end());
+        FailureMap {
+            base: self.base,
+            axis_end,
+            max_duration: axis_end.max(self.search_bound),
+            strips: FaultSite::all(&self.base).map(|site| self.strip(site, axis_end)).collect(),
+        }
+    }
+
+    /// Returns the fault of this duration that has the worst outcome at `site`. Among equals, it is
+    /// the first of the site's candidates.
+    fn worst(&self, site: FaultSite, duration: Duration) -> Option<(Fault, DataOutcome)> {
+        let sweeps = self.sweeps.iter().rev().filter(|sweep| sweep.site == site);
+        let runs = sweeps.map(|it| (it.fault.with_amount(duration), it.outcome_at(duration)));
+        runs.max_by_key(|(_, outcome)| *outcome)
+    }
+
+    fn strip(&self, site: FaultSite, axis_end: Duration) -> Strip {
+        let sweeps = self.sweeps.iter().filter(|sweep| sweep.site == site);
+        let mut changes: Vec<Duration> = sweeps.flat_map(Sweep::changes).collect();
+        changes.sort_unstable();
+        let mut starts: Vec<(Duration, DataOutcome)> = changes
+            .into_iter()
+            .filter_map(|from| Some((from, self.worst(site, from)?.1)))
+            .collect();
+        starts.dedup_by_key(|(_, outcome)| *outcome);
+
+        let ends = starts.iter().skip(1).map(|(from, _)| *from).chain([axis_end + PRECISION]);
+        let band = |(&(from, outcome), end): (&(Duration, DataOutcome), Duration)| {
+            let durations = stop_durations(from, end, axis_end / AXIS_STEPS);
+            let stops = durations.into_iter().filter_map(|it| Some(self.worst(site, it)?.0));
+            Band { from, outcome, crossing: None, stops: stops.collect() }
+        };
+        Strip { site, bands: starts.iter().zip(ends).map(band).collect() }
+    }
+}
+
+/// Returns the multiples of `step` in `from..end`, or else the roundest duration in that range.
+fn stop_durations(from: Duration, end: Duration, step: Duration) -> Vec<Duration> {
+    let multiples = std::iter::successors(Some(from.round_up(step)), |it| Some(*it + step));
+    let multiples: Vec<Duration> = multiples.take_while(|it| *it < end).collect();
+    if !multiples.is_empty() {
+        return multiples;
+    }
+    let mut rounded =
+        [1_000, 100, 10].into_iter().map(|it| from.round_up(Duration::from_millis(it)));
+    vec![rounded.find(|it| *it < end).unwrap_or(from)]
+}

@@ -1,0 +1,156 @@
+//! The defenses that a user can switch on and off above the map.
+
+use locksim_model::{Anchor, ClientId, Fault, RenewalPolicy, Start, StorageCheckKind};
+use locksim_params::presets::service_defaults;
+use locksim_params::{ClientABehavior, Key, Params, RenewalChoice, Resolved, schema};
+
+use crate::text::unsupported_reason;
+
+/// A change to the code that is meant to prevent lost updates.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Defense {
+    /// A lease of at least twice the default of the service or library.
+    LongerLease,
+    /// Renewal in the background.
+    Renewal,
+    /// A check of the lease just before the write.
+    LeaseCheck,
+    /// A fencing token with each write.
+    TokenOnWrites,
+    /// A fencing token with each read as well.
+    TokenOnReads,
+    /// A conditional write. It replaces the fencing token.
+    CompareAndSet,
+}
+
+impl Defense {
+    /// Every defense, in the order in which the lesson tries them.
+    pub const ALL: [Defense; 6] = [
+        Defense::LongerLease,
+        Defense::Renewal,
+        Defense::LeaseCheck,
+        Defense::TokenOnWrites,
+        Defense::TokenOnReads,
+        Defense::CompareAndSet,
+    ];
+
+    /// Returns the label of the defense's toggle.
+    pub fn label(self) -> &'static str {
+        match self {
+            Defense::LongerLease => "Longer lease",
+            Defense::Renewal => "Renewal",
+            Defense::LeaseCheck => "Check before writing",
+            Defense::TokenOnWrites => "Token on writes",
+            Defense::TokenOnReads => "Token on reads",
+            Defense::CompareAndSet => "Compare-and-set",
+        }
+    }
+
+    /// Returns the URL parameter that the defense changes.
+    pub fn key(self) -> &'static Key {
+        match self {
+            Defense::LongerLease => &schema::LEASE,
+            Defense::Renewal => &schema::RENEW,
+            Defense::LeaseCheck => &schema::CHECK,
+            Defense::TokenOnWrites | Defense::CompareAndSet => &schema::STORAGE,
+            Defense::TokenOnReads => &schema::FENCE_READS,
+        }
+    }
+
+    /// Returns whether client A uses the defense in `run`.
+    pub fn is_on(self, run: &Resolved) -> bool {
+        let (setup, params) = (run.setup(), run.params());
+        match self {
+            Defense::LongerLease => {
+                setup.profile().expires() && params.lease >= defaults(params).lease * 2
+            }
+            Defense::Renewal => setup.clients[ClientId::A].renewal != RenewalPolicy::Never,
+            Defense::LeaseCheck => setup.clients[ClientId::A].checks_lease,
+            Defense::TokenOnWrites => setup.check.kind() == StorageCheckKind::Fencing,
+            Defense::TokenOnReads => setup.check.fences_reads(),
+            Defense::CompareAndSet => setup.check.kind() == StorageCheckKind::Conditional,
+        }
+    }
+
+    /// Returns `run` with the defense switched.
+    ///
+    /// # Errors
+    ///
+    /// Returns a sentence that says why the defense cannot be switched in this run.
+    pub fn toggled(self, run: &Resolved) -> Result<Resolved, &'static str> {
+        let on = !self.is_on(run);
+        let mut edits = [*run, without_own_defenses(run)].into_iter().flat_map(|run| {
+            self.edits(*run.params(), on).into_iter().map(|params| params.resolve())
+        });
+        edits.find(|edited| self.is_on(edited) == on).ok_or_else(|| self.obstacle(run))
+    }
+
+    /// Returns the edits that may switch the defense, starting with the one closest to the
+    /// defaults, so that switching twice restores a URL.
+    fn edits(self, params: Params, on: bool) -> Vec<Params> {
+        let storage = |storage, fence_reads| vec![Params { storage, fence_reads, ..params }];
+        match (self, on) {
+            (Defense::LongerLease, _) if !params.profile().expires() => Vec::new(),
+            (Defense::LongerLease, _) => {
+                vec![Params { lease: defaults(&params).lease * (1 + u64::from(on)), ..params }]
+            }
+            (Defense::Renewal, _) => {
+                let explicit = if on { RenewalChoice::On } else { RenewalChoice::Off };
+                let default = defaults(&params).renew;
+                // In the `delay` scenario, the default renews only until the write.
+                let is_plain = |it: &Params| it.renewal() != RenewalChoice::DuringWork;
+                let edits = [default, explicit].map(|renew| Params { renew, ..params });
+                edits.into_iter().filter(is_plain).collect()
+            }
+            (Defense::LeaseCheck, _) => vec![Params { check: on, ..params }],
+            (Defense::TokenOnWrites, true) | (Defense::TokenOnReads, false) => {
+                storage(StorageCheckKind::Fencing, false)
+            }
+            (Defense::TokenOnReads, true) => storage(StorageCheckKind::Fencing, true),
+            (Defense::CompareAndSet, true) => storage(StorageCheckKind::Conditional, false),
+            (Defense::TokenOnWrites | Defense::CompareAndSet, false) => {
+                storage(StorageCheckKind::Unchecked, false)
+            }
+        }
+    }
+
+    fn obstacle(self, run: &Resolved) -> &'static str {
+        let reason = match self {
+            Defense::LongerLease | Defense::Renewal => {
+                (!run.setup().profile().expires()).then_some("This lock never expires.")
+            }
+            Defense::TokenOnWrites | Defense::TokenOnReads => {
+                unsupported_reason(StorageCheckKind::Fencing, run.params())
+            }
+            Defense::LeaseCheck | Defense::CompareAndSet => None,
+        };
+        reason.unwrap_or("The client library does not let you change this.")
+    }
+}
+
+fn defaults(params: &Params) -> Params {
+    params.library.map_or_else(|| service_defaults(params.service), |it| it.default_params())
+}
+
+/// Returns `run` without the lease check or the renewals that its scenario gives to client A alone.
+fn without_own_defenses(run: &Resolved) -> Resolved {
+    let at_write = |fault: Fault| match fault.start {
+        Start::After { client, anchor: Anchor::Checked, offset } => {
+            fault.with_start(Start::After { client, anchor: Anchor::Write, offset })
+        }
+        Start::After { .. } | Start::At(_) => fault,
+    };
+    let custom = run.to_custom().edit(|params| {
+        params.faults = params.faults.filter_map(|_, fault| Some(at_write(fault)));
+        params.client_a = match params.client_a {
+            ClientABehavior::Normal | ClientABehavior::ChecksLease => ClientABehavior::Normal,
+            ClientABehavior::LongWork | ClientABehavior::LongWorkWithRenewal => {
+                ClientABehavior::LongWork
+            }
+        };
+    });
+    match custom.setup().faults[..] {
+        [fault] => custom.with_only_fault(fault),
+        _ => custom,
+    }
+}

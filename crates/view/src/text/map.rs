@@ -1,0 +1,182 @@
+//! Text for the failure map.
+
+use locksim_analysis::Run;
+use locksim_analysis::failure_map::{
+    Band, Crossing, DataOutcome, FailureMap, FaultSite, Statement, Strip,
+};
+use locksim_model::{Duration, StorageCheck, Time};
+
+use super::names::{capitalize, format_exact, nowrap_duration};
+use super::phrases::{describe_lines, format_duration};
+
+/// The caption of the strips that lie between the lines of code.
+pub const PAUSE_CAPTION: &str = "Client A, and a pause after each line";
+
+/// The caption of the last strip.
+pub const DELAY_CAPTION: &str = "No pause, but a write delayed in the network";
+
+/// The title of the horizontal axis.
+pub const AXIS_TITLE: &str = "Duration of the pause or delay";
+
+/// The maximum number of bands that a strip's description lists.
+const MAX_DESCRIBED_BANDS: usize = 6;
+
+/// Returns the name of an outcome, as it appears within a band and in the legend.
+pub fn outcome_name(outcome: DataOutcome) -> &'static str {
+    match outcome {
+        DataOutcome::Safe => "nothing lost",
+        DataOutcome::Rejected => "write rejected",
+        DataOutcome::Unknown => "run too long",
+        DataOutcome::Lost => "lost update",
+    }
+}
+
+/// Returns the outcomes that occur on a map, from worst to best.
+pub fn legend(map: &FailureMap) -> Vec<DataOutcome> {
+    let all = [DataOutcome::Lost, DataOutcome::Unknown, DataOutcome::Rejected, DataOutcome::Safe];
+    all.into_iter().filter(|it| map.strips.iter().any(|strip| has_outcome(strip, *it))).collect()
+}
+
+/// Returns the accessible name of a strip.
+pub fn site_name(site: FaultSite) -> &'static str {
+    match site {
+        FaultSite::PauseAfter(Statement::Acquire) => "Pause after acquiring the lock",
+        FaultSite::PauseAfter(Statement::Read) => "Pause after the read",
+        FaultSite::PauseAfter(Statement::Work) => "Pause during or after the work",
+        FaultSite::PauseAfter(Statement::Check) => "Pause after the check",
+        FaultSite::PauseAfter(Statement::Write) => "Pause after the write",
+        FaultSite::PauseAfter(Statement::Release) => "Pause after releasing the lock",
+        FaultSite::DelayedWrite => "Delay of the write",
+    }
+}
+
+/// Returns the possible labels of the boundary at which `band` starts, from longest to shortest.
+pub fn boundary_labels(band: &Band) -> Vec<String> {
+    let duration = format_duration(band.from);
+    match band.crossing.map(crossing_name) {
+        Some(name) => vec![format!("{duration}: {name}"), name, duration],
+        None => vec![duration],
+    }
+}
+
+fn crossing_name(crossing: Crossing) -> String {
+    match crossing {
+        Crossing::LeaseExpiry => "lease expires".into(),
+        Crossing::Read(client) => format!("{client} reads"),
+        Crossing::Write(client) => format!("{client} writes"),
+    }
+}
+
+/// Describes the bands of a strip in words, for a screen reader.
+pub fn describe_strip(strip: &Strip) -> String {
+    let describe = |band: &Band| {
+        let when = band.crossing.map(|it| format!(" ({})", crossing_name(it))).unwrap_or_default();
+        let range = match strip.bands.len() {
+            1 => "Any duration".into(),
+            _ => format!("From {}{when}", exact(band.from)),
+        };
+        format!("{range}: {}.", outcome_name(band.outcome))
+    };
+    let omitted = strip.bands.len().saturating_sub(MAX_DESCRIBED_BANDS);
+    let rest = (omitted > 0).then(|| format!("Ranges not listed: {omitted}."));
+    let listed = strip.bands.iter().take(MAX_DESCRIBED_BANDS).map(describe);
+    listed.chain(rest).collect::<Vec<String>>().join(" ")
+}
+
+/// Describes one point of a strip, such as "8 s: lost update".
+pub fn describe_point(strip: &Strip, duration: Duration) -> String {
+    let outcome = strip.bands[strip.band_index(duration)].outcome;
+    format!("{}: {}", exact(duration), outcome_name(outcome))
+}
+
+/// Summarizes which faults lose data.
+pub fn headline(map: &FailureMap) -> String {
+    let losing = map.strips.iter().filter(|strip| has_outcome(strip, DataOutcome::Lost));
+    let (delays, pauses): (Vec<&Strip>, Vec<&Strip>) =
+        losing.partition(|strip| strip.site == FaultSite::DelayedWrite);
+    let is_complete = !legend(map).contains(&DataOutcome::Unknown);
+    match (loss_range(&pauses), loss_range(&delays)) {
+        (Some(LossRange { from: Duration::ZERO, .. }), _) => {
+            "This code loses data even without a pause.".into()
+        }
+        (Some(range), delay) => {
+            let place = match pauses[..] {
+                [only] if only.site == FaultSite::PauseAfter(Statement::Check) => {
+                    " after the check"
+                }
+                _ => "",
+            };
+            let also = if delay.is_some() { " So can a delayed write." } else { "" };
+            format!("{} of {}{place} can lose data.{also}", range.article("pause"), range.text())
+        }
+        (None, Some(range)) => {
+            format!("A write that is delayed by {} can lose data.", range.text())
+        }
+        (None, None) if is_complete => "No single pause or delayed write loses data.".into(),
+        (None, None) => "No run lost data, but some were too long to finish.".into(),
+    }
+}
+
+/// The shortest range that contains every duration that loses data.
+#[derive(Clone, Copy)]
+struct LossRange {
+    from: Duration,
+    /// The start of the following band, or `None` if every longer fault loses data too.
+    to: Option<Duration>,
+}
+
+impl LossRange {
+    fn article(self, noun: &str) -> String {
+        capitalize(&format!("{}a {noun}", if self.to.is_some() { "only " } else { "" }))
+    }
+
+    fn text(self) -> String {
+        let from = format_duration(self.from);
+        match self.to {
+            None => format!("{from} or more"),
+            Some(to) if format_duration(to) == from => format!("about {from}"),
+            Some(to) => format!("{from} to {}", format_duration(to)),
+        }
+    }
+}
+
+fn loss_range(strips: &[&Strip]) -> Option<LossRange> {
+    let is_lost = |band: &Band| band.outcome == DataOutcome::Lost;
+    let bands = strips.iter().flat_map(|strip| &strip.bands);
+    let from = bands.filter(|band| is_lost(band)).map(|band| band.from).min()?;
+    let end = |strip: &&Strip| {
+        let next = strip.bands.iter().rposition(is_lost).and_then(|it| strip.bands.get(it + 1));
+        next.map_or(Duration::FOREVER, |band| band.from)
+    };
+    Some(LossRange { from, to: strips.iter().map(end).max()?.finite() })
+}
+
+fn has_outcome(strip: &Strip, outcome: DataOutcome) -> bool {
+    strip.bands.iter().any(|band| band.outcome == outcome)
+}
+
+fn exact(duration: Duration) -> String {
+    nowrap_duration(&format_exact(duration))
+}
+
+/// Describes the variables of storage's pseudocode at time `at`.
+pub fn storage_state(run: &Run, at: Time) -> String {
+    let writes = || run.accepted_writes.iter().filter(|write| write.at <= at);
+    let last = writes().next_back();
+    let stored = last.map_or("empty".into(), |write| describe_lines(&write.authors));
+    let check = match run.setup().check {
+        StorageCheck::Fencing { validates_with_service: false, .. } => {
+            let reads = run.reads.iter().filter(|read| read.served_at <= at);
+            let tokens = reads.map(|read| read.token).chain(writes().map(|it| it.write.token));
+            let highest = tokens.flatten().max().map_or("none".into(), |it| it.to_string());
+            format!(", highest: {highest}")
+        }
+        StorageCheck::Conditional => format!(", current: {}", writes().count()),
+        StorageCheck::Fencing { .. }
+        | StorageCheck::Unchecked
+        | StorageCheck::LockValue
+        | StorageCheck::IdempotencyKey
+        | StorageCheck::Transaction => String::new(),
+    };
+    format!("stored: {stored}{check}")
+}

@@ -1,0 +1,108 @@
+//! The failure map: client A's code, with a strip after each line and toggles for the defenses.
+
+mod code;
+mod defenses;
+mod strip;
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use code::{ClientLine, StorageCode};
+use defenses::Defenses;
+use leptos::prelude::*;
+use locksim_analysis::failure_map::{FailureMap, FaultSite, Mapper};
+use locksim_model::Setup;
+use locksim_view::diagram::map::{CodeLine, Selection, axis_ticks, client_code};
+use locksim_view::text::map::{
+    AXIS_TITLE, DELAY_CAPTION, PAUSE_CAPTION, headline, legend, outcome_name,
+};
+use strip::{StripSlider, outcome_class};
+
+use crate::app::context::{use_quiz, use_run, use_url};
+use crate::app::tasks::slices::run_in_slices;
+
+/// The number of simulation steps to run before the map is first displayed. That is enough for the
+/// default settings of every service that does not poll.
+const INITIAL_STEP_BUDGET: u64 = 150_000;
+
+/// The map of the current run, or `None` while it is being computed or would answer a question.
+type VisibleMap = Signal<Option<Arc<FailureMap>>>;
+
+/// The failure map of the current run.
+#[component]
+pub fn Map() -> impl IntoView {
+    let (url, run, quiz) = (use_url(), use_run(), use_quiz());
+    // The component stays mounted while the map is hidden.
+    let base =
+        Memo::new(move |_| url.query().shows_map().then(|| url.run().setup().with_faults([])));
+    let computed = compute_map(base);
+    let is_asking = Memo::new(move |_| quiz.open_question().is_some());
+    let map: VisibleMap = Signal::derive(move || computed.get().filter(|_| !is_asking.get()));
+    let selection = Memo::new(move |_| {
+        let (map, scene) = (map.get()?, run.scene());
+        let is_current = scene.run.setup().with_faults([]) == map.base && !run.is_pending();
+        is_current.then(|| Selection::of(&scene.run.trace, &map))
+    });
+    let line = move |line: CodeLine| {
+        let slider = line.site.map(|site| view! { <StripSlider site map selection /> });
+        view! { <ClientLine line /> {slider} }
+    };
+    let lines =
+        move || base.get().map(|base| client_code(&base).into_iter().map(line).collect_view());
+    let summary = move || match map.get() {
+        Some(map) => headline(&map),
+        None if is_asking.get() => "The strips appear when you have answered.".into(),
+        None => "Simulating every pause …".into(),
+    };
+    view! {
+        <div class="map" aria-busy=move || computed.get().is_none().then_some("true")>
+            <Defenses />
+            <div class="listing">
+                <p class="map-caption">{PAUSE_CAPTION}</p>
+                {lines}
+                <p class="map-caption">{DELAY_CAPTION}</p>
+                <StripSlider site=FaultSite::DelayedWrite map selection />
+                <Axis map />
+                <p class="map-headline" role="status">{summary}</p>
+                <p class="map-note">{move || selection.get()?.note()}</p>
+            </div>
+            {move || base.get().map(|base| view! { <StorageCode base /> })}
+        </div>
+    }
+}
+
+/// Computes the map of `base`: immediately if its runs are short, and in time slices otherwise.
+fn compute_map(base: Memo<Option<Setup>>) -> ReadSignal<Option<Arc<FailureMap>>> {
+    let (map, set_map) = signal(None);
+    Effect::new(move || {
+        set_map.set(None);
+        let Some(mut mapper) = base.get().as_ref().map(Mapper::new) else { return };
+        let report = move |mapper: &Mapper, is_done| {
+            if is_done {
+                set_map.set(Some(Arc::new(mapper.map())));
+            }
+        };
+        match mapper.advance(INITIAL_STEP_BUDGET) {
+            true => run_in_slices(Duration::ZERO, mapper, Mapper::advance, report),
+            false => report(&mapper, true),
+        }
+    });
+    map
+}
+
+/// The duration axis that all strips share, and the legend of their colors. Each strip has the same
+/// information as text.
+#[component]
+fn Axis(map: VisibleMap) -> impl IntoView {
+    let ticks = move || {
+        map.get().map(|it| axis_ticks(it.axis_end).map(|tick| view! { <span>{tick}</span> }))
+    };
+    let entry = |outcome| view! { <span><i class=outcome_class(outcome)></i>{outcome_name(outcome)}</span> };
+    let entries = move || map.get().map(|map| legend(&map).into_iter().map(entry).collect_view());
+    view! {
+        <div aria-hidden="true">
+            <p class="map-ticks">{ticks}</p>
+            <p class="map-legend"><b>{AXIS_TITLE}</b>{entries}</p>
+        </div>
+    }
+}

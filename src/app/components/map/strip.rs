@@ -1,0 +1,154 @@
+//! A strip of the map, which is also a slider that selects a run.
+
+use leptos::prelude::*;
+use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite};
+use locksim_model::Fault;
+use locksim_params::schema;
+use locksim_view::diagram::Story;
+use locksim_view::diagram::map::{Segment, Selection, StripLabel, StripLayout};
+use locksim_view::text::map::{describe_point, describe_strip, site_name};
+use web_sys::{KeyboardEvent, PointerEvent};
+
+use crate::app::browser;
+use crate::app::context::{use_navigator, use_playback, use_url};
+use crate::app::state::url::Change;
+
+/// How far a pointer may move between press and release for that to be a click, in pixels.
+const CLICK_TOLERANCE: i32 = 4;
+
+/// Returns the CSS class that gives an outcome its color.
+pub fn outcome_class(outcome: DataOutcome) -> &'static str {
+    match outcome {
+        DataOutcome::Safe => "band-safe",
+        DataOutcome::Rejected => "band-rejected",
+        DataOutcome::Unknown => "band-unknown",
+        DataOutcome::Lost => "band-lost",
+    }
+}
+
+/// The strip of one site. Dragging and the arrow keys show a run, while a click, Enter and Space
+/// play it.
+#[component]
+pub fn StripSlider(
+    site: FaultSite,
+    map: Signal<Option<std::sync::Arc<FailureMap>>>,
+    selection: Memo<Option<Selection>>,
+) -> impl IntoView {
+    let (url, navigator, playback) = (use_url(), use_navigator(), use_playback());
+    let layout = Memo::new(move |_| StripLayout::of(&*map.get()?, site));
+    let marker = Memo::new(move |_| selection.get()?.duration_at(site));
+    // A strip that is not selected starts from the duration of the run's fault.
+    let value = move || url.run().setup().faults.first().map(Fault::duration).unwrap_or_default();
+    let is_disabled = move || layout.read().is_none() || url.is_locked(&schema::PAUSE);
+    let select = move |find: &dyn Fn(&StripLayout) -> Option<Fault>| {
+        let stop = layout.read().as_ref().and_then(find).filter(|_| !is_disabled());
+        let run = stop.map(|stop| url.run().with_only_fault(stop));
+        if let Some(run) = run.filter(|run| *run != url.run()) {
+            navigator.edit(Change::Adjustment(schema::PAUSE.name), |it| *it = *run.params());
+        }
+        stop.is_some()
+    };
+
+    let element = NodeRef::<leptos::html::Div>::new();
+    let pressed_at = StoredValue::new(None::<i32>);
+    let select_at = move |event: &PointerEvent| {
+        let Some(bounds) = element.get().map(|it| it.get_bounding_client_rect()) else {
+            return false;
+        };
+        select(&|it| it.stop_at((f64::from(event.client_x()) - bounds.left()) / bounds.width()))
+    };
+    let has_moved = move |event: &PointerEvent| {
+        pressed_at.get_value().map(|x| (event.client_x() - x).abs() > CLICK_TOLERANCE)
+    };
+    let is_dragging = StoredValue::new(false);
+    // A press selects nothing yet, because a finger may be about to scroll the page.
+    let on_down = move |event: PointerEvent| {
+        if event.button() == 0 {
+            browser::capture_pointer(&event);
+            url.end_adjustment();
+            pressed_at.set_value(Some(event.client_x()));
+            is_dragging.set_value(false);
+        }
+    };
+    let on_move = move |event: PointerEvent| {
+        if has_moved(&event).is_some_and(|has_moved| has_moved || is_dragging.get_value()) {
+            is_dragging.set_value(true);
+            select_at(&event);
+        }
+    };
+    let on_up = move |event: PointerEvent| {
+        if has_moved(&event).is_some() && !is_dragging.get_value() && select_at(&event) {
+            playback.play(Story::first_fault_ms);
+        }
+        pressed_at.set_value(None);
+    };
+    let on_key = move |event: KeyboardEvent| {
+        let key = event.key();
+        if event.alt_key() || event.ctrl_key() || event.meta_key() {
+            return;
+        }
+        if key == "Enter" || key == " " {
+            if marker.get().is_some() || select(&|it| it.stop_at(it.position(value()))) {
+                playback.play(|_| 0.0);
+            }
+        } else if !select(&|it| it.stop_after_key(&key, value())) {
+            return;
+        }
+        event.prevent_default();
+        event.stop_propagation();
+    };
+
+    let width = RwSignal::new(0.0);
+    browser::track_width(element, width);
+    let text =
+        move |describe: &dyn Fn(&StripLayout) -> String| layout.read().as_ref().map(describe);
+    let axis_end = move || map.get().map(|map| map.axis_end).unwrap_or_default();
+    let description = format!("strip-{}", site_name(site).replace(' ', "-"));
+    view! {
+        <div
+            class="map-strip"
+            node_ref=element
+            role="slider"
+            tabindex=move || if is_disabled() { "-1" } else { "0" }
+            aria-label=site_name(site)
+            aria-describedby=description.clone()
+            aria-disabled=move || is_disabled().then_some("true")
+            aria-valuemin="0"
+            aria-valuemax=move || axis_end().to_string()
+            aria-valuenow=move || value().min(axis_end()).to_string()
+            aria-valuetext=move || text(&|it| describe_point(&it.strip, value()))
+            on:pointerdown=on_down
+            on:pointermove=on_move
+            on:pointerup=on_up
+            on:pointercancel=move |_| pressed_at.set_value(None)
+            on:keydown=on_key
+        >
+            {move || layout.read().as_ref().map(|it| bands(it, width.get(), marker.get()))}
+        </div>
+        <span id=description hidden>{move || text(&|it| describe_strip(&it.strip))}</span>
+    }
+}
+
+/// Renders the bands of a strip of `width` pixels, with their labels and the selected duration.
+fn bands(
+    layout: &StripLayout,
+    width: f64,
+    marker: Option<locksim_model::Duration>,
+) -> impl IntoView + use<> {
+    // Formatting a float would add its code to the download.
+    let length = |fraction: f64| format!("calc({}% / 1000)", (fraction * 100_000.0) as i32);
+    let extent =
+        |left, right: f64| format!("left: {}; right: {}", length(left), length(1.0 - right));
+    let band = |&Segment { left, right, outcome }| {
+        view! { <i class=outcome_class(outcome) style=extent(left, right)></i> }
+    };
+    let label = |StripLabel { text, left, right, background }| {
+        view! { <span class=outcome_class(background) style=extent(left, right)>{text}</span> }
+    };
+    let left = marker.map(|duration| format!("left: {}", length(layout.position(duration))));
+    view! {
+        {layout.segments.iter().map(band).collect_view()}
+        {layout.labels(width, marker).into_iter().map(label).collect_view()}
+        {left.map(|left| view! { <b class="marker" style=left></b> })}
+    }
+}
