@@ -27,6 +27,7 @@ pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 use leptos::prelude::Owner;
 use locksim_analysis::Run;
 use locksim_params::Query;
+use locksim_view::diagram::{Placement, Scene, Theme, svg_file, titled_diagram};
 use locksim_view::text::{format_instant, nowrap_duration, step_log};
 pub use presets::{preset_files, presets};
 use render::render;
@@ -68,6 +69,7 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .into_iter()
         .map(|(name, html)| (format!("{name}.html"), html + "\n"))
         .chain(figures.into_files())
+        .chain([("map.svg".into(), readme_map())])
         .chain([("keys.d.ts".into(), reference::TypeDeclarations.to_string())])
         .chain([("aliases.json".into(), reference::key_aliases_json())])
         .chain([("switches.json".into(), reference::boolean_keys_json())])
@@ -76,6 +78,13 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
     Ok(assets
         .chain([("tests/browser/generated/random-runs.json".into(), seeded_runs_json())])
         .collect())
+}
+
+/// Returns the README's picture of the failure map.
+fn readme_map() -> String {
+    let (query, _) =
+        Query::parse("storage=fencing&pause=4.5&pause-at=write&renew=off&check=on&work=2&map=on");
+    svg_file(&titled_diagram(&Scene::of(&query, Placement::Page), &query), Theme::Light)
 }
 
 /// Returns the step logs of a few runs with high random jitter, as JSON. A browser test compares

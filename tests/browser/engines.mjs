@@ -102,7 +102,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     });
 
     test("the next button prevents the lost update", async () => {
-      await open();
+      await open("?pause=9");
+      await expectText(".next-btn", "Protect B’s write");
       await (await find(".next-btn")).click();
       await (await find(".skip")).click();
       await expectText(".cap", "B’s write is safe.");
@@ -162,8 +163,15 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".cap", "A’s write is lost.");
     });
 
+    test("a point on the failure map opens its run", async () => {
+      await open("?storage=fencing&work=2&map=on");
+      await find(".map-strip i.band-lost");
+      await (await find("[aria-label='Pause after the read']")).sendKeys(Key.HOME, Key.PAGE_UP);
+      await expectText(".cap", "A’s write is lost.");
+    });
+
     test("opens and closes a comparison", async () => {
-      await open();
+      await open("?pause=9");
       const compare = await page.findElement(By.xpath("//button[.='Compare']"));
       await compare.click();
       await expectText(".comparison", "B’s write is safe.");

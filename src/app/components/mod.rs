@@ -1,7 +1,6 @@
 //! The components that display a run, on any page.
 
 pub mod caption;
-pub mod inline_figure;
 pub mod lesson;
 pub mod map;
 mod next_button;

@@ -1,5 +1,6 @@
 //! The main page: the simulator, and the sections below it.
 
+mod inline_figure;
 mod sections;
 pub mod service_table;
 

@@ -6,8 +6,8 @@ use locksim_params::{AnalysisKind, Keyword, Params, Query, ResolvedQuery, ThemeC
 use wasm_bindgen::JsCast as _;
 use web_sys::{Element, HtmlElement, MouseEvent};
 
+use super::inline_figure::InlineFigure;
 use crate::app::browser;
-use crate::app::components::inline_figure::{InlineFigure, OpenLink};
 use crate::app::context::{ContextBridge, use_navigator, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::lazy::views::{Chunk, load};
@@ -128,10 +128,7 @@ fn show_inline_figure(figures: MountedFigures, figure: Element, query: ResolvedQ
     let run = RwSignal::new(Query::parse(&before).0);
     figure.set_text_content(None);
     figures.update_value(|figures| figures.push((figure.clone(), run)));
-    mount_to(
-        figure.unchecked_into(),
-        move || view! { <InlineFigure query=run autoplay=true><OpenLink /></InlineFigure> },
-    )
-    .forget();
+    mount_to(figure.unchecked_into(), move || view! { <InlineFigure query=run autoplay=true /> })
+        .forget();
     run.set(query);
 }

@@ -13,8 +13,8 @@ use locksim_view::text::{
     storage_check_short_name,
 };
 
+use super::inline_figure::InlineFigure;
 use crate::app::browser;
-use crate::app::components::inline_figure::{InlineFigure, OpenLink};
 use crate::app::context::use_url;
 use crate::app::tasks::slices::run_in_slices;
 
@@ -220,7 +220,7 @@ fn render_table(
             let (params, is_here) = (*params, move |it: &Cell| it.scenario == scenario && services.contains(&it.service));
             let run = move || shown.get().filter(is_here).map(|cell| {
                 let run = Signal::stored(cell.run(&params, check).into());
-                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><InlineFigure query=run><OpenLink /></InlineFigure></figure></td></tr> }
+                view! { <tr class="shown"><td colspan=1 + 2 * services.len()><figure class="live"><InlineFigure query=run /></figure></td></tr> }
             });
             view! { <tr><th scope="row">{scenario_name(scenario)}</th>{cells}</tr> {run} }
         })

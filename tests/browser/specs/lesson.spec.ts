@@ -224,7 +224,7 @@ test("keys step through the slides, on to the next run, and back", async ({ page
   await expect(caption(page)).toHaveText("B’s write is lost.");
   expect(await axeViolations(page)).toEqual([]);
   await page.keyboard.press("PageDown");
-  await expect(page).toHaveURL(/\?service=redis&scenario=crash&lease=none&quiz=stored&present=on$/);
+  await expect(page).toHaveURL(/\?service=redis&scenario=crash&lease=none&quiz=stored~1&present=on$/);
   await expect(caption(page)).toContainText("Client A acquires");
   await page.keyboard.press("PageUp");
   await expect(caption(page)).toHaveText("B’s write is lost.");

@@ -59,7 +59,7 @@ test("a click plays the run of that point, with a cursor for each client and the
   await page.emulateMedia({ reducedMotion: "reduce" });
   await openMap(page, "storage=fencing&work=2");
   await strip(page, "Pause after the read").locator("i.band-rejected").click({ force: true });
-  await expect(page).toHaveURL(/pause=11&pause-at=work&/);
+  await expect(page).toHaveURL(/pause=10.25&pause-at=work&/);
   await expect(page.locator(".code-line:has(.cursor)")).toHaveText([/acquire\(ttl=5\)\s+B/, /storage.read\(\)\s+A/]);
   await expect(page.locator(".storage-code")).toContainText("stored: empty, highest: none");
   await page.getByRole("button", { name: "Skip to the end" }).click();

@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, test, type Page } from "@playwright/test";
-import { showAllSteps, axeViolations, collectErrors, blockRequests, open, diagram, caption, scrollsHorizontally } from "../simulator";
+import { showAllSteps, axeViolations, collectErrors, blockRequests, open, diagram, caption, scrollsHorizontally, showTools } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const next = (page: Page) => page.locator("#simulator .next-btn:visible");
@@ -313,6 +313,7 @@ test("a shared link restores the run and playback position, and diagrams and eve
 test("a run can be compared with another storage check, showing where the runs diverge", async ({ page }) => {
   await open(page);
   const { height } = (await diagram(page).boundingBox())!;
+  await showTools(page);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
   await expect(page.locator(".comparison")).toHaveText(
     "Above: B’s write is lost. Below (with fencing tokens): B’s write is safe.",
@@ -330,6 +331,7 @@ test("a run can be compared with another storage check, showing where the runs d
 test("a run can be compared with another service and with the previous run", async ({ page }) => {
   await open(page);
   await page.getByRole("combobox", { name: "Scenario", exact: true }).selectOption({ label: "A crashes" });
+  await showTools(page);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
   await page.getByRole("combobox", { name: "Lock service to compare with" }).selectOption("redlock");
   await expect(page.locator(".comparison")).toContainText("Below (with Redlock): ");
@@ -342,6 +344,7 @@ test("a run can be compared with another service and with the previous run", asy
 
 test("faults are shown as sentences with inline controls", { tag: "@smoke" }, async ({ page }) => {
   await open(page);
+  await showTools(page);
   await page.getByRole("button", { name: "Faults", exact: true }).click();
   const panel = page.getByRole("region", { name: "Faults" });
   await expect(panel.getByRole("listitem").first()).toContainText("pauses");

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test, type Page, type Request } from "@playwright/test";
 import { serveFolder } from "../host";
 import { DIST } from "../release";
-import { collectErrors, open, caption } from "../simulator";
+import { collectErrors, open, caption, showTools } from "../simulator";
 
 const PAGES = readdirSync(DIST)
   .filter((name) => name.endsWith(".html"))
@@ -62,6 +62,7 @@ test("normal use causes no CSP violations, external requests or failed requests"
   context.on("request", (request) => !/^(data|blob):/.test(request.url()) && !request.url().startsWith(baseURL!) && badRequests.push(request.url()));
   context.on("response", (response) => response.status() >= 400 && badRequests.push(`${response.status()} ${response.url()}`));
   await open(page, "service=redlock&scenario=clock-jump");
+  await showTools(page);
   for (const name of ["Compare", "Faults", "Share"]) await page.getByRole("button", { name, exact: true }).click();
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Diagram (PNG)" }).click();

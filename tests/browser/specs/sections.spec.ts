@@ -28,14 +28,19 @@ test("a legacy link to the map opens its run with a notice", async ({ page }) =>
   await expect(page.locator("#simulator .notice")).toContainText("the map was removed");
 });
 
-test("the search finds a fault that breaks the lock, is stored in the URL, and can show the run", async ({ page }) => {
+test("the search finds a fault that breaks the lock, is stored in the URL, and shows the run where the user is looking", async ({ page }) => {
   test.slow();
   await open(page, "storage=fencing");
   await page.getByRole("button", { name: "Faults", exact: true }).click();
   await faults(page).getByRole("button", FIND).click();
-  await expect(page).toHaveURL(/ask=search$/);
-  await faults(page).getByRole("button", { name: "Show this run" }).click({ timeout: 60_000 });
+  const back = faults(page).getByRole("button", { name: "Back to your run" });
+  await expect(back).toBeInViewport({ timeout: 60_000 });
   await expect(caption(page)).toContainText(/writes? (is|are) lost\./);
+  await expect(caption(page)).toBeInViewport();
+  await expect(page).toHaveURL(/scenario=custom/);
+  await back.click();
+  await expect(page).toHaveURL(/\?storage=fencing&ask=search$/);
+  await faults(page).getByRole("button", { name: "Show this run" }).click();
   await expect(page).toHaveURL(/scenario=custom/);
 });
 
@@ -62,7 +67,7 @@ test("the table uses the run's durations, and a cell shows its run inline", asyn
   await open(page, "pause=3");
   const table = page.locator("#services table").first();
   await table.scrollIntoViewIfNeeded();
-  await expect(page.locator("#services")).toContainText("and faults last 3 s");
+  await expect(page.locator("#services")).toContainText("a fault of 3 s");
   await page.getByRole("combobox", { name: "Storage check in the right column" }).selectOption("versions");
   await table.getByRole("row", { name: /clock/ }).getByRole("link", { name: /^Redlock, no check: / }).click();
   await expect(table.locator(".live .cap")).toHaveText("A’s write is lost.");

@@ -137,7 +137,7 @@ test("a table of long runs fills in incrementally and restarts when the run chan
   await expect.poll(() => pending.count(), { timeout: 20_000 }).toBeLessThan(before);
 
   await page.evaluate(() => (history.pushState(null, "", "?pause=4"), dispatchEvent(new PopStateEvent("popstate"))));
-  await expect(page.locator("#table")).toContainText("faults last 4 s");
+  await expect(page.locator("#table")).toContainText("a fault of 4 s");
   await expect(pending).toHaveCount(0);
 });
 

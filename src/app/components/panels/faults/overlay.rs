@@ -237,6 +237,9 @@ fn FaultBody(editor: Editor, index: usize) -> impl IntoView {
     }
 }
 
+/// The width of the area that drags an edge, in pixels.
+const EDGE_WIDTH: f64 = 28.0;
+
 /// The draggable start or end of a fault.
 #[component]
 fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
@@ -248,7 +251,12 @@ fn FaultEdge(editor: Editor, index: usize, is_end: bool) -> impl IntoView {
         if is_end { fault.end() } else { fault.start }
     };
     let style = move || {
-        let left = x_at(&timeline.frame().diagram, at()?);
+        let x = |at| x_at(&timeline.frame().diagram, at);
+        // The edges of a short fault would cover each other, so its end gives way.
+        let left = match is_end {
+            true => x(at()?).max(x(fault.get()?.start?) + EDGE_WIDTH),
+            false => x(at()?),
+        };
         let Lane { top, height } = lane(timeline, fault.get()?.target)?;
         Some(format!("left: {left}px; top: {top}px; height: {height}px"))
     };

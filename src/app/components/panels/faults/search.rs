@@ -6,18 +6,18 @@ use leptos::prelude::*;
 use locksim_model::search::{self, Bounds, FaultKinds};
 use locksim_model::{FaultKind, Property};
 use locksim_params::{AnalysisKind, AnalysisRequest, Keyword, Resolved};
-use locksim_view::diagram::Placement;
 use locksim_view::text::search::{
     SearchSummary, answer_label, describe_bounds, format_run_count, summarize_bounds,
 };
 use locksim_view::text::{fault_names, property_clause};
 
 use crate::app::browser;
-use crate::app::components::inline_figure::InlineFigure;
 use crate::app::context::{use_navigator, use_panels, use_url};
+use crate::app::controllers::navigator::Navigator;
 use crate::app::state::panels::Panel;
-use crate::app::state::url::Change;
+use crate::app::state::url::{Change, UrlState};
 use crate::app::tasks::slices::run_in_slices;
+use locksim_view::diagram::Placement;
 
 #[derive(Clone, Copy, PartialEq)]
 enum Status {
@@ -39,7 +39,7 @@ type LastJob = StoredValue<Option<Job>, LocalStorage>;
 /// The controls for the fault search: the start button, the result and the search bounds.
 #[component]
 pub fn Search() -> impl IntoView {
-    let (url, panels) = (use_url(), use_panels());
+    let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
     let run = Memo::new(move |_| url.run());
     let defaults =
         Memo::new(move |_| Bounds::new(Property::worst_for(run.get().setup().workload.kind())));
@@ -80,13 +80,11 @@ pub fn Search() -> impl IntoView {
         }
         start();
     }
-    let result = Memo::new(move |_| Finding::of(&run.get(), job, status.get()));
-    let counterexample =
-        Memo::new(move |_| result.get()?.counterexample.filter(|found| *found != run.get()));
-    // An embedded figure must not scroll its host page.
+    // A search that the URL starts leaves the linked run in place.
+    let is_requested = StoredValue::new(false);
     Effect::new(move || {
-        if status.get() == Status::Done && url.place() == Placement::Page {
-            request_animation_frame(|| browser::scroll_into_view(".search-result"));
+        if status.get() == Status::Done && is_requested.get_value() {
+            untrack(|| present_result(url, navigator, job));
         }
     });
     let on_click = move |_| {
@@ -94,6 +92,7 @@ pub fn Search() -> impl IntoView {
             return status.set(Status::Stopped);
         }
         error.set(None);
+        is_requested.set_value(true);
         url.update_view(|view| {
             view.analysis = AnalysisRequest::from_options(&bounds.get_untracked())
         });
@@ -106,10 +105,7 @@ pub fn Search() -> impl IntoView {
             <Show when=is_running><progress max="1" prop:value=progress aria-label="Search progress"></progress></Show>
             <span class="small">{move || summarize_bounds(&run.get().search_space(bounds.get()))}</span>
         </p>
-        <div class="search-result">
-            <div role="status">{move || result.get().map(|it| view! { <p>{it.stopped} <b>{it.answer}</b> ": " {it.description}</p> })}</div>
-            {move || counterexample.get().map(|run| view! { <Counterexample run /> })}
-        </div>
+        <div class="search-result" role="status">{move || result_view(url, navigator, job, status.get())}</div>
         <details>
             <summary>"Search bounds"</summary>
             <BoundsForm bounds />
@@ -132,6 +128,22 @@ fn run_job(job: LastJob, status: RwSignal<Status>, progress: RwSignal<f64>) {
             }
         },
     );
+}
+
+/// Shows the counterexample in the timeline, if there is one, and scrolls the result into view.
+fn present_result(url: UrlState, navigator: Navigator, job: LastJob) {
+    let found = job
+        .read_value()
+        .as_ref()
+        .filter(|job| job.input.0 == url.run())
+        .and_then(|job| job.input.0.reproduce(&job.search.result().counterexample?));
+    if let Some(found) = found.filter(|found| found.setup() != url.run().setup()) {
+        navigator.edit(Change::Step, |params| *params = *found.params());
+    }
+    // An embedded figure must not scroll its host page.
+    if url.place() == Placement::Page {
+        request_animation_frame(|| browser::scroll_into_view(".search-result"));
+    }
 }
 
 /// The form for the search bounds: which violation to look for and which faults to inject.
@@ -193,51 +205,37 @@ fn BoundsForm(bounds: RwSignal<Bounds>) -> impl IntoView {
     }
 }
 
-/// The result of a search, ready to display.
-#[derive(Clone, PartialEq)]
-struct Finding {
-    stopped: Option<String>,
-    answer: &'static str,
-    description: String,
-    counterexample: Option<Resolved>,
-}
-
-impl Finding {
-    /// Returns the result of the last search, unless `shown` is neither the run that was searched
-    /// nor the counterexample that was found.
-    fn of(shown: &Resolved, job: LastJob, status: Status) -> Option<Finding> {
-        let ((run, bounds), result) = match status {
-            Status::Idle | Status::Running => None,
-            Status::Stopped | Status::Done => {
-                job.read_value().as_ref().map(|job| (job.input, job.search.result()))
-            }
-        }?;
-        let SearchSummary { answer, description, counterexample, .. } =
-            SearchSummary::new(&run, bounds, &result);
-        let stopped = (status == Status::Stopped).then(|| {
-            format!("Stopped after {}. The result is preliminary. ", format_run_count(result.runs))
-        });
-        let finding =
-            Finding { stopped, answer: answer_label(answer), description, counterexample };
-        (*shown == run || Some(*shown) == counterexample).then_some(finding)
-    }
-}
-
-/// The run that the search found, drawn right below the result.
-#[component]
-fn Counterexample(run: Resolved) -> impl IntoView {
-    let (url, navigator) = (use_url(), use_navigator());
-    let show = move |_| {
-        navigator.edit(Change::Step, |params| *params = *run.params());
-        if url.place() == Placement::Page {
-            browser::scroll_to_run();
+/// Renders the search result. The result is hidden unless the page shows the run that was searched
+/// or the counterexample that was found.
+fn result_view(
+    url: UrlState,
+    navigator: Navigator,
+    job: LastJob,
+    status: Status,
+) -> Option<impl IntoView + use<>> {
+    let ((run, bounds), result) = match status {
+        Status::Idle | Status::Running => None,
+        Status::Stopped | Status::Done => {
+            job.read_value().as_ref().map(|job| (job.input, job.search.result()))
         }
-    };
-    view! {
-        <figure class="live">
-            <InlineFigure query=Signal::stored(run.into())>
-                <button class="txt line" on:click=show>"Show this run"</button>
-            </InlineFigure>
-        </figure>
+    }?;
+    let summary = SearchSummary::new(&run, bounds, &result);
+    let (shown, found) = (url.run(), summary.counterexample);
+    if shown != run && Some(shown) != found {
+        return None;
     }
+    let stopped = (status == Status::Stopped).then(|| {
+        format!("Stopped after {}. The result is preliminary. ", format_run_count(result.runs))
+    });
+    let switch = found.filter(|found| *found != run).map(|found| {
+        let (note, label, other) = match shown == found {
+            true => (" The timeline shows this run. ", "Back to your run", run),
+            false => (" ", "Show this run", found),
+        };
+        let on_click = move |_| navigator.edit(Change::Step, |params| *params = *other.params());
+        view! { {note} <button class="txt line" on:click=on_click>{label}</button> }
+    });
+    Some(
+        view! { <p>{stopped} <b>{answer_label(summary.answer)}</b> ": " {summary.description} {switch}</p> },
+    )
 }

@@ -1,4 +1,4 @@
-//! A small figure that plays a run beside the text that refers to it.
+//! A small figure that plays a run next to the article text.
 
 use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
@@ -19,8 +19,6 @@ pub fn InlineFigure(
     /// rejected write.
     #[prop(optional)]
     autoplay: bool,
-    /// The control that opens the run in the simulator.
-    children: Children,
 ) -> impl IntoView {
     context::provide(&query.get_untracked().print(), Placement::Sidebar);
     let (url, run, player) = (use_url(), use_run(), use_player());
@@ -33,20 +31,14 @@ pub fn InlineFigure(
             playback.play(Story::decisive_keyframe_ms);
         }
     });
+    let href = move || ["?", &url.query().print()].concat();
 
     view! {
-        <p class="run-summary">{move || run.sentence()} " " {children()}</p>
+        <p class="run-summary">{move || run.sentence()} " " <a href=href>"Open in the simulator"</a></p>
         <Timeline />
         <div class="strip" class:bad=move || shows_violation(run, player, timeline)>
             <PlayButton />
             <p class="cap" aria-live="polite">{move || caption_text(run, player, timeline)}</p>
         </div>
     }
-}
-
-/// A link that opens the run of the surrounding [`InlineFigure`] in the simulator.
-#[component]
-pub fn OpenLink() -> impl IntoView {
-    let url = use_url();
-    view! { <a href=move || ["?", &url.query().print()].concat()>"Open in the simulator"</a> }
 }
