@@ -126,7 +126,7 @@ export interface Keys {
   "theme"?: "auto" | "light" | "dark";
   /** The controls that users of an embedded figure can see and change. */
   "controls"?: string | number;
-  /** A question that stops playback until it is answered: which value is stored, or who holds the lock. */
+  /** A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost. */
   "quiz"?: string | number;
   /** With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings. */
   "ask"?: string | number;

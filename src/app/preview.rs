@@ -37,14 +37,12 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
     stage.replace_children_with_node_1(&canvas);
 
-    find("#simulator .intro")?.set_text_content(Some(&introduction(
-        position,
-        scene.run.setup(),
-        scene.run.is_client_view,
-    )));
+    find("#simulator .intro")?.set_text_content(Some(&introduction(position, scene.run.setup())));
     find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
-    find("#simulator .explanation")?.set_text_content(Some(&scene.verdict.reason));
+    let takeaway = position.filter(|_| !scene.run.is_client_view).map(|it| it.step().takeaway);
+    let explanation = takeaway.unwrap_or(&scene.verdict.reason);
+    find("#simulator .explanation")?.set_text_content(Some(explanation));
     find("#simulator .strip")?.set_class_name(if scene.verdict.is_failure {
         "strip bad"
     } else {

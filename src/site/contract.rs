@@ -78,7 +78,7 @@ pub const EVENTS: [FigureEvent; 6] = [
     },
     FigureEvent {
         name: "lock-simulator:answer",
-        data: "`query`: the run that the question is about; `question`: `stored` or `holder`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored); `correct`: `true` or `false`",
+        data: "`query`: the run that the question is about; `question`: `stored`, `holder` or `loss`; `answer` and `right`: a client, `A` to `E`, `both`, or `nobody` (holder) or `empty` (stored), or `yes` or `no` (loss); `correct`: `true` or `false`",
         description: "The reader has answered the question.",
         delivery: EventDelivery::MessageAndEvent,
     },

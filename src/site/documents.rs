@@ -61,9 +61,14 @@ fn lecture_notes() -> String {
         let slide = Query { view: ViewOptions { present: true, ..query.view }, ..*query }.resolve();
         let verdict =
             Scene::of(&step.query(), Placement::Page).verdict.title.replace('\u{a0}', " ");
-        let (link, premise) = (slide.print(), step.premise().unwrap_or_default());
-        format!("| {title} | `?{link}` | {premise} | {verdict} | {} |\n", step.takeaway)
+        let (link, takeaway) = (slide.print(), step.takeaway);
+        format!(
+            "| {title} | `?{link}` | {} | {verdict} | {takeaway} |
+",
+            step.premise
+        )
     };
-    let head = "| chapter | link | before the class votes | verdict | what to say |\n| --- | --- | --- | --- | --- |\n";
+    let head =
+        "| chapter | link | setup | verdict | what to say |\n| --- | --- | --- | --- | --- |\n";
     [head.into()].into_iter().chain(LessonPosition::all().map(row)).collect()
 }

@@ -36,11 +36,11 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
 }
 
 /// Returns the name and content of every prerendered file. Each preset has a figure and a slide,
-/// with one version for each quiz question and one without a quiz.
+/// with one version for each of the two usual quiz questions and one without a quiz.
 pub fn preset_files() -> impl Iterator<Item = (String, String)> {
     presets().into_iter().flat_map(|(name, preset)| {
         let prepared = PrecomputedFollowUp::compute(&preset);
-        [None].into_iter().chain(QuizSubject::ALL.iter().copied().map(Some)).flat_map(
+        [None].into_iter().chain([QuizSubject::Stored, QuizSubject::Holder].map(Some)).flat_map(
             move |question| {
                 let preset = preset
                     .edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));

@@ -25,9 +25,6 @@ export async function showTools(page: Page) {
   if (await button.isVisible()) await button.click();
 }
 
-/** Leaves the lesson after an edit, so that the next button suggests a fix for the edited run. */
-export const leaveLesson = (page: Page) => page.getByRole("button", { name: "Leave the lesson" }).click();
-
 /** Blocks requests that match a pattern until the returned function is called. */
 export async function blockRequests(page: Page, pattern: string | RegExp): Promise<() => void> {
   let unblock = () => {};

@@ -37,6 +37,8 @@ pub enum Prompt {
     EmailCount(Period),
     /// Who holds the lock at the time of the question?
     Holder,
+    /// Does a write overwrite data that its sender has not read?
+    LostUpdate,
 }
 
 /// A possible answer to a question.
@@ -54,6 +56,10 @@ pub enum Answer {
     Repeatedly,
     /// The email is never delivered.
     Never,
+    /// An update is lost.
+    Yes,
+    /// No update is lost.
+    No,
 }
 
 /// The reason why an answer is correct.
@@ -61,7 +67,7 @@ pub enum Answer {
 pub enum Solution {
     /// Storage accepted no write.
     NothingWritten,
-    /// The last writer (first field) overwrote the data of other clients (second field) without
+    /// A writer (first field) overwrote the data of other clients (second field) without
     /// having read it.
     Overwrote(ClientId, Vec<ClientId>),
     /// Storage rejected the given client's write.
@@ -70,6 +76,8 @@ pub enum Solution {
     Appended(ClientId),
     /// Only the given client wrote.
     OnlyWriter(ClientId),
+    /// Every accepted write was based on the latest data.
+    NothingOverwritten,
     /// The given leader wrote last, at the given time.
     WroteLast(ClientId, Time),
     /// The email for the given job period was delivered the given number of times.
@@ -88,7 +96,9 @@ impl Answer {
             (Answer::Once, _) => "once".into(),
             (Answer::Repeatedly, _) => "repeatedly".into(),
             (Answer::Never, _) => "never".into(),
-            (Answer::Nobody, QuizSubject::Stored) => "empty".into(),
+            (Answer::Yes, _) => "yes".into(),
+            (Answer::No, _) => "no".into(),
+            (Answer::Nobody, QuizSubject::Stored | QuizSubject::Loss) => "empty".into(),
             (Answer::Nobody, QuizSubject::Holder) => "nobody".into(),
         }
     }
@@ -101,6 +111,10 @@ impl QuizQuestion {
         let at = quiz.at.map(|at| (Time::ZERO + at).min(run.end));
         match quiz.subject {
             QuizSubject::Holder => holder_question(run, at),
+            // A scheduled job reads nothing, so it cannot lose an update.
+            QuizSubject::Loss => {
+                email_count_question(run, at).unwrap_or_else(|| loss_question(run, at))
+            }
             QuizSubject::Stored if run.workload().is_leader() => last_writer_question(run, at),
             QuizSubject::Stored => {
                 email_count_question(run, at).unwrap_or_else(|| stored_data_question(run, at))
@@ -159,6 +173,26 @@ fn stored_data_question(run: &Run, at: Option<Time>) -> QuizQuestion {
         question.choices.insert(2, Answer::Both);
     }
     question
+}
+
+/// Asks whether an update is lost, at the same time as [`stored_data_question`] would ask.
+fn loss_question(run: &Run, at: Option<Time>) -> QuizQuestion {
+    let overwrite = run.accepted_writes.iter().find(|it| !it.overwritten.is_empty());
+    let (correct_answer, solution) = match (overwrite, run.rejected_writes.first()) {
+        (Some(it), _) => {
+            (Answer::Yes, Solution::Overwrote(it.write.client, it.overwritten.clone()))
+        }
+        (None, Some(rejected)) => (Answer::No, Solution::Rejected(rejected.write.client)),
+        (None, None) => (Answer::No, Solution::NothingOverwritten),
+    };
+    QuizQuestion {
+        subject: QuizSubject::Loss,
+        prompt: Prompt::LostUpdate,
+        choices: vec![Answer::Yes, Answer::No],
+        correct_answer,
+        solution,
+        ..stored_data_question(run, at)
+    }
 }
 
 fn stored_data_solution(run: &Run) -> Solution {

@@ -35,6 +35,7 @@ mod params;
 mod parser;
 pub mod presets;
 mod quiz;
+mod quoting;
 pub mod ranges;
 mod resolved;
 mod resolved_query;

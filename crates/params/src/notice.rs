@@ -8,9 +8,7 @@ use super::faults;
 use super::schema::{COMPARE, STORAGE};
 use super::validation::Conflict;
 use crate::Keyword;
-
-/// The maximum number of characters that a notice quotes from an invalid name or value.
-const MAX_QUOTED_CHARS: usize = 40;
+use crate::quoting::quotable;
 
 /// A message telling the user that part of the URL was ignored or replaced.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -80,11 +78,11 @@ pub enum Notice {
 impl Notice {
     /// Returns the notice for an unknown URL parameter. A long name is truncated.
     pub fn unknown_key(key: &str) -> Notice {
-        Notice::UnknownKey { key: truncate(key) }
+        Notice::UnknownKey { key: quotable(key) }
     }
 
     pub(super) fn invalid_fault(position: usize, entry: &str) -> Notice {
-        Notice::InvalidFault { position, entry: truncate(entry) }
+        Notice::InvalidFault { position, entry: quotable(entry) }
     }
 
     /// Returns the notice for an invalid value. `fallback` is the replacement value, or an empty
@@ -95,15 +93,8 @@ impl Notice {
         allowed: String,
         fallback: String,
     ) -> Notice {
-        Notice::InvalidValue { key, value: truncate(value), allowed, fallback }
+        Notice::InvalidValue { key, value: quotable(value), allowed, fallback }
     }
-}
-
-fn truncate(text: &str) -> String {
-    if text.chars().count() <= MAX_QUOTED_CHARS {
-        return text.into();
-    }
-    text.chars().take(MAX_QUOTED_CHARS).chain(['…']).collect()
 }
 
 impl Notice {
@@ -182,6 +173,7 @@ impl Notice {
                     Conflict::Hold => {
                         "a leader holds its lock indefinitely. It requires workload=update or cron"
                     }
+                    Conflict::PauseAt => "client A never gets there. Only check=on adds a check, a scheduled job never reads, and a leader never releases the lock",
                     Conflict::Renew => "a leader always renews its lease. Expected auto or on",
                     Conflict::Interval | Conflict::Deadline => {
                         "no client renews its lease. It requires a lease and renew=on"
@@ -190,7 +182,7 @@ impl Notice {
                 format!("Cannot use {}={value} because {reason}.", conflict.keyword())
             }
             Notice::MapRemoved => {
-                "ask=map: the map was removed. Use “Check my lock” to see a lock’s limits.".into()
+                "ask=map: that map was removed. Use map=on for the failure map, or “Check my lock” for a lock’s limits.".into()
             }
             Notice::InCompare(notice) => format!("In {COMPARE}: {}", notice.message()),
             Notice::Omitted(1) => "The URL has one more problem.".into(),

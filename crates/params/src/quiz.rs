@@ -11,6 +11,8 @@ keyword_enum! {
         Stored = "stored",
         /// Which client holds the lock, according to the service.
         Holder = "holder",
+        /// Whether an update is lost.
+        Loss = "loss",
     }
 }
 

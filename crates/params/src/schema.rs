@@ -279,7 +279,7 @@ keys! {
     CONTROLS "controls": ValueKind::Controls, "The controls that users of an embedded figure can see and change.",
         always_relevant, view.controls, Value::Controls, Value::controls;
     QUIZ "quiz": ValueKind::Quiz,
-        "A question that stops playback until it is answered: which value is stored, or who holds the lock.",
+        "A question that stops playback until it is answered: which value is stored, who holds the lock, or whether an update is lost.",
         always_relevant, view.quiz, Value::Quiz, Value::quiz;
     ASK "ask": ValueKind::Analysis,
         "With `search`, the page searches for a fault that breaks the lock. The legacy value `lease` opens Check my lock with the run’s settings.",
@@ -394,7 +394,7 @@ pub fn reference_rows() -> Vec<[String; 4]> {
                 "`none`, `search`, `lease`; with options, such as `search:late:2`".into()
             }
             ValueKind::Quiz => {
-                "`none`, `stored`, `holder`; with a time, such as `holder~6.5`".into()
+                "`none`, `stored`, `holder`, `loss`; with a time, such as `holder~6.5`".into()
             }
             ValueKind::Seconds(_) | ValueKind::Millis(_) | ValueKind::Integer(_) => {
                 key.kind.range_text()

@@ -1,6 +1,8 @@
 //! Decides which parameter combinations are valid, and how invalid values are replaced.
 
-use locksim_model::{Duration, Fault, ReleaseTiming, StorageCheckKind, WorkloadKind};
+use locksim_model::{
+    Anchor, Duration, Fault, ReleaseTiming, Start, StorageCheckKind, WorkloadKind,
+};
 
 use super::choices::RenewalChoice;
 use super::params::Params;
@@ -28,6 +30,8 @@ keyword_enum! {
         Interval = "interval",
         /// A renewal deadline is set, but no client renews.
         Deadline = "deadline",
+        /// The pause starts at a point that client A never reaches.
+        PauseAt = "pause-at",
     }
 }
 
@@ -48,7 +52,7 @@ impl ValidationIssue {
     /// Returns whether this issue can be ignored, because the setting that was dropped would have
     /// had no effect on the run.
     pub(crate) fn is_ignorable(&self) -> bool {
-        matches!(self, ValidationIssue::Conflict(it) if ![Conflict::Lease, Conflict::Storage].contains(it))
+        matches!(self, ValidationIssue::Conflict(it) if ![Conflict::Lease, Conflict::Storage, Conflict::PauseAt].contains(it))
     }
 }
 
@@ -183,6 +187,15 @@ impl Params {
                 &mut self.renew,
                 RenewalChoice::Auto,
             ),
+            Conflict::PauseAt => {
+                let is_unreachable = match self.pause_at {
+                    Some(Start::After { anchor: Anchor::Checked, .. }) => !self.check,
+                    Some(Start::After { anchor: Anchor::Read, .. }) => workload.is_scheduled(),
+                    Some(Start::After { anchor: Anchor::Release, .. }) => is_leader,
+                    Some(Start::After { .. } | Start::At(_)) | None => false,
+                };
+                reset_if(is_unreachable, &mut self.pause_at, None)
+            }
             Conflict::Interval => reset_if(!self.has_renewals(), &mut self.interval, None),
             Conflict::Deadline => reset_if(!self.has_renewals(), &mut self.deadline, None),
         }

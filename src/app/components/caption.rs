@@ -7,7 +7,7 @@ use locksim_analysis::quiz::Answer;
 use locksim_model::Time;
 use locksim_params::ViewOptions;
 use locksim_view::diagram::{Placement, Question};
-use locksim_view::text::quiz::{answer_label, feedback};
+use locksim_view::text::quiz::{answer_label, feedback, grade};
 use locksim_view::text::{Verdict, intro_caption};
 
 use super::next_button::NextButton;
@@ -35,12 +35,20 @@ pub fn Caption() -> impl IntoView {
     let shows_whole_run = move || player.progress().elapsed.is_none();
     let question = move || quiz.open_question().filter(|_| shows_whole_run() && !run.is_pending());
     let class = move || if shows_violation(run, player, timeline) { "strip bad" } else { "strip" };
-    let feedback =
-        move || quiz.answered().map(|(question, answer)| feedback(&question.puzzle, answer));
+    let feedback = move || {
+        let (question, answer) = quiz.answered()?;
+        Some(match lesson.takeaway() {
+            Some(takeaway) => format!("{} {takeaway}", grade(&question.puzzle, answer)),
+            None => feedback(&question.puzzle, answer),
+        })
+    };
+    let teaches = move || lesson.takeaway().is_some();
     let explanation = move || match feedback() {
         _ if run.is_pending() => String::new(),
         Some(feedback) => feedback,
-        None if shows_whole_run() && question().is_none() => verdict(run, player).reason,
+        None if shows_whole_run() && question().is_none() => {
+            lesson.takeaway().map_or_else(|| verdict(run, player).reason, String::from)
+        }
         // Only an embedded figure needs the introduction, because the main page shows it above the
         // timeline.
         None if shows_whole_run() && url.place() == Placement::Embedded => {
@@ -60,7 +68,7 @@ pub fn Caption() -> impl IntoView {
             <PlayButton />
             <div class="caption-text" aria-live="polite">
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
-                <p class="explanation" class:feedback=move || feedback().is_some()>{explanation}</p>
+                <p class="explanation" class:feedback=move || feedback().is_some() class:teaches=teaches>{explanation}</p>
             </div>
             {move || question().map(|question| view! { <Answers question /> })}
             <NextButton />

@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use locksim_view::course::{LessonPosition, NUMBERED_CHAPTERS, TAKEAWAYS, introduction};
 
 use crate::app::browser;
-use crate::app::context::{use_lesson, use_navigator, use_player, use_quiz, use_url};
+use crate::app::context::{use_lesson, use_navigator, use_player, use_url};
 
 fn step_url(step: LessonPosition) -> String {
     ["?", &step.step().opening_query().print()].concat()
@@ -56,13 +56,15 @@ fn ChapterList() -> impl IntoView {
     }
 }
 
-/// The text above the diagram: what the current step asks or teaches, or else what the clients do.
+/// The text above the diagram. A step's premise is dimmed once the user has changed its run.
 #[component]
 pub fn Introduction() -> impl IntoView {
-    let (url, quiz, lesson) = (use_url(), use_quiz(), use_lesson());
-    let is_concealed = move || quiz.open_question().is_some() || url.is_client_view();
-    let text = move || introduction(lesson.step(), url.run().setup(), is_concealed());
-    view! { <p class="intro" class:lesson=move || lesson.step().is_some() aria-live="polite">{text}</p> }
+    let (url, lesson) = (use_url(), use_lesson());
+    view! {
+        <p class="intro" class:lesson=move || lesson.step().is_some() class:edited=move || lesson.is_edited() aria-live="polite">
+            {move || introduction(lesson.step(), url.run().setup())}
+        </p>
+    }
 }
 
 /// The ways back to the step's own run and out of the lesson, once the user has edited the run.

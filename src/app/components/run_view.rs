@@ -22,7 +22,8 @@ pub fn init_page(query_string: &str, placement: Placement) {
     shortcuts::listen();
 }
 
-/// The main view of a run: the sentence that describes its settings, the failure map, the timeline and the caption.
+/// The main view of a run: the failure map, the sentence that describes the settings, the timeline
+/// and the caption.
 #[component]
 pub fn RunView() -> impl IntoView {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
@@ -41,7 +42,7 @@ pub fn RunView() -> impl IntoView {
         <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view() hidden=move || player.progress().shows_summary>
             {(url.place() == Placement::Page).then(|| view! { <ChapterHeading /> <Introduction /> })}
             <div class="stage" class:with-map=shows_map>
-                <section class="map-slot" aria-label="Failure map" hidden=move || !shows_map.get()>
+                <section class="map-slot" aria-label="Failure map" tabindex="-1" hidden=move || !shows_map.get()>
                     <Lazy chunk=Chunk::Map is_wanted=shows_map />
                 </section>
                 <div class="run">

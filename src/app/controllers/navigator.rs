@@ -116,8 +116,12 @@ impl Navigator {
 
     /// Navigates to the current run with edited parameters.
     pub fn edit(self, change: Change, edit: impl FnOnce(&mut Params)) {
-        let mut params = self.url.query_untracked().params;
+        let before = self.url.query_untracked().params;
+        let mut params = before;
         edit(&mut params);
+        if params.workload != before.workload {
+            self.lesson.leave();
+        }
         self.navigate(change, self.url.with_params(change, params));
     }
 
@@ -152,6 +156,7 @@ impl Navigator {
         self.quiz.clear();
         self.url.update_view(|view| view.quiz = None);
         self.player.show_whole_run();
+        self.playback.reveal();
     }
 
     /// Records the user's answer and plays the rest of the run.
@@ -161,5 +166,6 @@ impl Navigator {
         query.view.quiz = None;
         self.url.replace(query);
         self.playback.play(Story::decisive_keyframe_ms);
+        self.playback.reveal();
     }
 }

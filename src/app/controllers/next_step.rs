@@ -1,11 +1,11 @@
-//! Handles clicks on the next button, which skips to the end of playback, reveals a hidden outcome, continues the lesson, or
-//! opens a suggested follow-up run.
+//! Handles clicks on the next button, which skips to the end of playback, reveals a hidden outcome,
+//! continues the lesson, or opens a suggested follow-up run.
 
 use leptos::prelude::*;
 use locksim_check::next_step::FollowUpAction;
 use locksim_params::Query;
 use locksim_view::course::LessonPosition;
-use locksim_view::diagram::{Placement, Story};
+use locksim_view::diagram::Story;
 
 use super::navigator::Navigator;
 use super::playback::Playback;
@@ -78,6 +78,7 @@ impl NextStep {
             _ if untrack(|| self.url.is_client_view()) => {
                 self.navigator.edit_view(|view| view.client_view = false);
                 self.playback.play(Story::first_fault_ms);
+                self.playback.reveal();
             }
             Some(Some(next)) => self.open_step(next),
             Some(None) => self.player.show_summary(),
@@ -139,8 +140,6 @@ impl NextStep {
         self.playback.play(move |story| {
             story.keyframes[story.first_new_keyframe(before.story())].start_ms()
         });
-        if self.url.place() == Placement::Page {
-            request_animation_frame(|| browser::scroll_into_view("#simulator .strip"));
-        }
+        self.playback.reveal();
     }
 }

@@ -3,8 +3,9 @@
 
 use leptos::prelude::*;
 use locksim_model::Time;
-use locksim_view::diagram::Story;
+use locksim_view::diagram::{Placement, Story};
 
+use crate::app::browser;
 use crate::app::state::drag::DragState;
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
@@ -55,6 +56,17 @@ impl Playback {
             let from = Some(from(scene.story())).filter(|from| *from < until).unwrap_or_default();
             self.player.play(scene, from, until);
         });
+    }
+
+    /// Scrolls the timeline and its caption into view, for example after the failure map has
+    /// appeared above them. An embedded figure must not scroll its host page.
+    pub fn reveal(self) {
+        if self.run.scene_untracked().placement == Placement::Page {
+            request_animation_frame(|| {
+                browser::scroll_into_view("#simulator .diagram");
+                browser::scroll_into_view("#simulator .strip");
+            });
+        }
     }
 
     /// Returns the position where playback must stop, in milliseconds. During a quiz, that is just

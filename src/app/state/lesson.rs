@@ -9,7 +9,7 @@ use crate::app::browser;
 
 /// The current lesson step, and whether presentation mode is on. Only the main page has a lesson.
 ///
-/// Opening the run of a step enters that step, and editing the run does not leave it.
+/// Opening the run of a step enters that step, and only another workload leaves it again.
 #[derive(Clone, Copy)]
 pub struct LessonState {
     url: UrlState,
@@ -45,6 +45,13 @@ impl LessonState {
     /// Returns whether the user has changed the run of the current step.
     pub fn is_edited(self) -> bool {
         self.step().is_some_and(|it| *it.step().query().run() != self.url.run())
+    }
+
+    /// Returns what the current step teaches, unless the user has changed its run or sees only a
+    /// part of it.
+    pub fn takeaway(self) -> Option<&'static str> {
+        let is_own_run = !self.is_edited() && !self.url.is_client_view();
+        self.step().filter(|_| is_own_run).map(|it| it.step().takeaway)
     }
 
     /// Returns whether the run is displayed as full-screen slides.

@@ -5,7 +5,7 @@ use locksim_check::query::CheckQuery;
 use locksim_model::Duration;
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{
-    Controls, EditSequence, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
+    Controls, EditSequence, KEYS, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
 };
 use locksim_view::diagram::Placement;
 use locksim_view::text::unsupported_reason;
@@ -106,10 +106,13 @@ impl UrlState {
         self.query().view.controls == Controls::NONE && self.place == Placement::Embedded
     }
 
-    /// Returns whether the author of an embedded figure has made a setting read-only.
-    pub fn is_locked(self, key: &Key) -> bool {
-        self.is_read_only()
-            || self.place == Placement::Embedded && self.query().view.controls.is_locked(key.name)
+    /// Returns whether the user may switch to `run`. The author of an embedded figure can forbid
+    /// all changes, or those of some settings.
+    pub fn allows(self, run: &Resolved) -> bool {
+        let query = self.query();
+        let is_changed = |key: &Key| run.params().get(key) != query.run().params().get(key);
+        let breaks_lock = |key: &&Key| query.view.controls.is_locked(key.name) && is_changed(key);
+        self.place != Placement::Embedded || !self.is_read_only() && !KEYS.iter().any(breaks_lock)
     }
 
     /// Returns the URL that opens the current settings on the "Check my lock" page.

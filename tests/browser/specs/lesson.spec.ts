@@ -22,11 +22,10 @@ async function followLesson(page: Page) {
     await expect(page.locator(".lesson")).not.toBeEmpty();
     expect(await scrollsHorizontally(page), page.url()).toBe(false);
     if (await page.locator("[data-quiz-open], [data-client-view]").count()) {
-      const premise = await page.locator(".lesson").textContent();
       await next(page).click();
-      await expect(page.locator(".lesson")).not.toHaveText(premise!);
       await skipPlayback(page);
     }
+    await expect(page.locator(".explanation.teaches")).not.toBeEmpty();
     const isLast = (await next(page).textContent()) === "Key takeaways";
     await next(page).click();
     if (isLast) return [...titles];
@@ -100,9 +99,16 @@ test("a surprising run asks for a prediction before the lesson explains it", asy
   expect(await page.locator("body").innerText()).not.toMatch(/never releases|never acquires/);
   expect(await axeViolations(page)).toEqual([]);
   await page.getByRole("button", { name: "Nothing" }).click();
-  await expect(page.locator(".explanation")).toContainText("Correct.");
-  await expect(page.locator(".lesson")).toContainText("never releases");
+  await expect(page.locator(".explanation")).toContainText("Correct. A crashed client never releases");
   await expect(title(page)).toHaveText("Why do locks expire?");
+});
+
+test("on a phone, the question of a step with a map is in view", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await open(page, "pause-at=write&renew=off&check=on&work=2&map=on");
+  await next(page).click();
+  await skipPlayback(page);
+  for (const part of [title(page), diagram(page), page.getByRole("button", { name: "Yes" })]) await expect(part).toBeInViewport({ ratio: 0.99 });
 });
 
 test("leaving the client view continues at the pause instead of replaying the run", async ({ page }) => {

@@ -31,12 +31,12 @@ test("the map is one press away from the first page, and jobs and leaders have n
 
 test("each defense edits the code, and the red recedes", async ({ page }) => {
   const errors = collectErrors(page);
-  await openMap(page, "renew=off&work=2");
+  await openMap(page, "renew=off&work=2&pause=9");
   for (const [name, code, summary] of [
-    ["Longer lease", "ttl=10", "A pause of 8.48 s or more can lose data. So can a delayed write."],
+    ["Longer lease", "ttl=10", "A pause of 8.48 s or more can lose data, and so can a delay that long."],
     ["Renewal", "lock.keep_alive()", "A pause of 8.48 s or more can lose data."],
     ["Check before writing", "if lock.expired(): abort()", "A pause of 8.48 s or more after the check can lose data."],
-    ["Token on writes", "if token < highest: reject()", "Only a pause of 8.48 s to 10.5 s after the check can lose data."],
+    ["Token on writes", "if token < highest: reject()", "A pause of 8.48 s to 10.5 s after the check can lose data."],
     ["Token on reads", "storage.read(lock.token)", "No single pause or delayed write loses data."],
     ["Compare-and-set", "if version != current: reject()", "No single pause or delayed write loses data."],
   ]) {
@@ -60,7 +60,7 @@ test("a click plays the run of that point, with a cursor for each client and the
   await openMap(page, "storage=fencing&work=2");
   await strip(page, "Pause after the read").locator("i.band-rejected").click({ force: true });
   await expect(page).toHaveURL(/pause=10.25&pause-at=work&/);
-  await expect(page.locator(".code-line:has(.cursor)")).toHaveText([/acquire\(ttl=5\)\s+B/, /storage.read\(\)\s+A/]);
+  await expect(page.locator(".code-line:has(.cursor)")).toHaveText([/acquire\(ttl=5\)\s*B/, /storage.read\(\)\s*A/]);
   await expect(page.locator(".storage-code")).toContainText("stored: empty, highest: none");
   await page.getByRole("button", { name: "Skip to the end" }).click();
   await expect(caption(page)).toHaveText("B’s write is safe.");
@@ -110,6 +110,7 @@ test.describe("on a 320 px touch screen", () => {
     const { x, y, width } = (await band.boundingBox())!;
     expect(width).toBeGreaterThanOrEqual(3);
     await page.touchscreen.tap(x + width / 2, y + 10);
+    await expect(diagram(page)).toBeInViewport({ ratio: 0.9 });
     await page.getByRole("button", { name: "Skip to the end" }).click();
     await expect(caption(page)).toHaveText("A’s write is lost.");
     expect(await scrollsHorizontally(page)).toBe(false);
@@ -138,7 +139,10 @@ test("an embedded figure has the map, and its author can lock it", async ({ page
   await page.goto("./v1/?map=on&controls=storage:locked,pause");
   await toggle(page, "Check before writing").click();
   await expect(headline(page)).toContainText("after the check");
-  await expect(toggle(page, "Token on writes")).toBeDisabled();
+  for (const name of ["Token on writes", "Token on reads", "Compare-and-set"]) await expect(toggle(page, name)).toBeDisabled();
+  await page.goto("./v1/?map=on&scenario=crash&controls=scenario:locked");
+  await expect(headline(page)).toContainText("can lose data");
+  await expect(page.locator(".map").getByRole("slider", { disabled: false })).toHaveCount(0);
   await page.goto("./v1/?map=on&controls=none");
   await expect(headline(page)).toContainText("can lose data");
   await expect(page.locator(".map").getByRole("slider", { disabled: false })).toHaveCount(0);

@@ -1,7 +1,7 @@
 // The scheduled job and leader workloads: their scenarios, remedies, options and quizzes.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, open, caption, scrollsHorizontally, showTools, leaveLesson } from "../simulator";
+import { axeViolations, collectErrors, open, caption, scrollsHorizontally, showTools } from "../simulator";
 
 test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
 
@@ -16,7 +16,7 @@ async function choose(page: Page, entry: string) {
 }
 
 for (const [entry, failure, button, result] of [
-  ["cron:late", "The email is sent twice.", "Hold the lock longer", "Each email arrives once."],
+  ["cron:late", "The email is sent twice.", "Send it once", "Each email arrives once."],
   ["cron:crash", /The job did not run for 24\sh/, "Miss fewer jobs", "The job did not run for 10 min."],
   ["leader:hang", "No leader can make progress.", "Unblock the work", /No leader for/],
   ["leader:outage", "Client A stepped down while healthy.", "Ride out this outage", "Client A remains leader."],
@@ -25,7 +25,6 @@ for (const [entry, failure, button, result] of [
     const errors = collectErrors(page);
     await open(page);
     await choose(page, entry);
-    await leaveLesson(page);
     await expect(caption(page)).toHaveText(failure);
     expect(await scrollsHorizontally(page)).toBe(false);
     await page.getByRole("button", { name: button }).click();

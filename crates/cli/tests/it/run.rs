@@ -139,7 +139,7 @@ fn prints_png_and_animated_gif() {
 
 #[test]
 fn exercise_opens_its_own_run_and_unknown_exercise_is_an_error() {
-    assert!(stdout_of("run", &["exercise=5"]).contains("The storage checks fencing tokens."));
+    assert!(stdout_of("run", &["exercise=5"]).contains("The storage checks tokens."));
     let output = locksim("run", &["exercise=99"]);
     assert!(!output.status.success());
     assert!(text(&output.stderr).contains("Invalid value for exercise: 99. Expected 1 to 13."));

@@ -12,6 +12,7 @@ use crate::durations::{
     print_duration,
 };
 use crate::quiz::{Quiz, QuizSubject};
+use crate::quoting::quotable;
 use crate::start_times::StartTimes;
 use crate::{Keyword, faults, ranges};
 
@@ -134,9 +135,9 @@ impl ValueKind {
     pub fn parse_user_input(&self, text: &str) -> Result<Value, String> {
         let text = text.trim();
         let decimal = text.replace(',', ".");
-        let value = self
-            .parse(&decimal)
-            .ok_or_else(|| format!("“{text}” is not valid. Expected {}.", self.range_text()))?;
+        let value = self.parse(&decimal).ok_or_else(|| {
+            format!("“{}” is not valid. Expected {}.", quotable(text), self.range_text())
+        })?;
         match text.split_once(',') {
             Some((whole, rest)) if rest.len() == 3 && !whole.trim_start_matches('0').is_empty() => {
                 Err(format!("“{text}” is ambiguous. Enter {} or {whole}{rest}.", self.print(value)))
@@ -297,7 +298,7 @@ impl ValueKind {
             ValueKind::Analysis => {
                 "none, search or lease, with any options after a colon (at most 136 characters from a-z, 0-9 and .~:_-)".into()
             }
-            ValueKind::Quiz => "none, stored or holder, optionally followed by ~ and a time in seconds".into(),
+            ValueKind::Quiz => "none, stored, holder or loss, optionally followed by ~ and a time in seconds".into(),
         }
     }
 }
@@ -374,6 +375,13 @@ mod tests {
         for invalid in ["h", "1h30", "1s1h", "1s1s", "1w", "1e3s", "999999999999d"] {
             assert_eq!(parse_duration(invalid), None, "{invalid}");
         }
+    }
+
+    #[test]
+    fn error_quotes_hostile_input_briefly_and_without_reordering() {
+        let text = format!("\u{202e}{}", "9".repeat(5_000));
+        let error = ValueKind::Seconds(ranges::PAUSE).parse_user_input(&text).expect_err("invalid");
+        assert!(error.len() < 200 && !error.contains('\u{202e}'), "{error}");
     }
 
     #[test]

@@ -33,3 +33,14 @@ fn normal_scenario_equals_default_setup_for_every_service() {
         );
     }
 }
+
+#[test]
+fn pause_at_point_that_client_never_reaches_is_reported() {
+    for text in
+        ["pause-at=checked", "workload=cron&pause-at=read", "workload=leader&pause-at=unlock"]
+    {
+        let (query, notices) = locksim_params::Query::parse(text);
+        assert_eq!(notices.iter().map(|it| it.key()).collect::<Vec<_>>(), [Some("pause-at")]);
+        assert_eq!(query.run().params().pause_at, None);
+    }
+}

@@ -1,8 +1,9 @@
 //! Lesson chapters and their steps.
 
 use locksim_analysis::Run;
-use locksim_model::Duration;
-use locksim_params::{Query, Quiz, QuizSubject, ResolvedQuery};
+use locksim_params::{Query, Quiz, ResolvedQuery};
+
+use crate::diagram::map::Defense;
 
 /// A lesson chapter: one idea and the runs that demonstrate it. The Next button, the slides, the
 /// article and the lecture notes are all derived from the chapter list.
@@ -28,29 +29,24 @@ pub struct Step {
     pub button_label: [&'static str; 2],
     /// The query string of the step's run, once its outcome is revealed.
     pub query_string: &'static str,
-    /// What the user sees first.
+    /// The text above the diagram, which sets up the run without giving away its outcome.
+    pub premise: &'static str,
+    /// How the outcome is revealed.
     pub opening: Opening,
-    /// What the step teaches. It appears above the diagram once the outcome is revealed.
+    /// What the run teaches. It replaces the reason in the verdict, where the user is looking when
+    /// the outcome appears.
     pub takeaway: &'static str,
 }
 
-/// How a step begins. A premise sets up the run without giving away its outcome.
+/// How a step begins.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Opening {
     /// The outcome is shown immediately.
     Revealed,
     /// The run stops before its outcome, and the user predicts it.
-    Prediction {
-        /// The text above the diagram until the user answers.
-        premise: &'static str,
-        /// When the run stops, or `None` for just before its decisive write arrives.
-        at: Option<Duration>,
-    },
+    Prediction(Quiz),
     /// The run is shown as client A observes it.
-    ClientView {
-        /// The text above the diagram until the user leaves the client view.
-        premise: &'static str,
-    },
+    ClientView,
 }
 
 impl Step {
@@ -58,18 +54,19 @@ impl Step {
     pub fn opening_query(&self) -> ResolvedQuery {
         self.query().edit(|query| match self.opening {
             Opening::Revealed => {}
-            Opening::Prediction { at, .. } => {
-                query.view.quiz = Some(Quiz { subject: QuizSubject::Stored, at });
-            }
-            Opening::ClientView { .. } => query.view.client_view = true,
+            Opening::Prediction(quiz) => query.view.quiz = Some(quiz),
+            Opening::ClientView => query.view.client_view = true,
         })
     }
 
-    /// Returns the text to show while the outcome is hidden, if the step has one.
-    pub fn premise(&self) -> Option<&'static str> {
-        match self.opening {
-            Opening::Revealed => None,
-            Opening::Prediction { premise, .. } | Opening::ClientView { premise } => Some(premise),
+    /// Returns the defenses that the failure map offers in this step: those that the step uses,
+    /// and all that the lesson has tried before them. The first map invites the user to try two.
+    pub fn defenses(&self) -> &'static [Defense] {
+        let query = self.query();
+        let is_used = |it: &Defense| it.is_on(query.run(), query.params.lease);
+        match query.shows_map() {
+            true => &Defense::ALL[..=Defense::ALL.iter().rposition(is_used).unwrap_or(1)],
+            false => &Defense::ALL,
         }
     }
 

@@ -8,12 +8,9 @@ use super::chapter::{Chapter, Step};
 use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
 use crate::text::premise;
 
-/// Returns the text above the diagram. While a quiz or the client view conceals the outcome, and
-/// outside the lesson, it only sets up the run.
-pub fn introduction(position: Option<LessonPosition>, setup: &Setup, is_concealed: bool) -> String {
-    let step = position.map(LessonPosition::step);
-    let text = step.and_then(|it| if is_concealed { it.premise() } else { Some(it.takeaway) });
-    text.map_or_else(|| premise(setup), String::from)
+/// Returns the text above the diagram: the premise of the lesson step, or else what the clients do.
+pub fn introduction(position: Option<LessonPosition>, setup: &Setup) -> String {
+    position.map_or_else(|| premise(setup), |it| it.step().premise.into())
 }
 
 /// The position of a step in the lesson. Defaults to the first step.
@@ -37,9 +34,13 @@ impl LessonPosition {
         LessonPosition::all().filter(|it| it.step == 0)
     }
 
-    /// Returns the position of the step that shows the same run as `query`, if any.
+    /// Returns the position of the step that shows the same run as `query`, if any. A step that
+    /// talks about the failure map matches only if the map is on.
     pub fn of(query: &ResolvedQuery) -> Option<LessonPosition> {
-        LessonPosition::all().find(|it| it.step().query().run() == query.run())
+        LessonPosition::all().find(|it| {
+            let step = it.step().query();
+            step.run() == query.run() && (query.view.map || !step.view.map)
+        })
     }
 
     /// Returns the chapter that contains this position.

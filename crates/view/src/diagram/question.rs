@@ -40,7 +40,7 @@ impl Question {
             mask: Some(AnswerMask { subject: puzzle.subject, from: puzzle.hidden_from }),
         };
         let redacted_run = match puzzle.subject {
-            QuizSubject::Stored => run.clone(),
+            QuizSubject::Stored | QuizSubject::Loss => run.clone(),
             QuizSubject::Holder => redact_holder(run.clone(), puzzle.hidden_from),
         };
         Question { puzzle, playhead, redacted_run }
@@ -120,6 +120,14 @@ mod tests {
                 "{query}"
             );
         }
+    }
+
+    #[test]
+    fn loss_quiz_tells_rejected_write_from_lost_one() {
+        let answer = |query| parse_question(query).puzzle.correct_answer;
+        assert_eq!(answer("storage=fencing&quiz=loss"), Answer::No);
+        assert_eq!(answer("storage=fencing&pause=5.2&quiz=loss"), Answer::Yes);
+        assert_eq!(answer("workload=cron&scenario=late&quiz=loss"), Answer::Repeatedly);
     }
 
     #[test]

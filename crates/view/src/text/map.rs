@@ -4,22 +4,28 @@ use locksim_analysis::Run;
 use locksim_analysis::failure_map::{
     Band, Crossing, DataOutcome, FailureMap, FaultSite, Statement, Strip,
 };
-use locksim_model::{Duration, StorageCheck, Time};
+use locksim_model::{ClientId, Duration, RenewalPolicy, Setup, StorageCheck, Time};
 
-use super::names::{capitalize, format_exact, nowrap_duration};
+use super::names::{format_exact, nowrap_duration};
 use super::phrases::{describe_lines, format_duration};
 
 /// The caption of the strips that lie between the lines of code.
 pub const PAUSE_CAPTION: &str = "Client A, and a pause after each line";
-
-/// The caption of the last strip.
-pub const DELAY_CAPTION: &str = "No pause, but a write delayed in the network";
 
 /// The title of the horizontal axis.
 pub const AXIS_TITLE: &str = "Duration of the pause or delay";
 
 /// The maximum number of bands that a strip's description lists.
 const MAX_DESCRIBED_BANDS: usize = 6;
+
+/// Returns the caption of the last strip. A client that keeps renewing keeps its lock for as long as
+/// it waits for the reply.
+pub fn delay_caption(setup: &Setup) -> &'static str {
+    match setup.clients[ClientId::A].renewal {
+        RenewalPolicy::Always => "A delayed write, while A waits and renews",
+        RenewalPolicy::Never | RenewalPolicy::UntilWrite => "No pause, but a delayed write",
+    }
+}
 
 /// Returns the name of an outcome, as it appears within a band and in the legend.
 pub fn outcome_name(outcome: DataOutcome) -> &'static str {
@@ -50,12 +56,20 @@ pub fn site_name(site: FaultSite) -> &'static str {
     }
 }
 
-/// Returns the possible labels of the boundary at which `band` starts, from longest to shortest.
-pub fn boundary_labels(band: &Band) -> Vec<String> {
-    let duration = format_duration(band.from);
-    match band.crossing.map(crossing_name) {
-        Some(name) => vec![format!("{duration}: {name}"), name, duration],
-        None => vec![duration],
+/// The name of a boundary between two bands. It has no number, which would be mistaken for the time
+/// of the event rather than the duration of the pause.
+pub struct BoundaryLabel {
+    /// The wording for the band that ends at the boundary.
+    pub before: String,
+    /// The wording for the band that starts at the boundary.
+    pub after: String,
+}
+
+impl BoundaryLabel {
+    /// Names the boundary at which client A falls behind `crossing`.
+    pub fn of(crossing: Crossing) -> BoundaryLabel {
+        let name = crossing_name(crossing);
+        BoundaryLabel { before: format!("until {name}"), after: format!("{name} first") }
     }
 }
 
@@ -99,19 +113,21 @@ pub fn headline(map: &FailureMap) -> String {
         (Some(LossRange { from: Duration::ZERO, .. }), _) => {
             "This code loses data even without a pause.".into()
         }
-        (Some(range), delay) => {
+        (Some(pause), delay) => {
             let place = match pauses[..] {
                 [only] if only.site == FaultSite::PauseAfter(Statement::Check) => {
                     " after the check"
                 }
                 _ => "",
             };
-            let also = if delay.is_some() { " So can a delayed write." } else { "" };
-            format!("{} of {}{place} can lose data.{also}", range.article("pause"), range.text())
+            let also = match delay.map(LossRange::text) {
+                None => String::new(),
+                Some(delay) if delay == pause.text() => ", and so can a delay that long".into(),
+                Some(delay) => format!(", and so can a delay of {delay}"),
+            };
+            format!("A pause of {}{place} can lose data{also}.", pause.text())
         }
-        (None, Some(range)) => {
-            format!("A write that is delayed by {} can lose data.", range.text())
-        }
+        (None, Some(delay)) => format!("A delay of {} can lose data.", delay.text()),
         (None, None) if is_complete => "No single pause or delayed write loses data.".into(),
         (None, None) => "No run lost data, but some were too long to finish.".into(),
     }
@@ -126,10 +142,6 @@ struct LossRange {
 }
 
 impl LossRange {
-    fn article(self, noun: &str) -> String {
-        capitalize(&format!("{}a {noun}", if self.to.is_some() { "only " } else { "" }))
-    }
-
     fn text(self) -> String {
         let from = format_duration(self.from);
         match self.to {

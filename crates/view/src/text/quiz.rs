@@ -13,6 +13,7 @@ pub fn prompt_text(prompt: Prompt) -> String {
         Prompt::StoredData => "What will be stored?".into(),
         Prompt::LastWriter => "Whose data is written last?".into(),
         Prompt::EmailCount(period) => format!("How many times will job {period}’s email arrive?"),
+        Prompt::LostUpdate => "Will an update be overwritten?".into(),
         Prompt::Holder => "Who holds the lock now?".into(),
     }
 }
@@ -20,29 +21,33 @@ pub fn prompt_text(prompt: Prompt) -> String {
 /// Returns the button label for an answer.
 pub fn answer_label(answer: Answer, subject: QuizSubject) -> String {
     match (answer, subject) {
-        (Answer::Client(client), QuizSubject::Stored) => format!("{client}’s data"),
+        (Answer::Client(client), QuizSubject::Stored | QuizSubject::Loss) => {
+            format!("{client}’s data")
+        }
         (Answer::Client(client), QuizSubject::Holder) => client.to_string(),
+        (Answer::Yes, _) => "Yes".into(),
+        (Answer::No, _) => "No".into(),
         (Answer::Both, _) => "Both".into(),
         (Answer::Once, _) => "Once".into(),
         (Answer::Repeatedly, _) => "More than once".into(),
         (Answer::Never, _) => "Never".into(),
-        (Answer::Nobody, QuizSubject::Stored) => "Nothing".into(),
+        (Answer::Nobody, QuizSubject::Stored | QuizSubject::Loss) => "Nothing".into(),
         (Answer::Nobody, QuizSubject::Holder) => "Nobody".into(),
     }
 }
 
 /// Returns feedback that says whether `given` is correct and explains the solution.
 pub fn feedback(question: &QuizQuestion, given: Answer) -> String {
+    format!("{} {}", grade(question, given), explain_solution(question))
+}
+
+/// Says whether `given` is correct and, if not, which answer is.
+pub fn grade(question: &QuizQuestion, given: Answer) -> String {
     let [chosen, correct] =
         [given, question.correct_answer].map(|answer| answer_label(answer, question.subject));
     match given == question.correct_answer {
-        true => format!("Correct. {}", explain_solution(question)),
-        false => {
-            format!(
-                "“{chosen}” is incorrect. The answer is “{correct}”. {}",
-                explain_solution(question)
-            )
-        }
+        true => "Correct.".into(),
+        false => format!("“{chosen}” is incorrect. The answer is “{correct}”."),
     }
 }
 
@@ -50,6 +55,10 @@ fn explain_solution(question: &QuizQuestion) -> String {
     let time = |at: Time| format_approx(at.since(Time::ZERO));
     match question.solution {
         Solution::NothingWritten => "No write was accepted.".into(),
+        Solution::NothingOverwritten => "Every write was based on the latest data.".into(),
+        Solution::Overwrote(writer, ref lost) if question.prompt == Prompt::LostUpdate => {
+            format!("Client {writer} wrote without having read {} data.", join_possessives(lost))
+        }
         Solution::Overwrote(writer, ref lost) => {
             format!(
                 "Client {writer} wrote last, without having read {} data.",

@@ -207,8 +207,8 @@ pub fn describe_non_defaults(run: &Resolved) -> String {
     describe_options_except(run, &[])
 }
 
-/// Returns the same as [`describe_non_defaults`], but without the settings that the failure map's
-/// code shows.
+/// Describes the non-default settings that neither the rest of the summary nor the code of the
+/// failure map shows. Each sentence starts with a space.
 pub fn describe_non_defaults_beside_code(run: &Resolved) -> String {
     describe_options_except(run, &[&RENEW, &CHECK, &RETRY_WORK, &WORK])
 }

@@ -14,7 +14,7 @@ use locksim_analysis::failure_map::{FailureMap, FaultSite, Mapper};
 use locksim_model::Setup;
 use locksim_view::diagram::map::{CodeLine, Selection, axis_ticks, client_code};
 use locksim_view::text::map::{
-    AXIS_TITLE, DELAY_CAPTION, PAUSE_CAPTION, headline, legend, outcome_name,
+    AXIS_TITLE, PAUSE_CAPTION, delay_caption, headline, legend, outcome_name,
 };
 use strip::{StripSlider, outcome_class};
 
@@ -60,7 +60,7 @@ pub fn Map() -> impl IntoView {
             <div class="listing">
                 <p class="map-caption">{PAUSE_CAPTION}</p>
                 {lines}
-                <p class="map-caption">{DELAY_CAPTION}</p>
+                <p class="map-caption">{move || base.get().as_ref().map(delay_caption)}</p>
                 <StripSlider site=FaultSite::DelayedWrite map selection />
                 <Axis map />
                 <p class="map-headline" role="status">{summary}</p>

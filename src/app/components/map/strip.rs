@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite};
-use locksim_model::Fault;
+use locksim_model::{Duration, Fault};
 use locksim_params::schema;
 use locksim_view::diagram::Story;
 use locksim_view::diagram::map::{Segment, Selection, StripLabel, StripLayout};
@@ -39,7 +39,14 @@ pub fn StripSlider(
     let marker = Memo::new(move |_| selection.get()?.duration_at(site));
     // A strip that is not selected starts from the duration of the run's fault.
     let value = move || url.run().setup().faults.first().map(Fault::duration).unwrap_or_default();
-    let is_disabled = move || layout.read().is_none() || url.is_locked(&schema::PAUSE);
+    let is_usable = Memo::new(move |_| {
+        let allows = |stop: &Fault| url.allows(&url.run().with_only_fault(*stop));
+        let ends = |it: &StripLayout| {
+            [it.strip.stops().next(), it.strip.stops().next_back()].map(|it| it.copied())
+        };
+        layout.read().as_ref().is_some_and(|it| ends(it).iter().flatten().all(allows))
+    });
+    let is_disabled = move || !is_usable.get();
     let select = move |find: &dyn Fn(&StripLayout) -> Option<Fault>| {
         let stop = layout.read().as_ref().and_then(find).filter(|_| !is_disabled());
         let run = stop.map(|stop| url.run().with_only_fault(stop));
@@ -79,6 +86,7 @@ pub fn StripSlider(
     let on_up = move |event: PointerEvent| {
         if has_moved(&event).is_some() && !is_dragging.get_value() && select_at(&event) {
             playback.play(Story::first_fault_ms);
+            playback.reveal();
         }
         pressed_at.set_value(None);
     };
@@ -130,11 +138,7 @@ pub fn StripSlider(
 }
 
 /// Renders the bands of a strip of `width` pixels, with their labels and the selected duration.
-fn bands(
-    layout: &StripLayout,
-    width: f64,
-    marker: Option<locksim_model::Duration>,
-) -> impl IntoView + use<> {
+fn bands(layout: &StripLayout, width: f64, marker: Option<Duration>) -> impl IntoView + use<> {
     // Formatting a float would add its code to the download.
     let length = |fraction: f64| format!("calc({}% / 1000)", (fraction * 100_000.0) as i32);
     let extent =
@@ -145,10 +149,11 @@ fn bands(
     let label = |StripLabel { text, left, right, background }| {
         view! { <span class=outcome_class(background) style=extent(left, right)>{text}</span> }
     };
+    let is_beyond = marker.is_some_and(|duration| duration > layout.axis_end);
     let left = marker.map(|duration| format!("left: {}", length(layout.position(duration))));
     view! {
         {layout.segments.iter().map(band).collect_view()}
         {layout.labels(width, marker).into_iter().map(label).collect_view()}
-        {left.map(|left| view! { <b class="marker" style=left></b> })}
+        {left.map(|left| view! { <b class="marker" class:beyond=is_beyond style=left></b> })}
     }
 }

@@ -141,7 +141,10 @@ fn MapToggle() -> impl IntoView {
     let toggle = move || {
         url.update_view(|view| view.map = !view.map);
         if url.place() == Placement::Page {
-            request_animation_frame(browser::scroll_to_chapter);
+            request_animation_frame(|| {
+                browser::focus(".map-slot:not([hidden])");
+                browser::scroll_to_chapter();
+            });
         }
     };
     view! {

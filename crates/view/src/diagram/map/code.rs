@@ -59,7 +59,7 @@ impl CodeLine {
 /// Returns the code of client A in the single-update workload.
 pub fn client_code(setup: &Setup) -> Vec<CodeLine> {
     let client = setup.clients[ClientId::A];
-    let retries = matches!(setup.workload, Workload::Update { retries: true, .. });
+    let retries = has_retries(setup);
     let (read, argument) = match setup.check {
         StorageCheck::Unchecked | StorageCheck::IdempotencyKey => ("doc = storage.read()", ""),
         StorageCheck::Fencing { on_reads: false, .. } => ("doc = storage.read()", "[, lock.token]"),
@@ -75,7 +75,8 @@ pub fn client_code(setup: &Setup) -> Vec<CodeLine> {
     let hold = Some(setup.workload.min_hold()).filter(|hold| !hold.is_zero());
     let hold = hold.map(|hold| format!("min_hold={hold}")).unwrap_or_default();
 
-    let check = client.checks_lease.then(|| "[if lock.expired(): abort()]".into());
+    let check =
+        client.checks_lease.then(|| format!("[if lock.expired(): {}()]", on_failure(setup)));
     let statements = [
         (Statement::Acquire, acquire_lines(setup)),
         (Statement::Read, vec![read.into()]),
@@ -95,6 +96,15 @@ pub fn client_code(setup: &Setup) -> Vec<CodeLine> {
     lines.chain(retries.then(|| CodeLine::parse("[if not ok: retry()]"))).collect()
 }
 
+fn has_retries(setup: &Setup) -> bool {
+    matches!(setup.workload, Workload::Update { retries: true, .. })
+}
+
+/// Returns the function that a client calls when it finds that it has lost the lock.
+fn on_failure(setup: &Setup) -> &'static str {
+    if has_retries(setup) { "retry" } else { "abort" }
+}
+
 /// Returns the line that acquires the lock, and the lines that start its background tasks.
 fn acquire_lines(setup: &Setup) -> Vec<String> {
     let (requested, granted) = (setup.service.requested_lease(), setup.granted_lease());
@@ -111,8 +121,8 @@ fn acquire_lines(setup: &Setup) -> Vec<String> {
     };
     let abort = match setup.abort_policy(ClientId::A) {
         AbortPolicy::Never => None,
-        AbortPolicy::OnLockLost => Some("[lock.on_lost(abort)]".into()),
-        AbortPolicy::OnLocalExpiry => Some("[lock.on_expired(abort)]".into()),
+        AbortPolicy::OnLockLost => Some(format!("[lock.on_lost({})]", on_failure(setup))),
+        AbortPolicy::OnLocalExpiry => Some(format!("[lock.on_expired({})]", on_failure(setup))),
     };
     [Some(acquire), renew, abort].into_iter().flatten().collect()
 }

@@ -1,15 +1,15 @@
 //! The defenses that a user can switch on and off above the map.
 
-use locksim_model::{Anchor, ClientId, Fault, RenewalPolicy, Start, StorageCheckKind};
+use locksim_model::{Anchor, ClientId, Duration, Fault, RenewalPolicy, Start, StorageCheckKind};
 use locksim_params::presets::service_defaults;
-use locksim_params::{ClientABehavior, Key, Params, RenewalChoice, Resolved, schema};
+use locksim_params::{ClientABehavior, Params, RenewalChoice, Resolved};
 
 use crate::text::unsupported_reason;
 
 /// A change to the code that is meant to prevent lost updates.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Defense {
-    /// A lease of at least twice the default of the service or library.
+    /// Twice the *baseline* lease, which is the one that the user or the link has chosen.
     LongerLease,
     /// Renewal in the background.
     Renewal,
@@ -34,10 +34,12 @@ impl Defense {
         Defense::CompareAndSet,
     ];
 
-    /// Returns the label of the defense's toggle.
-    pub fn label(self) -> &'static str {
+    /// Returns the label of the defense's toggle in `run`.
+    pub fn label(self, run: &Resolved) -> &'static str {
+        let renewal = run.setup().clients[ClientId::A].renewal;
         match self {
             Defense::LongerLease => "Longer lease",
+            Defense::Renewal if renewal == RenewalPolicy::UntilWrite => "Renewal until the write",
             Defense::Renewal => "Renewal",
             Defense::LeaseCheck => "Check before writing",
             Defense::TokenOnWrites => "Token on writes",
@@ -46,24 +48,11 @@ impl Defense {
         }
     }
 
-    /// Returns the URL parameter that the defense changes.
-    pub fn key(self) -> &'static Key {
-        match self {
-            Defense::LongerLease => &schema::LEASE,
-            Defense::Renewal => &schema::RENEW,
-            Defense::LeaseCheck => &schema::CHECK,
-            Defense::TokenOnWrites | Defense::CompareAndSet => &schema::STORAGE,
-            Defense::TokenOnReads => &schema::FENCE_READS,
-        }
-    }
-
     /// Returns whether client A uses the defense in `run`.
-    pub fn is_on(self, run: &Resolved) -> bool {
+    pub fn is_on(self, run: &Resolved, baseline: Duration) -> bool {
         let (setup, params) = (run.setup(), run.params());
         match self {
-            Defense::LongerLease => {
-                setup.profile().expires() && params.lease >= defaults(params).lease * 2
-            }
+            Defense::LongerLease => setup.profile().expires() && params.lease == baseline * 2,
             Defense::Renewal => setup.clients[ClientId::A].renewal != RenewalPolicy::Never,
             Defense::LeaseCheck => setup.clients[ClientId::A].checks_lease,
             Defense::TokenOnWrites => setup.check.kind() == StorageCheckKind::Fencing,
@@ -77,22 +66,22 @@ impl Defense {
     /// # Errors
     ///
     /// Returns a sentence that says why the defense cannot be switched in this run.
-    pub fn toggled(self, run: &Resolved) -> Result<Resolved, &'static str> {
-        let on = !self.is_on(run);
+    pub fn toggled(self, run: &Resolved, baseline: Duration) -> Result<Resolved, &'static str> {
+        let on = !self.is_on(run, baseline);
         let mut edits = [*run, without_own_defenses(run)].into_iter().flat_map(|run| {
-            self.edits(*run.params(), on).into_iter().map(|params| params.resolve())
+            self.edits(*run.params(), on, baseline).into_iter().map(|params| params.resolve())
         });
-        edits.find(|edited| self.is_on(edited) == on).ok_or_else(|| self.obstacle(run))
+        edits.find(|edited| self.is_on(edited, baseline) == on).ok_or_else(|| self.obstacle(run))
     }
 
     /// Returns the edits that may switch the defense, starting with the one closest to the
     /// defaults, so that switching twice restores a URL.
-    fn edits(self, params: Params, on: bool) -> Vec<Params> {
+    fn edits(self, params: Params, on: bool, baseline: Duration) -> Vec<Params> {
         let storage = |storage, fence_reads| vec![Params { storage, fence_reads, ..params }];
         match (self, on) {
             (Defense::LongerLease, _) if !params.profile().expires() => Vec::new(),
             (Defense::LongerLease, _) => {
-                vec![Params { lease: defaults(&params).lease * (1 + u64::from(on)), ..params }]
+                vec![Params { lease: baseline * (1 + u64::from(on)), ..params }]
             }
             (Defense::Renewal, _) => {
                 let explicit = if on { RenewalChoice::On } else { RenewalChoice::Off };
@@ -116,13 +105,14 @@ impl Defense {
 
     fn obstacle(self, run: &Resolved) -> &'static str {
         let reason = match self {
-            Defense::LongerLease | Defense::Renewal => {
-                (!run.setup().profile().expires()).then_some("This lock never expires.")
+            Defense::LongerLease | Defense::Renewal if !run.setup().profile().expires() => {
+                Some("This lock never expires.")
             }
+            Defense::LongerLease => Some("The lease cannot be twice as long."),
             Defense::TokenOnWrites | Defense::TokenOnReads => {
                 unsupported_reason(StorageCheckKind::Fencing, run.params())
             }
-            Defense::LeaseCheck | Defense::CompareAndSet => None,
+            Defense::Renewal | Defense::LeaseCheck | Defense::CompareAndSet => None,
         };
         reason.unwrap_or("The client library does not let you change this.")
     }

@@ -11,7 +11,7 @@ use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Font, Point, Shape, Style, Text};
 use crate::text::map::{
-    AXIS_TITLE, DELAY_CAPTION, PAUSE_CAPTION, legend, outcome_name, storage_state,
+    AXIS_TITLE, PAUSE_CAPTION, delay_caption, legend, outcome_name, storage_state,
 };
 
 /// The width of the client's code and its strips, in pixels.
@@ -50,7 +50,7 @@ impl MapImage {
             line.site.into_iter().for_each(|site| image.strip(map, site, selection));
         }
         image.height += 6.0;
-        image.caption(0.0, DELAY_CAPTION);
+        image.caption(0.0, delay_caption(&map.base));
         image.strip(map, FaultSite::DelayedWrite, selection);
         image.axis(map);
         image

@@ -7,7 +7,7 @@ use locksim_model::{Duration, Fault};
 
 use crate::diagram::metrics::text_width;
 use crate::text::format_duration;
-use crate::text::map::{boundary_labels, outcome_name};
+use crate::text::map::{BoundaryLabel, outcome_name};
 
 /// The font size of the labels within a strip, in pixels.
 pub const LABEL_FONT_SIZE: i32 = 12;
@@ -53,7 +53,8 @@ pub struct StripLayout {
     pub strip: Strip,
     /// One segment for each band, from left to right and without gaps.
     pub segments: Vec<Segment>,
-    axis_end: Duration,
+    /// The duration at the right edge.
+    pub axis_end: Duration,
 }
 
 impl StripLayout {
@@ -95,12 +96,16 @@ impl StripLayout {
     pub fn stop_after_key(&self, key: &str, current: Duration) -> Option<Fault> {
         let (strip, band) = (&self.strip, self.strip.band_index(current));
         let (first, last) = (strip.stops().next(), strip.stops().next_back());
+        // A duration beyond the axis must not shrink when the user asks for a longer one.
+        let longest = last.filter(|it| it.duration() >= current);
         let stop = match key {
-            "ArrowRight" | "ArrowUp" => strip.stops().find(|it| it.duration() > current).or(last),
+            "ArrowRight" | "ArrowUp" => {
+                strip.stops().find(|it| it.duration() > current).or(longest)
+            }
             "ArrowLeft" | "ArrowDown" => {
                 strip.stops().rfind(|it| it.duration() < current).or(first)
             }
-            "PageUp" => strip.bands.get(band + 1).and_then(|it| it.stops.first()).or(last),
+            "PageUp" => strip.bands.get(band + 1).and_then(|it| it.stops.first()).or(longest),
             "PageDown" => strip.bands[..band].last().and_then(|it| it.stops.last()).or(first),
             "Home" => first,
             "End" => last,
@@ -119,8 +124,9 @@ impl StripLayout {
         let mut space = FreeSpace::new(&self.segments, width);
         space.reserve(marker.map(|at| at - radius..at + radius));
         for (index, band) in self.strip.bands.iter().enumerate().skip(1) {
-            let labels = boundary_labels(band);
-            let _ = labels.iter().any(|text| space.place_beside(index, text, radius * 2.0));
+            if let Some(label) = band.crossing.map(BoundaryLabel::of) {
+                space.place_beside(index, &label, radius * 2.0);
+            }
         }
         for (index, segment) in self.segments.iter().enumerate() {
             if segment.outcome != DataOutcome::Safe {
@@ -152,13 +158,13 @@ impl FreeSpace<'_> {
         (text_width(text, LABEL_FONT_SIZE, false) + LABEL_PADDING) / self.width
     }
 
-    /// Places a label next to the left edge of segment `index`, on either side and at most `slack`
-    /// away from it. Returns whether it fits.
-    fn place_beside(&mut self, index: usize, text: &str, slack: f64) -> bool {
-        let (edge, size) = (self.segments[index].left, self.size_of(text));
+    /// Names the left edge of segment `index`, from within that segment or else from the previous
+    /// one. The label is at most `slack` away from the edge. Returns whether it fits.
+    fn place_beside(&mut self, index: usize, label: &BoundaryLabel, slack: f64) -> bool {
+        let (edge, size) = (self.segments[index].left, self.size_of(&label.before));
         [0.0, slack / 2.0, slack].into_iter().any(|gap| {
-            self.try_place(index - 1, text, edge - gap - size)
-                || self.try_place(index, text, edge + gap)
+            self.try_place(index, &label.after, edge + gap)
+                || self.try_place(index - 1, &label.before, edge - gap - size)
         })
     }
 

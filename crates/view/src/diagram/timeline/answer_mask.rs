@@ -20,7 +20,9 @@ impl DiagramBuilder<'_> {
             return;
         };
         let (lane, from, to) = match subject {
-            QuizSubject::Stored => (self.lanes.storage, self.playhead_x(), self.right),
+            QuizSubject::Stored | QuizSubject::Loss => {
+                (self.lanes.storage, self.playhead_x(), self.right)
+            }
             QuizSubject::Holder => (self.lanes.lock, self.x(from), self.playhead_x()),
         };
         let to = to.max(self.left + MIN_MASK_WIDTH);

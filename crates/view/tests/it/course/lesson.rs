@@ -5,7 +5,7 @@ use locksim_analysis::failure_map::FailureMap;
 use locksim_model::limits::Limits;
 use locksim_params::{Query, Quiz, QuizSubject};
 use locksim_test_support::{any_setups, query_string, run_query, sample, sweep};
-use locksim_view::course::{CHAPTERS, Chapter, LessonPosition, NUMBERED_CHAPTERS, introduction};
+use locksim_view::course::{CHAPTERS, Chapter, LessonPosition, NUMBERED_CHAPTERS};
 use locksim_view::diagram::map::Selection;
 use locksim_view::diagram::{
     DrawOptions, Layout, Placement, Question, Scene, SceneOptions, Shape, Story, axis, draw,
@@ -82,14 +82,17 @@ fn main_path_has_14_steps_and_every_title_after_the_first_is_a_question() {
 }
 
 #[test]
-fn opening_of_step_stays_in_step_and_hides_takeaway() {
+fn opening_of_step_belongs_to_that_step() {
     for position in LessonPosition::all() {
-        let (step, opening) = (position.step(), position.step().opening_query());
-        assert_eq!(LessonPosition::of(&opening), Some(position));
-        let is_concealed = opening.view.quiz.is_some() || opening.view.is_client_view();
-        let text = introduction(Some(position), opening.run().setup(), is_concealed);
-        assert_eq!(text, step.premise().unwrap_or(step.takeaway));
+        assert_eq!(LessonPosition::of(&position.step().opening_query()), Some(position));
     }
+    assert_eq!(LessonPosition::of(&Query::parse("renew=off&work=2").0), None);
+}
+
+#[test]
+fn maps_of_lesson_add_one_defense_at_a_time() {
+    let steps = LessonPosition::all().map(LessonPosition::step).filter(|it| it.query().shows_map());
+    assert_eq!(steps.map(|it| it.defenses().len()).collect::<Vec<_>>(), [2, 3, 3, 4, 4, 5, 6]);
 }
 
 #[test]
@@ -111,11 +114,11 @@ fn maps_of_lesson_show_what_their_steps_say() {
         })
         .collect();
     let after_check =
-        "A pause of 3.48 s or more after the check can lose data. So can a delayed write.";
+        "A pause of 3.48 s or more after the check can lose data, and so can a delay that long.";
     let band =
-        "Only a pause of 3.48 s to 5.52 s after the check can lose data. So can a delayed write.";
+        "A pause of 3.48 s to 5.52 s after the check can lose data, and so can a delay that long.";
     let safe = "No single pause or delayed write loses data.";
-    let any = "A pause of 3.48 s or more can lose data. So can a delayed write.";
+    let any = "A pause of 3.48 s or more can lose data, and so can a delay that long.";
     assert_eq!(headlines, [any, after_check, after_check, band, band, safe, safe]);
 }
 
@@ -124,7 +127,7 @@ fn diagrams_in_chapter_share_axis_and_have_no_layout_defects() {
     for chapter in CHAPTERS {
         let scenes = chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page));
         let scenes: Vec<Scene> = scenes.filter(|it| !it.run.is_client_view).collect();
-        for width in [288.0, 358.0, 608.0, 1_080.0] {
+        for width in [288.0, 358.0, 592.0, 1_080.0] {
             let axes: Vec<_> =
                 scenes.iter().map(|it| it.shared_axis(&chapter.runs(), width)).collect();
             for (scene, axis) in scenes.iter().zip(&axes) {

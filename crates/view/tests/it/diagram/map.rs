@@ -5,7 +5,7 @@ use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite, Statemen
 use locksim_model::{Duration, Outcome, ServiceKind, Time, Trace};
 use locksim_params::Resolved;
 use locksim_test_support::{
-    any_setups, at_millis, custom_setups, parse_query, resolve_query, sample, sweep,
+    any_setups, at_millis, custom_setups, parse_query, resolve_query, sample, seconds, sweep,
 };
 use locksim_view::diagram::map::{
     CodeLine, Defense, Selection, StripLayout, client_code, storage_code,
@@ -58,8 +58,9 @@ fn every_available_toggle_switches_its_defense_and_changes_code() {
     let runs = runs.filter(|run| !run.setup().workload.kind().repeats());
     for run in runs.take(sweep::input_count(2_000)) {
         for defense in Defense::ALL {
-            let Ok(toggled) = defense.toggled(&run) else { continue };
-            assert_ne!(defense.is_on(&toggled), defense.is_on(&run));
+            let lease = run.params().lease;
+            let Ok(toggled) = defense.toggled(&run, lease) else { continue };
+            assert_ne!(defense.is_on(&toggled, lease), defense.is_on(&run, lease));
             assert_ne!(code(&toggled.print()), code(&run.print()), "{defense:?}: {}", run.print());
         }
     }
@@ -67,10 +68,12 @@ fn every_available_toggle_switches_its_defense_and_changes_code() {
 
 #[test]
 fn toggling_twice_restores_link() {
-    for query in ["", "renew=off&work=2", "service=redis", "service=consul&lease=15"] {
+    for query in ["", "renew=off&work=2", "service=redis", "service=consul", "lease=7", "lease=60"]
+    {
         let run = resolve_query(query);
         for defense in Defense::ALL.into_iter().filter(|it| *it != Defense::TokenOnReads) {
-            let twice = defense.toggled(&run).and_then(|once| defense.toggled(&once));
+            let lease = run.params().lease;
+            let twice = defense.toggled(&run, lease).and_then(|once| defense.toggled(&once, lease));
             assert!(twice.is_err() || twice == Ok(run), "{defense:?}: {query}");
         }
     }
@@ -78,13 +81,13 @@ fn toggling_twice_restores_link() {
 
 #[test]
 fn check_that_belongs_to_scenario_can_be_switched_off() {
-    let run = Defense::LeaseCheck.toggled(&resolve_query("scenario=check-pause"));
+    let run = Defense::LeaseCheck.toggled(&resolve_query("scenario=check-pause"), seconds(5));
     assert_eq!(run.map(|it| it.print()).as_deref(), Ok("pause-at=write"));
 }
 
 #[test]
 fn unavailable_defense_says_why() {
-    let reason = |defense: Defense, query| defense.toggled(&resolve_query(query)).err();
+    let reason = |defense: Defense, query| defense.toggled(&resolve_query(query), seconds(5)).err();
     assert_eq!(
         reason(Defense::TokenOnReads, "service=redlock"),
         Some("Redlock has no fencing token: its lock value is random.")
@@ -150,6 +153,13 @@ fn arrow_keys_visit_every_band() {
 }
 
 #[test]
+fn key_for_longer_fault_never_shortens_one_beyond_axis() {
+    for layout in layouts(&FailureMap::of(Resolved::default().setup())) {
+        assert_eq!(layout.stop_after_key("ArrowRight", seconds(60)), None);
+    }
+}
+
+#[test]
 fn labels_stay_within_their_band_and_apart() {
     for run in runs_with_maps() {
         for layout in layouts(&FailureMap::of(run.setup())) {
@@ -177,7 +187,11 @@ fn strip_and_map_are_described_in_words() {
     for (query, expected) in [
         ("service=redis&scenario=overrun", "This code loses data even without a pause."),
         ("service=postgres", "No single pause or delayed write loses data."),
-        (AWKWARD_QUERIES[0], "Only a pause of about 2 h can lose data."),
+        (AWKWARD_QUERIES[0], "A pause of about 2 h can lose data."),
+        (
+            "unlock=early",
+            "A pause of 4.98 s or more can lose data, and so can a delay of 0.08 s or more.",
+        ),
     ] {
         assert_eq!(headline(&map(query)).replace('\u{a0}', " "), expected);
     }

@@ -142,7 +142,11 @@ fn present_result(url: UrlState, navigator: Navigator, job: LastJob) {
     }
     // An embedded figure must not scroll its host page.
     if url.place() == Placement::Page {
-        request_animation_frame(|| browser::scroll_into_view(".search-result"));
+        request_animation_frame(|| {
+            browser::scroll_into_view(".search-result");
+            // Beside the failure map, the timeline does not stick to the top of the page.
+            browser::scroll_into_view(".with-map .diagram");
+        });
     }
 }
 

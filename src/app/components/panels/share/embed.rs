@@ -23,10 +23,11 @@ const THEMES: [(ThemeChoice, &str); 3] =
     [(ThemeChoice::Auto, "automatic"), (ThemeChoice::Light, "light"), (ThemeChoice::Dark, "dark")];
 
 /// The quiz questions of a figure, with their labels.
-const QUESTIONS: [(Option<QuizSubject>, &str); 3] = [
+const QUESTIONS: [(Option<QuizSubject>, &str); 4] = [
     (None, "none"),
     (Some(QuizSubject::Stored), "what will be stored"),
     (Some(QuizSubject::Holder), "who holds the lock"),
+    (Some(QuizSubject::Loss), "whether an update is lost"),
 ];
 
 /// The "Embed in your own page" section, with a code snippet for the current run and a preview.
