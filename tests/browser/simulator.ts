@@ -65,6 +65,8 @@ const TAGS = ["wcag2a", "wcag2aa", "wcag21a", "wcag21aa", "wcag22aa", "best-prac
  * gives the rule, its first occurrence, and the number of further occurrences.
  */
 export async function axeViolations(page: Page, within = "html"): Promise<string[]> {
+  // A button that is still fading in has less contrast than it will have.
+  await page.evaluate(() => Promise.allSettled(document.getAnimations().map((it) => it.finished)));
   const { violations } = await new AxeBuilder({ page }).withTags(TAGS).include(within).analyze();
   return violations.map(({ id, nodes: [first, ...more] }) => {
     const summary = first.failureSummary?.replace(/\s+/g, " ");

@@ -206,7 +206,7 @@ impl Notice {
             Notice::FencingAliasIgnored => Some("Ignoring fencing.".into()),
             Notice::UnsupportedStorageCheck { .. } => Some("Storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback_message(),
-            Notice::MapRemoved => Some("Showing the run without the map.".into()),
+            Notice::MapRemoved => Some("Showing only the run.".into()),
             Notice::Omitted(_) => None,
             Notice::TooLong => Some("Showing the default run.".into()),
         }

@@ -104,6 +104,12 @@ fn verdict(run: RunState, player: PlayerState) -> Verdict {
 #[component]
 fn Answers(question: Arc<Question>) -> impl IntoView {
     let navigator = use_navigator();
+    // On a short screen, the lesson would otherwise seem to have stopped for no reason.
+    if use_url().place() == Placement::Page {
+        Effect::new(|| {
+            request_animation_frame(|| browser::scroll_into_view("#simulator .answers"))
+        });
+    }
     let subject = question.puzzle.subject;
     let answer = move |&answer: &Answer| {
         let on_click = move |_| {

@@ -83,7 +83,7 @@ pub fn Experiment() -> impl IntoView {
     };
     view! {
         <p class="experiment" hidden=move || !lesson.is_edited()>
-            "You changed this run."
+            "This is your experiment."
             <button class="txt line" on:click=reset>"Reset"</button>
             <button class="txt line" on:click=leave>"Leave the lesson"</button>
         </p>

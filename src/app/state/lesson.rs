@@ -1,7 +1,7 @@
 //! The position in the lesson, and presentation mode.
 
 use leptos::prelude::*;
-use locksim_view::course::LessonPosition;
+use locksim_view::course::{LessonPosition, Opening};
 use locksim_view::diagram::Placement;
 
 use super::url::UrlState;
@@ -42,9 +42,15 @@ impl LessonState {
         self.step.get()
     }
 
-    /// Returns whether the user has changed the run of the current step.
+    /// Returns whether the user has changed the run of the current step, or has hidden the map
+    /// that its text refers to.
     pub fn is_edited(self) -> bool {
-        self.step().is_some_and(|it| *it.step().query().run() != self.url.run())
+        let shown = self.url.query();
+        self.step().map(LessonPosition::step).is_some_and(|step| {
+            let (own, is_opening) = (step.query(), step.opening == Opening::ClientView);
+            let has_map = shown.shows_map() || is_opening && shown.view.is_client_view();
+            own.run() != shown.run() || own.shows_map() && !has_map
+        })
     }
 
     /// Returns what the current step teaches, unless the user has changed its run or sees only a

@@ -21,7 +21,7 @@ pub const TAKEAWAYS: [(&str, &str); 3] = [
     ),
     (
         "For correctness, the receiver has to check.",
-        "Use compare-and-set, or a fencing token on reads and writes. For a \
+        "Use compare-and-set, or a fencing token on reads and writes, which etcd provides. For a \
          payment or an email, send an idempotency key. If the receiver checks nothing, no lock rules \
          out a duplicate.",
     ),
@@ -95,14 +95,14 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 button_label: ["Look at the code", "and at every possible pause"],
                 query_string: "renew=off&work=2&map=on",
-                premise: "This map shows every pause at once. A strip is red where a pause of that duration, after that line of code, loses data. Select a point to play its run. Can the two defenses remove the red?",
+                premise: "Each strip of this map stands for a pause after that line of code: short on the left, long on the right, and red where it loses data. Select a point to play its run. Can the two defenses remove the red?",
                 opening: Opening::Revealed,
-                takeaway: "The map turns red when the pause and the 2\u{a0}s of work together last until B has taken over and read the file.",
+                takeaway: "How long is too long also depends on the work. Here it uses up 2\u{a0}s of the lease, so a pause of 3.5\u{a0}s is enough for B to read the file before A writes.",
             },
             Step {
                 button_label: ["Would a check help?", "see what A sees"],
                 query_string: "pause-at=write&renew=off&check=on&work=2&map=on",
-                premise: "A longer lease and renewal only change how long a pause has to be. So Client A now checks its lease, and writes only if it is still valid. Is the data safe?",
+                premise: "A longer lease and renewal only change how long a pause has to be. So Client A now checks its lease against its own clock, and writes only if it is still valid. Is the data safe?",
                 opening: Opening::ClientView,
                 takeaway: "Client A paused between the check and the write. However late you put a check, the client can pause right after it.",
             },
@@ -116,7 +116,7 @@ pub static CHAPTERS: &[Chapter] = &[
         steps: &[Step {
             button_label: ["What if A never pauses?", "but the network is slow"],
             query_string: "scenario=delay&renew=off&check=on&work=2&map=on",
-            premise: "Client A finishes its work, passes its check and sends its write in time. The network then delays that write for 8\u{a0}s.",
+            premise: "Client A does not renew. It finishes its work, passes its check and sends its write in time. The network then delays that write for 8\u{a0}s.",
             opening: predict(QuizSubject::Loss),
             takeaway: "A client cannot take back a write. Renewal helps only while A stays alive and keeps waiting for the reply, so storage has to check writes when they arrive.",
         }],

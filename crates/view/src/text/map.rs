@@ -7,7 +7,7 @@ use locksim_analysis::failure_map::{
 use locksim_model::{ClientId, Duration, RenewalPolicy, Setup, StorageCheck, Time};
 
 use super::names::{format_exact, nowrap_duration};
-use super::phrases::{describe_lines, format_duration};
+use super::phrases::describe_lines;
 
 /// The caption of the strips that lie between the lines of code.
 pub const PAUSE_CAPTION: &str = "Client A, and a pause after each line";
@@ -143,11 +143,12 @@ struct LossRange {
 
 impl LossRange {
     fn text(self) -> String {
-        let from = format_duration(self.from);
-        match self.to {
+        // Rounding either end could name a duration that loses nothing.
+        let from = exact(self.from);
+        match self.to.map(|to| exact(to.saturating_sub(Duration::from_millis(1)))) {
             None => format!("{from} or more"),
-            Some(to) if format_duration(to) == from => format!("about {from}"),
-            Some(to) => format!("{from} to {}", format_duration(to)),
+            Some(last) if last == from => from,
+            Some(last) => format!("{from} to {last}"),
         }
     }
 }

@@ -55,6 +55,7 @@ pub fn Map() -> impl IntoView {
         None => "Simulating every pause …".into(),
     };
     view! {
+        <style inner_html=include_str!("../../../../style/map.css")></style>
         <div class="map" aria-busy=move || computed.get().is_none().then_some("true")>
             <Defenses />
             <div class="listing">

@@ -98,6 +98,7 @@ pub fn StripSlider(
         if key == "Enter" || key == " " {
             if marker.get().is_some() || select(&|it| it.stop_at(it.position(value()))) {
                 playback.play(|_| 0.0);
+                playback.reveal();
             }
         } else if !select(&|it| it.stop_after_key(&key, value())) {
             return;

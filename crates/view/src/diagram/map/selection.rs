@@ -1,12 +1,12 @@
 //! Locates the current run on the map.
 
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite};
-use locksim_model::{Duration, Trace};
+use locksim_model::{Duration, Fault, Trace};
 
 /// Where a run lies on its failure map.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Selection {
-    /// The run has no faults.
+    /// The run has no faults, or only faults of zero duration.
     NoFault,
     /// The run is a point on a strip.
     Point {
@@ -27,7 +27,9 @@ impl Selection {
     pub fn of(trace: &Trace, map: &FailureMap) -> Selection {
         let Some(fault) = trace.setup.faults.first() else { return Selection::NoFault };
         let Some(strip) = FaultSite::of(trace).and_then(|site| map.strip(site)) else {
-            return Selection::OtherFaults;
+            let has_effect = |it: &Fault| it.extent.duration() != Some(Duration::ZERO);
+            let has_faults = trace.setup.faults.iter().any(has_effect);
+            return if has_faults { Selection::OtherFaults } else { Selection::NoFault };
         };
         let duration = fault.duration();
         match strip.bands[strip.band_index(duration)].outcome == DataOutcome::of(&trace.outcome) {

@@ -114,11 +114,11 @@ fn maps_of_lesson_show_what_their_steps_say() {
         })
         .collect();
     let after_check =
-        "A pause of 3.48 s or more after the check can lose data, and so can a delay that long.";
+        "A pause of 3.481 s or more after the check can lose data, and so can a delay that long.";
     let band =
-        "A pause of 3.48 s to 5.52 s after the check can lose data, and so can a delay that long.";
+        "A pause of 3.481 s to 5.52 s after the check can lose data, and so can a delay that long.";
     let safe = "No single pause or delayed write loses data.";
-    let any = "A pause of 3.48 s or more can lose data, and so can a delay that long.";
+    let any = "A pause of 3.481 s or more can lose data, and so can a delay that long.";
     assert_eq!(headlines, [any, after_check, after_check, band, band, safe, safe]);
 }
 

@@ -187,10 +187,10 @@ fn strip_and_map_are_described_in_words() {
     for (query, expected) in [
         ("service=redis&scenario=overrun", "This code loses data even without a pause."),
         ("service=postgres", "No single pause or delayed write loses data."),
-        (AWKWARD_QUERIES[0], "A pause of about 2 h can lose data."),
+        (AWKWARD_QUERIES[0], "A pause of 2 h 0.499 s to 2 h 0.501 s can lose data."),
         (
             "unlock=early",
-            "A pause of 4.98 s or more can lose data, and so can a delay of 0.08 s or more.",
+            "A pause of 4.981 s or more can lose data, and so can a delay of 0.081 s or more.",
         ),
     ] {
         assert_eq!(headline(&map(query)).replace('\u{a0}', " "), expected);
@@ -204,6 +204,7 @@ fn run_without_marker_says_why() {
         Selection::of(&Trace::of(*run.setup()), &FailureMap::of(run.setup()))
     };
     assert_eq!(selection("scenario=normal"), Selection::NoFault);
+    assert_eq!(selection("pause=0"), Selection::NoFault);
     assert_eq!(selection("scenario=crash"), Selection::OtherFaults);
     assert_eq!(selection("scenario=custom&faults=pause:A:1:8,pause:B:1:1"), Selection::OtherFaults);
     // This pause lets A notice the expiry and abort, but one just before the write does not.
