@@ -2,7 +2,7 @@
 
 use locksim_params::Resolved;
 use locksim_view::diagram::export::rasterize;
-use locksim_view::diagram::{ColorRole, Diagram, Font, Scene, Shape, Style, Text, Theme, svg_file};
+use locksim_view::diagram::{ColorRole, Diagram, Scene, Shape, Style, Text, Theme, svg_file};
 use resvg::tiny_skia::Pixmap;
 
 /// The size of a link preview, in pixels.
@@ -22,17 +22,7 @@ fn link_preview_svg() -> String {
     let (width, height) = (f64::from(PREVIEW_SIZE.0), f64::from(PREVIEW_SIZE.1));
     let diagram = scene.static_diagram(width - 2.0 * MARGIN);
     let text = |content: &str, y: f64, size: i32, is_bold: bool, color: ColorRole| {
-        let (content, at) = (content.into(), (MARGIN, y));
-        Shape::Text(Text {
-            content,
-            at,
-            is_centered: false,
-            font: Font::Sans,
-            size,
-            is_bold,
-            color,
-            is_moving: false,
-        })
+        Shape::Text(Text { is_bold, ..Text::new(content, (MARGIN, y), size, color) })
     };
     let corners = vec![(0.0, 0.0), (width, 0.0), (width, height), (0.0, height)];
     let mut shapes = vec![

@@ -5,7 +5,7 @@ use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration};
 use locksim_view::Resource;
 use locksim_view::diagram::{
-    ColorRole, Diagram, DrawOptions, Font, Layout, Point, Shape, Stroke, Style, Text, axis, draw,
+    ColorRole, Diagram, DrawOptions, Layout, Point, Shape, Stroke, Style, Text, axis, draw,
     text_width,
 };
 use locksim_view::text::format_approx;
@@ -71,16 +71,7 @@ pub fn draw_plot(
         )
     };
     let text = |content: &str, at: Point, is_bold, color| {
-        Shape::Text(Text {
-            content: content.into(),
-            at,
-            is_centered: false,
-            font: Font::Sans,
-            size: FONT_SIZE,
-            is_bold,
-            color,
-            is_moving: false,
-        })
+        Shape::Text(Text { is_bold, ..Text::new(content, at, FONT_SIZE, color) })
     };
     let right_aligned = |content: &str, y: f64, color| {
         text(content, (right - text_width(content, FONT_SIZE, false), y), false, color)

@@ -15,7 +15,7 @@ const LATENCY: Duration = Duration::from_millis(5);
 /// The time scale of a run, which sets how long the lease and the fault last.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Scale {
-    /// The simulator's defaults: a 5 s lease and an 8 s fault.
+    /// The simulator's default durations, which are 5 s for the lease and 8 s for a fault.
     Default,
     /// A 2 s lease (the shortest that etcd allows), a 4 s fault and a 0.5 s ZooKeeper tick.
     Short,

@@ -99,7 +99,7 @@ pub struct Assessment {
     pub proposed: Option<Finding>,
 }
 
-/// The results of checking whether a single fault can harm the resource that the lock protects.
+/// The results of checking whether a single fault can corrupt the resource that the lock protects.
 /// Each result includes an example run.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct ProtectionAssessment {

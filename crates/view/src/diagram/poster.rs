@@ -9,7 +9,7 @@ use super::map::{MapImage, Selection};
 use super::metrics::text_width;
 use super::palette::ColorRole;
 use super::scene::{Scene, SceneOptions};
-use super::shape::{Font, Shape, Style, Text};
+use super::shape::{Shape, Style, Text};
 use super::timeline::Diagram;
 use crate::text::map::headline;
 use crate::text::{Verdict, format_duration, run_summary, verdict};
@@ -173,16 +173,7 @@ impl TextColumn {
 
     fn push_line(&mut self, content: String, size: i32, is_bold: bool, color: ColorRole) {
         let at = (MARGIN, self.y);
-        let text = Text {
-            content,
-            at,
-            is_centered: false,
-            font: Font::Sans,
-            size,
-            is_bold,
-            color,
-            is_moving: false,
-        };
+        let text = Text { is_bold, ..Text::new(content, at, size, color) };
         self.shapes.push(Shape::Text(text));
         self.y += f64::from(size) * 1.5;
     }

@@ -151,6 +151,21 @@ impl Stroke {
 }
 
 impl Text {
+    /// Creates left-aligned text in the page's regular font.
+    pub fn new(content: impl Into<String>, at: Point, size: i32, color: ColorRole) -> Text {
+        let (is_centered, is_bold, is_moving) = (false, false, false);
+        Text {
+            content: content.into(),
+            at,
+            is_centered,
+            size,
+            font: Font::Sans,
+            is_bold,
+            color,
+            is_moving,
+        }
+    }
+
     /// Returns the bounding box as `(left, top, right, bottom)`.
     pub fn bounds(&self) -> (f64, f64, f64, f64) {
         let width = match self.font {

@@ -61,16 +61,7 @@ impl MapImage {
     }
 
     fn text(&self, x: f64, content: &str, color: ColorRole) -> Text {
-        Text {
-            content: content.into(),
-            at: (x, self.middle()),
-            is_centered: false,
-            size: LABEL_FONT_SIZE,
-            font: Font::Sans,
-            is_bold: false,
-            color,
-            is_moving: false,
-        }
+        Text::new(content, (x, self.middle()), LABEL_FONT_SIZE, color)
     }
 
     /// Adds text to the current row, and returns its right edge.

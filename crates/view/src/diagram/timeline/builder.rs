@@ -10,7 +10,7 @@ use super::{Diagram, DiagramBuilder, DrawOptions, Layer};
 use crate::diagram::axis::TimeAxis;
 use crate::diagram::collision::{FreeSpace, ObstacleKind};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Font, Point, Shape, Stroke, Style, Text};
+use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
 
 impl<'a> DiagramBuilder<'a> {
     pub fn new(run: &'a Run, options: &'a DrawOptions<'a>) -> DiagramBuilder<'a> {
@@ -204,17 +204,7 @@ impl<'a> DiagramBuilder<'a> {
         is_bold: bool,
         color: ColorRole,
     ) {
-        let content = text.into();
-        let text = Text {
-            content,
-            at,
-            is_centered: false,
-            font: Font::Sans,
-            size,
-            is_bold,
-            color,
-            is_moving: false,
-        };
+        let text = Text { is_bold, ..Text::new(text, at, size, color) };
         self.add(layer, Shape::Text(text));
     }
 
@@ -227,17 +217,7 @@ impl<'a> DiagramBuilder<'a> {
         size: i32,
         color: ColorRole,
     ) {
-        let content = text.into();
-        let text = Text {
-            content,
-            at,
-            is_centered: true,
-            font: Font::Sans,
-            size,
-            is_bold: true,
-            color,
-            is_moving: false,
-        };
+        let text = Text { is_centered: true, is_bold: true, ..Text::new(text, at, size, color) };
         self.add(layer, Shape::Text(text));
     }
 

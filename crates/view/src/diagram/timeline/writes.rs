@@ -9,7 +9,7 @@ use super::placement::{Label, LabelBackground};
 use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Font, Point, Shape, Stroke, Style, Text};
+use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
 use crate::text::{labels, token_or_version};
 
 /// The arrow for a routine write, which is omitted if it would cross a label.
@@ -188,14 +188,10 @@ impl DiagramBuilder<'_> {
         if !label.is_empty() {
             let size = (radius as i32).max(12) - if label.chars().count() > 2 { 2 } else { 0 };
             let text = Text {
-                content: label.into(),
-                at,
                 is_centered: true,
-                font: Font::Sans,
-                size,
                 is_bold: true,
-                color: ColorRole::Client(client, Shade::Text),
                 is_moving,
+                ..Text::new(label, at, size, ColorRole::Client(client, Shade::Text))
             };
             self.add(Layer::Top, Shape::Text(text));
         }
