@@ -38,8 +38,9 @@ impl DataOutcome {
 /// The outcome of a run, and the history that led to it.
 ///
 /// As a fault grows, an outcome can recur: a short pause is safe because A writes before B reads,
-/// and a long one because A reads after B writes. A history does not, because the steps of A only
-/// ever move past those of the others. Bisecting histories therefore finds every band.
+/// and a long one because A reads after B writes. A history differs between those two, so
+/// bisecting histories finds the band between them. It recurs only if the outcome depends on the
+/// phase of something periodic, such as another client's polling.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Probe {
     pub outcome: DataOutcome,

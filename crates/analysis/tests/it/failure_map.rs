@@ -6,8 +6,8 @@ use locksim_analysis::failure_map::{
 use locksim_model::limits::Limits;
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchAnswer, SearchSpace};
 use locksim_model::{
-    Anchor, ClientId, Duration, EventKind, Fault, FaultKind, Outcome, ServiceKind, Setup, Start,
-    Trace,
+    Anchor, ClientId, Duration, EventKind, Fault, FaultKind, Outcome, ReleaseMode, ServiceKind,
+    Setup, Start, Trace,
 };
 use locksim_params::{Query, Resolved, ranges};
 use locksim_test_support::{
@@ -68,9 +68,14 @@ fn every_stop_opens_link_whose_run_has_outcome_of_its_band() {
 }
 
 #[test]
-fn with_two_clients_and_no_jitter_every_millisecond_has_outcome_of_its_band() {
+fn without_recurring_races_every_millisecond_has_outcome_of_its_band() {
     for (index, run) in (0_u64..).zip(random_runs(400)) {
-        let run = run.edit(|params| (params.clients, params.jitter) = (2, Duration::ZERO));
+        // With jitter, a third client or an unconditional release, the outcome depends on where the
+        // fault ends between two polls or renewals, and only the stops are certain.
+        let run = run.edit(|params| {
+            (params.clients, params.jitter, params.release) =
+                (2, Duration::ZERO, ReleaseMode::Safe);
+        });
         let map = FailureMap::of(run.setup());
         for strip in &map.strips {
             // Try both sides of each boundary, and durations that the bisection has not seen.
