@@ -32,7 +32,7 @@ impl Ppm {
     }
 
     /// Returns how long a clock with this drift rate takes to get ahead by `gain`.
-    fn time_to_gain(self, gain: Duration) -> Duration {
+    pub(crate) fn time_to_gain(self, gain: Duration) -> Duration {
         gain * MILLION / u64::from(self.0)
     }
 

@@ -9,7 +9,9 @@ use super::fault::table::FaultEnvironment;
 use super::fault::{Fault, FaultKind, FaultList, Target};
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
-use super::protocol::{ClientRules, LockOptions, Protocol, RecordRules, reply_timeout};
+use super::protocol::{
+    ClientRules, LockOptions, Protocol, RecordRules, SilenceTimeout, reply_timeout,
+};
 use super::service::{Service, ServiceProfile};
 use super::storage::StorageCheck;
 use super::time::{Duration, Time};
@@ -293,7 +295,18 @@ impl Setup {
                 RenewalPolicy::UntilWrite | RenewalPolicy::Never => tenure,
             };
             let reads_clock = self.reads_clock(id);
+            let disconnects = |timeout: SilenceTimeout| {
+                let reply = Time::ZERO + round_trip;
+                timeout.deadline(Time::ZERO, reply, profile.granted_lease) < Time::ZERO + unrenewed
+            };
             match profile.protocol {
+                // A job's session can expire while its library reconnects.
+                Protocol::Sessions(rules)
+                    if self.workload.kind().is_scheduled()
+                        && rules.disconnect_timeout.is_some_and(disconnects) =>
+                {
+                    true
+                }
                 // Only the server's timer matters, and it restarts before the reply reaches the
                 // client.
                 Protocol::Sessions(rules) if !reads_clock => {

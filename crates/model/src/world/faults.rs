@@ -138,6 +138,13 @@ impl Actors<'_> {
         context: &mut Context,
     ) {
         let RunConfig { setup, profile, .. } = self.config;
+        // If clients compare their clocks with each other's, the skew that has built up decides who
+        // sees a lease expire. The fault is then in effect until the slew is complete.
+        if let Some(rate) = setup.slew.filter(|_| profile.uses_client_clocks()) {
+            let end = context.now + rate.time_to_gain(by);
+            context.faults.record_activity(end);
+            context.faults.extend_horizon(end);
+        }
         if let Some(clock) =
             self.client(id).set_clock(direction, by, setup.slew, profile.client_clock, context)
         {

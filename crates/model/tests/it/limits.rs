@@ -344,3 +344,9 @@ fn pause_tolerance_is_unchanged_if_only_one_client_renews() {
     let nobody_renews = resolve_query("library=redsync&scenario=normal&lease=5&work=3");
     assert_eq!(pause_tolerance(a_renews.setup()), pause_tolerance(nobody_renews.setup()));
 }
+
+#[test]
+fn kubernetes_lease_that_predecessor_releases_has_no_pause_tolerance() {
+    let lock = resolve_query("service=kubernetes&lease=1&renew=work&hold=1.5&release=naive");
+    assert!(Limits::of(lock.setup()).pause.duration.is_err());
+}

@@ -6,8 +6,8 @@ use locksim_model::{
 };
 use locksim_params::{Params, Scenario, ranges};
 use locksim_test_support::{
-    A, B, any_setups, at_millis, first_acquisition, query_string, run, run_query, sample, seconds,
-    sweep,
+    A, B, any_setups, at_millis, first_acquisition, query_string, resolve_query, run, run_query,
+    sample, seconds, sweep,
 };
 
 /// Returns random runs that end without being truncated. Runs with jitter or a connection pool are
@@ -100,6 +100,19 @@ fn leader_keeps_writing_in_partition_scenario() {
 #[test]
 fn job_continues_until_stale_key_on_old_primary_has_expired() {
     let query = "service=redis&workload=cron&scenario=custom&work=1.5&every=2.5&faults=split:B:4";
-    let outcome = Outcome::of(*locksim_test_support::resolve_query(query).setup());
+    let outcome = Outcome::of(*resolve_query(query).setup());
     assert!(outcome.duplicates > 0);
+}
+
+#[test]
+fn job_whose_library_disconnects_continues_until_expiry_scans_repeat() {
+    let query = "service=zookeeper&workload=cron&scenario=crash&lease=1.851&work=1.479701&every=1.595\
+                 &hold=0.25&interval=1.35&unlock=early&tick=0.6";
+    assert!(Outcome::of(*resolve_query(query).setup()).late_accepted > 0);
+}
+
+#[test]
+fn run_continues_until_slewed_client_clock_has_gained_its_skew() {
+    let query = "service=shedlock&workload=leader&scenario=clock-jump&clock=slew&slew=83333";
+    assert!(!Outcome::of(*resolve_query(query).setup()).work_overlap.is_zero());
 }

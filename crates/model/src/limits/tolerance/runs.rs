@@ -151,7 +151,11 @@ pub fn with_shared_lock(run: &Setup) -> Option<Setup> {
 /// Returns whether each holder sends its release after its own lease has expired, and so releases
 /// the next holder's lock instead.
 fn is_released_by_predecessor(run: &Setup) -> bool {
-    let is_naive = matches!(run.profile().protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive && !rules.enforces_min_hold);
+    let is_naive = match run.profile().protocol {
+        Protocol::Keys(rules) => rules.release == ReleaseMode::Naive && !rules.enforces_min_hold,
+        Protocol::Record(rules) => rules.release == ReleaseMode::Naive,
+        Protocol::Sessions(_) | Protocol::Connection(_) => false,
+    };
     let successor = run.granted_lease().max(run.workload.period().unwrap_or_default());
     is_naive
         && !all_renew_until_release(run)
