@@ -3,7 +3,9 @@
 use std::collections::BTreeMap;
 use std::mem::discriminant;
 
-use locksim_model::{ClientId, Event, EventKind, Observer as _, OutcomeTracker, Trace};
+use locksim_model::{
+    AbortReason, ClientId, Event, EventKind, Observer as _, OutcomeTracker, Trace,
+};
 
 /// The number of earlier, distinct job periods that each job period is compared with. Comparing
 /// with only the previous period is not enough, because long jobs produce alternating patterns.
@@ -30,6 +32,13 @@ pub enum Repetition {
         /// The number of repeated updates.
         count: usize,
     },
+    /// Consecutive campaigns by a standby that end without the lock, as the previous one did.
+    Campaigns {
+        /// The standby.
+        client: ClientId,
+        /// The number of repeated campaigns.
+        count: usize,
+    },
 }
 
 /// An index of the repeated events in a trace.
@@ -39,7 +48,7 @@ pub struct RepetitionIndex {
 }
 
 impl RepetitionIndex {
-    /// Finds the job periods, or the updates by a leader, that repeat earlier events in `trace`.
+    /// Finds the job periods, or the updates and campaigns of a leader, that repeat earlier events in `trace`.
     pub fn of(trace: &Trace) -> RepetitionIndex {
         let mut index = RepetitionIndex {
             is_repeat: vec![false; trace.events.len()],
@@ -49,7 +58,10 @@ impl RepetitionIndex {
         if workload.is_scheduled() {
             index.find_repeated_periods(&trace.events);
         } else if workload.is_leader() {
-            trace.setup.client_ids().for_each(|id| index.find_repeated_updates(&trace.events, id));
+            for id in trace.setup.client_ids() {
+                index.find_repeated_updates(&trace.events, id);
+                index.find_repeated_campaigns(&trace.events, id);
+            }
         }
         index
     }
@@ -95,6 +107,32 @@ impl RepetitionIndex {
                 distinct.push((number, kinds));
             }
             start += period.len();
+        }
+    }
+
+    fn find_repeated_campaigns(&mut self, events: &[Event], me: ClientId) {
+        let own: Vec<usize> =
+            (0..events.len()).filter(|&it| events[it].client() == Some(me)).collect();
+        let is_routine = |&index: &usize| {
+            matches!(
+                events[index].kind,
+                EventKind::LockRequested
+                    | EventKind::AcquireFailed { .. }
+                    | EventKind::Aborted { reason: AbortReason::AttemptsExhausted }
+                    | EventKind::Retrying
+            )
+        };
+        let has_failed = |campaign: &&[usize]| {
+            let last = campaign.last().map(|&index| events[index].kind);
+            campaign.iter().all(is_routine) && last == Some(EventKind::Retrying)
+        };
+        let campaigns: Vec<&[usize]> =
+            own.split_inclusive(|&index| events[index].kind == EventKind::Retrying).collect();
+        for failures in campaigns.split(|campaign| !has_failed(campaign)) {
+            let Some(repeats @ [[first, ..], ..]) = failures.get(1..) else { continue };
+            self.repetitions
+                .insert(*first, Repetition::Campaigns { client: me, count: repeats.len() });
+            repeats.concat().into_iter().for_each(|event| self.is_repeat[event] = true);
         }
     }
 

@@ -3,8 +3,8 @@
 //! A [`Strip`] divides the durations of a fault into [`Band`]s of equal outcome, whose boundaries
 //! are found to the millisecond. Jitter, several waiters that race for the lock, or a release
 //! that deletes another holder's key can make outcomes alternate faster than the map samples them.
-//! Each [stop](Band::stops) is therefore
-//! simulated as well, so that it always has the outcome of its band.
+//! Each [stop](Band::stops) is therefore simulated as well, so that it always has the outcome of
+//! its band.
 
 mod crossing;
 mod probe;

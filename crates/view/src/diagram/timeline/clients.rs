@@ -1,6 +1,9 @@
 //! Draws the client lanes: what each client believes, and the faults that affect it.
 
+use std::collections::BTreeSet;
+
 use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
+use locksim_model::ClientId;
 use locksim_model::{Route, Time};
 
 use super::lanes::Lane;
@@ -15,6 +18,7 @@ use crate::text::labels::BubbleKind;
 
 impl DiagramBuilder<'_> {
     pub fn draw_clients(&mut self) {
+        let mut abort_marks = BTreeSet::new();
         for client in self.visible_attempts() {
             let lane = self.lanes.client(client.id);
             self.draw_wait(lane, client);
@@ -32,6 +36,7 @@ impl DiagramBuilder<'_> {
             self.draw_clock_changes(lane, client);
             self.draw_lease_checks(lane, client);
             self.draw_termination(lane, client);
+            self.draw_abort(lane, client, &mut abort_marks);
         }
     }
 
@@ -380,12 +385,24 @@ impl DiagramBuilder<'_> {
                 },
             );
         }
-        if let Some((at, _)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) {
+    }
+
+    /// Marks the point at which a client aborts. A standby can abort thousands of times, so `drawn`
+    /// records the positions that already have a mark, in multiples of its width.
+    fn draw_abort(
+        &mut self,
+        lane: Lane,
+        client: &ClientAttempt,
+        drawn: &mut BTreeSet<(ClientId, i32)>,
+    ) {
+        const WIDTH: f64 = 4.0;
+        let Some((at, _)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) else { return };
+        if drawn.insert((client.id, (self.x(at) / WIDTH) as i32)) {
             let corner = (self.x(at) - 1.0, lane.top - 4.0);
             self.rect(
                 Layer::Marker,
                 corner,
-                (4.0, lane.height + 8.0),
+                (WIDTH, lane.height + 8.0),
                 Style::fill(ColorRole::Foreground),
             );
         }

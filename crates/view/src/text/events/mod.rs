@@ -85,7 +85,7 @@ impl Narrator<'_> {
             Annotation::Storage(it) => self.caption_storage(*it),
             Annotation::WorkOverlap(it) => Some(self.describe_overlap(it)),
             Annotation::Repetition(it @ Repetition::Jobs { .. }) => Some(describe_repeat(*it)),
-            Annotation::Repetition(Repetition::Updates { .. })
+            Annotation::Repetition(Repetition::Updates { .. } | Repetition::Campaigns { .. })
             | Annotation::StepsOmitted
             | Annotation::Truncated => None,
         }
@@ -100,6 +100,10 @@ fn describe_repeat(repeat: Repetition) -> String {
                 true => format!("Job {last} runs the same way as {model}."),
                 false => format!("Jobs {first} to {last} run the same way as {model}."),
             }
+        }
+        Repetition::Campaigns { client, count } => {
+            let campaigns = if count == 1 { "campaign" } else { "campaigns" };
+            format!("Client {client} loses {count} more {campaigns} in the same way.")
         }
         Repetition::Updates { client, count } => {
             let updates = if count == 1 { "update" } else { "updates" };

@@ -3,7 +3,7 @@
 use locksim_analysis::{Run, explain};
 use locksim_model::StorageCheckKind;
 use locksim_params::Params;
-use locksim_test_support::{long_setups, mixed_setups, query_string, sample, sweep};
+use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_query, sample, sweep};
 use locksim_view::diagram;
 use locksim_view::diagram::{DrawOptions, Layout, Scene, Story};
 use locksim_view::text::{step_log, verdict};
@@ -136,7 +136,10 @@ fn compared_runs_have_no_layout_defects() {
 
 #[test]
 fn diagram_and_log_stay_small_for_long_runs() {
-    for params in sample(long_setups()).take(sweep::input_count(60)) {
+    // In this run, the standby gives up and campaigns again thousands of times.
+    let restless =
+        resolve_query("service=shedlock&workload=leader&scenario=hang&lease=47h&tries=7");
+    for params in sample(long_setups()).take(sweep::input_count(60)).chain([*restless.params()]) {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         let story = Story::new(&run);
         assert_eq!(
