@@ -111,10 +111,12 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".cap", "B’s write is lost.");
     });
 
-    test("opens a chapter by name and leaves the client view", async () => {
+    test("opens a chapter by name, and enters and leaves the client view", async () => {
       await open();
       await (await find("[data-id=chapters]")).click();
-      await (await find("#chapters a[href*=client-view]")).click();
+      await (await find("#chapters a[href^='?renew=off']")).click();
+      await expectText(".chapter h2", "Can the client protect itself?");
+      await (await find("[data-id=client-view]")).click();
       await expectText(".cap", "To A, everything looks fine.");
       await (await find("[data-id=client-view]")).click();
       await expectText(".cap", "B’s write is lost.");

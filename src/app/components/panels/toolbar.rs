@@ -41,6 +41,14 @@ pub fn Toolbar() -> impl IntoView {
         wants_editor.set(!shows_editor.get_untracked());
         panels.close_all();
     };
+    // A second run makes the sticky diagram taller, which could cover the button that added it.
+    let is_comparing = Memo::new(move |_| url.query().compared().is_some());
+    let uncover = move |is_comparing: &bool, _: Option<&bool>, _: Option<()>| {
+        if *is_comparing && is_page {
+            request_animation_frame(|| browser::scroll_into_view("[data-id=Compare]"));
+        }
+    };
+    Effect::watch(move || is_comparing.get(), uncover, false);
     let (steps, tools) = (url.offers("steps"), url.offers("tools"));
     let faults = tools || url.offers(schema::FAULTS.name);
     let options = tools || options().any(|key| url.offers(key.name));
