@@ -9,7 +9,8 @@ use crate::app::browser;
 
 /// The current lesson step, and whether presentation mode is on. Only the main page has a lesson.
 ///
-/// Opening the run of a step enters that step, and only another workload leaves it again.
+/// Opening the run of a step enters that step, and editing its settings keeps it. Choosing another
+/// workload, opening a run that belongs to no step, or pressing "Leave the lesson" leaves it.
 #[derive(Clone, Copy)]
 pub struct LessonState {
     url: UrlState,

@@ -152,8 +152,8 @@ impl Mapper {
         }
     }
 
-    /// Schedules a run for the end of the axis and for every stop.
-    /// Returns whether any of those runs is new.
+    /// Schedules a run for the end of the axis and for every stop. Returns whether any of those
+    /// runs is new.
     fn include_stops(&mut self) -> bool {
         let map = self.map_without_crossings();
         let stops = map.strips.iter().flat_map(Strip::stops);
