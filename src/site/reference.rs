@@ -63,7 +63,7 @@ const KEY_GROUPS: [KeyGroup; 6] = [
     },
     KeyGroup {
         title: "Clients",
-        keys: "clients renew interval deadline check abort fence-reads retry-work hold unlock shutdown every",
+        keys: "clients renew interval deadline check abort fence-reads retry-work hold unlock shutdown every schedule renew-threshold manager",
     },
     KeyGroup {
         title: "Faults and timing",
@@ -71,7 +71,7 @@ const KEY_GROUPS: [KeyGroup; 6] = [
     },
     KeyGroup {
         title: "Service options",
-        keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries once worst-backoff restart nodes pool keepalive db-time",
+        keys: "recheck tick max-session lock-delay sequencer token release extend lag retry tries max-wait once worst-backoff restart nodes pool keepalive db-time",
     },
     KeyGroup { title: "Display", keys: "map compare t client-view theme controls present embed" },
     KeyGroup { title: "Questions and exercises", keys: "quiz ask exercise impossible" },

@@ -1,4 +1,5 @@
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.util.Objects;
@@ -6,28 +7,40 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The side of a Java program that talks to the harness. */
+/** Connects a Java client to the harness. docs/real-servers.md describes the protocol. */
 final class Harness {
-    static final String USAGE = require("LOCK_USAGE");
+    static final String VARIANT = require("LOCK_VARIANT");
     static final String CLIENT = require("LOCK_CLIENT");
     static final String SERVERS = require("LOCK_SERVERS");
 
     private static final double WORK = Double.parseDouble(require("LOCK_WORK"));
-    private static final boolean LEADS = Boolean.valueOf(System.getenv("LOCK_LEADS"));
+    private static final boolean IS_LEADER = Boolean.valueOf(System.getenv("LOCK_IS_LEADER"));
     private static final long SLICE = TimeUnit.MILLISECONDS.toNanos(20);
     private static final long LONGEST_SLICE = TimeUnit.MILLISECONDS.toNanos(250);
     private static final long START_TIMEOUT = TimeUnit.SECONDS.toNanos(60);
 
-    /** Held during a call of the usage, so that a shutdown can wait for its end. */
-    private static final Object CALL = new Object();
+    /** Held during an attempt, so that a shutdown can wait for the release. */
+    private static final Object ATTEMPT = new Object();
 
-    interface Usage {
+    /** Identifies the current run of a scheduled job. */
+    static volatile String due;
+
+    /** Runs when SIGTERM arrives, to end an attempt that would otherwise never return. */
+    static volatile Runnable onShutdown = () -> {};
+
+    /** Runs last during a shutdown. */
+    static volatile Runnable onExit = () -> {};
+
+    private static volatile boolean hasAcquired;
+    private static volatile boolean isShuttingDown;
+
+    interface Variant {
         void run() throws Exception;
     }
 
     private Harness() {}
 
-    /** Repeats a step of the start until the server answers. */
+    /** Retries a startup step until the server responds. */
     static <T> T retry(Callable<T> step) throws Exception {
         long start = System.nanoTime();
         while (true) {
@@ -42,70 +55,120 @@ final class Harness {
         }
     }
 
-    /** Prints `ready`, calls the usage once for each line on stdin, and exits. */
-    static void serve(String versions, Usage usage) throws IOException {
+    /** Reports the versions, and then makes one attempt for each line on stdin. */
+    static void serve(String versions, Variant variant) throws IOException {
+        forEachLine(versions, () -> attempt(variant));
+    }
+
+    /** Reports the versions, and then runs `action` once for each line on stdin. */
+    static void forEachLine(String versions, Runnable action) throws IOException {
+        Runtime.getRuntime().addShutdownHook(new Thread(Harness::shutDown));
         var input = new BufferedReader(new InputStreamReader(System.in));
-        say("ready " + versions);
-        while (input.readLine() != null) {
-            synchronized (CALL) {
-                try {
-                    usage.run();
-                } catch (Exception error) {
-                    log(error);
-                }
-                say("done");
-            }
+        report("ready " + versions);
+        while ((due = input.readLine()) != null) {
+            action.run();
         }
         Runtime.getRuntime().halt(0);
     }
 
-    /** On SIGTERM: runs `stop`, waits for the usage to return, and runs `close`. */
-    static void onTerminate(Runnable stop, Runnable close) {
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            stop.run();
-            synchronized (CALL) {
-                close.run();
-                Runtime.getRuntime().halt(0);
+    /** Calls the variant once, and reports when the call begins and ends. */
+    static void attempt(Variant variant) {
+        synchronized (ATTEMPT) {
+            if (isShuttingDown) {
+                return;
             }
-        }));
+            report("requests");
+            try {
+                variant.run();
+            } catch (Exception error) {
+                log(error);
+            }
+            hasAcquired = false;
+            if (!isShuttingDown) {
+                report("done");
+            }
+        }
     }
 
-    /** The work under the lock. It returns early if its thread is interrupted. */
+    private static void shutDown() {
+        isShuttingDown = true;
+        onShutdown.run();
+        // A waiter has nothing to release, and may be blocked for a long time.
+        synchronized (hasAcquired ? ATTEMPT : new Object()) {
+            onExit.run();
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    /** Works and writes, forever if the client is a leader, until it is interrupted. */
     static void work() {
-        say("acquires");
-        do {
-            // A long slice does not count, so a frozen process makes no progress.
-            long left = (long) (WORK * 1e9);
-            long last = System.nanoTime();
-            while (left > 0) {
-                LockSupport.parkNanos(Math.min(left, SLICE));
-                if (Thread.currentThread().isInterrupted()) {
-                    say("quits");
-                    return;
-                }
-                long now = System.nanoTime();
-                left -= now - last < LONGEST_SLICE ? now - last : 0;
-                last = now;
+        hasAcquired = true;
+        report("acquires");
+        breakpoint("work");
+        String ending = "stops";
+        while (spendWork()) {
+            breakpoint("write");
+            report("writes");
+            if (!IS_LEADER) {
+                ending = "finishes";
+                break;
             }
-            say("writes");
-        } while (LEADS);
+        }
+        report(ending);
+        breakpoint("release");
+        waitWhileSet("leak");
     }
 
-    /** The version of a library, from the name of the jar that holds this class. */
+    /** Makes no progress while the process is paused. Returns whether it completed. */
+    private static boolean spendWork() {
+        for (long left = (long) (WORK * 1e9); left > 0; ) {
+            long before = System.nanoTime();
+            LockSupport.parkNanos(Math.min(left, SLICE));
+            long spent = System.nanoTime() - before;
+            left -= spent < LONGEST_SLICE ? spent : 0;
+            breakpoint("hang");
+            if (Thread.currentThread().isInterrupted() || isShuttingDown) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Blocks for as long as the harness keeps a file with this name. */
+    private static void breakpoint(String name) {
+        if (new File(name).exists()) {
+            report("reaches " + name);
+            waitWhileSet(name);
+        }
+    }
+
+    private static void waitWhileSet(String file) {
+        // An interrupted thread cannot park, so the interrupt is set aside while it waits.
+        boolean wasInterrupted = false;
+        while (new File(file).exists() && !isShuttingDown) {
+            wasInterrupted |= Thread.interrupted();
+            LockSupport.parkNanos(SLICE / 10);
+        }
+        if (wasInterrupted) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Returns a library's version, from the name of the jar that contains `type`. */
     static String version(Class<?> type) {
         String jar = type.getProtectionDomain().getCodeSource().getLocation().getPath();
         return jar.substring(jar.lastIndexOf('-') + 1, jar.lastIndexOf('.'));
     }
 
-    static IllegalArgumentException unknownUsage() {
-        return new IllegalArgumentException("unknown LOCK_USAGE: " + USAGE);
+    static IllegalArgumentException unknownVariant() {
+        return new IllegalArgumentException("unknown LOCK_VARIANT: " + VARIANT);
     }
 
     private static String require(String name) {
         return Objects.requireNonNull(System.getenv(name), name);
     }
 
-    private static void say(String line) {
+    private static void report(String line) {
         System.out.println(line);
         System.out.flush();
     }

@@ -1,4 +1,5 @@
-// This file connects a Go program to the harness. It is copied beside main.go.
+// This file connects a Go client to the harness, which copies it next to main.go.
+// docs/real-servers.md describes the protocol.
 
 package main
 
@@ -18,12 +19,18 @@ import (
 
 const (
 	workSlice = 20 * time.Millisecond
-	// A slice that takes longer was frozen, and a frozen process does no work.
+	// A slice that takes longer was paused, and a paused process does no work.
 	longestSlice = 250 * time.Millisecond
 )
 
-// usages maps the name of each usage to a function that runs it once.
-type usages map[string]func(context.Context) error
+// variants maps the name of each variant to a function that runs it once.
+type variants map[string]func(context.Context) error
+
+// shutdown is canceled when SIGTERM arrives.
+var shutdown, _ = signal.NotifyContext(context.Background(), syscall.SIGTERM)
+
+// due identifies the current run of a scheduled job.
+var due string
 
 func env(name string) string {
 	value, ok := os.LookupEnv(name)
@@ -53,32 +60,35 @@ func moduleVersion(path string) string {
 	return "unknown"
 }
 
-// serve repeats warmUp until it returns the versions of server and library. Then it
-// runs the usage once for each line on stdin, until stdin ends or SIGTERM arrives.
-func serve(warmUp func(context.Context) (string, error), all usages) {
-	run, ok := all[env("LOCK_USAGE")]
+// serve repeats warmUp until it returns the versions of the server and the library.
+// It then runs the variant once for each line on stdin, until stdin is closed or
+// SIGTERM arrives.
+func serve(warmUp func(context.Context) (string, error), all variants) {
+	run, ok := all[env("LOCK_VARIANT")]
 	if !ok {
-		log.Fatalf("unknown usage %q", env("LOCK_USAGE"))
+		log.Fatalf("unknown variant %q", env("LOCK_VARIANT"))
 	}
 	fmt.Println("ready", untilWarm(warmUp))
 
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-	defer stop()
-	lines := make(chan struct{})
+	lines := make(chan string)
 	go func() {
 		defer close(lines)
 		for stdin := bufio.NewScanner(os.Stdin); stdin.Scan(); {
-			lines <- struct{}{}
+			lines <- stdin.Text()
 		}
 	}()
-	for ctx.Err() == nil {
+	for open := true; open; {
 		select {
-		case <-ctx.Done():
-		case _, open := <-lines:
-			if !open {
+		case <-shutdown.Done():
+			return
+		case due, open = <-lines:
+		}
+		if open {
+			fmt.Println("requests")
+			logError("", run(shutdown))
+			if shutdown.Err() != nil {
 				return
 			}
-			logError("", run(ctx))
 			fmt.Println("done")
 		}
 	}
@@ -115,30 +125,60 @@ func logError(prefix string, err error) {
 	}
 }
 
-// simulatedWork stands for the work that the lock protects.
-func simulatedWork(ctx context.Context) error {
+func isSet(file string) bool {
+	_, err := os.Stat(file)
+	return err == nil && shutdown.Err() == nil
+}
+
+// breakpoint blocks for as long as the harness keeps a file with this name.
+func breakpoint(name string) {
+	if isSet(name) {
+		fmt.Println("reaches", name)
+	}
+	for isSet(name) {
+		time.Sleep(2 * time.Millisecond)
+	}
+}
+
+// spendWork makes no progress while the process is paused. It fails if ctx is canceled.
+func spendWork(ctx context.Context) error {
 	seconds, err := strconv.ParseFloat(env("LOCK_WORK"), 64)
 	if err != nil {
 		log.Fatalf("LOCK_WORK: %v", err)
 	}
-	fmt.Println("acquires")
-	for {
-		last := time.Now()
-		for left := time.Duration(seconds * float64(time.Second)); left > 0; {
-			time.Sleep(min(workSlice, left))
-			now := time.Now()
-			if spent := now.Sub(last); spent < longestSlice {
-				left -= spent
-			}
-			last = now
-			if err := ctx.Err(); err != nil {
-				fmt.Println("quits")
-				return err
-			}
+	for left := time.Duration(seconds * float64(time.Second)); left > 0; {
+		before := time.Now()
+		time.Sleep(min(workSlice, left))
+		if spent := time.Since(before); spent < longestSlice {
+			left -= spent
 		}
-		fmt.Println("writes")
-		if env("LOCK_LEADS") != "true" {
-			return nil
+		breakpoint("hang")
+		if err := ctx.Err(); err != nil {
+			return err
 		}
 	}
+	return nil
+}
+
+// simulatedWork works and writes, forever if the client is a leader, until ctx is canceled.
+func simulatedWork(ctx context.Context) (err error) {
+	fmt.Println("acquires")
+	breakpoint("work")
+	for {
+		if err = spendWork(ctx); err != nil {
+			fmt.Println("stops")
+			break
+		}
+		breakpoint("write")
+		fmt.Println("writes")
+		if env("LOCK_IS_LEADER") != "true" {
+			fmt.Println("finishes")
+			break
+		}
+	}
+	breakpoint("release")
+	for isSet("leak") {
+		time.Sleep(100 * time.Millisecond)
+	}
+	return err
 }

@@ -1,28 +1,31 @@
-// Talks to the harness: settings from the environment, and a line for each action.
+// Connects a Node.js client to the harness. docs/real-servers.md describes the protocol.
 
-import { writeSync } from "node:fs";
+import { existsSync, writeSync } from "node:fs";
 import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 
 export const settings = {
-  usage: process.env.LOCK_USAGE,
+  variant: process.env.LOCK_VARIANT,
   client: process.env.LOCK_CLIENT,
   servers: process.env.LOCK_SERVERS.split(","),
   workMs: Number(process.env.LOCK_WORK) * 1000,
-  leads: process.env.LOCK_LEADS === "true",
+  isLeader: process.env.LOCK_IS_LEADER === "true",
 };
 
-function say(line) {
+let hasAcquired = false;
+let isShuttingDown = false;
+
+function report(line) {
   writeSync(1, `${line}\n`);
 }
 
-/** Writes the error and each of its causes to stderr, one a line. */
+/** Writes the error and each of its causes to stderr, one per line. */
 function log(error, prefix = "") {
   console.error(`${prefix}${error.name}: ${error.message}`);
   if (error.cause) log(error.cause, "caused by ");
 }
 
-/** Resolves to the first result that is no error. The harness sets the time limit. */
+/** Retries until the attempt succeeds. The harness sets the timeout. */
 export async function eventually(attempt) {
   for (;;) {
     try {
@@ -34,32 +37,59 @@ export async function eventually(attempt) {
   }
 }
 
-/** Makes no progress while the process is frozen. Quits once `signal` is aborted. */
-export async function work(signal) {
-  say("acquires");
-  do {
-    for (let left = settings.workMs; left > 0; ) {
-      const before = performance.now();
-      await sleep(Math.min(left, 20));
-      const spent = performance.now() - before;
-      if (spent < 250) left -= spent;
-      if (signal?.aborted) {
-        say("quits");
-        // An error of the release would hide the reason, so it is logged here.
-        log(signal.error ?? signal.reason, "aborted by ");
-        return;
-      }
-    }
-    say("writes");
-  } while (settings.leads);
+/** Blocks for as long as the harness keeps a file with this name. */
+async function breakpoint(name) {
+  if (existsSync(name)) report(`reaches ${name}`);
+  while (existsSync(name) && !isShuttingDown) await sleep(2);
 }
 
-/** Names the programs in use, then calls `usage()` once for each line of stdin. */
-export async function serve(programs, usage) {
-  say(`ready ${programs}`);
-  for await (const _ of createInterface({ input: process.stdin })) {
-    await usage().catch(log);
-    say("done");
+/** Makes no progress while the process is paused. Returns whether it completed. */
+async function spendWork(signal) {
+  for (let left = settings.workMs; left > 0; ) {
+    const before = performance.now();
+    await sleep(Math.min(left, 20));
+    const spent = performance.now() - before;
+    if (spent < 250) left -= spent;
+    await breakpoint("hang");
+    // A failed release would hide the reason, so it is logged here.
+    if (signal?.aborted) log(signal.error ?? signal.reason, "aborted by ");
+    if (signal?.aborted || isShuttingDown) return false;
+  }
+  return true;
+}
+
+/** Works and writes, forever if the client is a leader, until `signal` is aborted. */
+export async function work(signal) {
+  hasAcquired = true;
+  report("acquires");
+  await breakpoint("work");
+  let ending = "stops";
+  while (await spendWork(signal)) {
+    await breakpoint("write");
+    report("writes");
+    if (!settings.isLeader) {
+      ending = "finishes";
+      break;
+    }
+  }
+  report(ending);
+  await breakpoint("release");
+  while (existsSync("leak") && !isShuttingDown) await sleep(100);
+}
+
+/** Reports the versions, and then calls `variant(due)` once for each line on stdin. */
+export async function serve(versions, variant) {
+  process.on("SIGTERM", () => {
+    isShuttingDown = true;
+    if (!hasAcquired) process.exit();
+  });
+  report(`ready ${versions}`);
+  for await (const due of createInterface({ input: process.stdin })) {
+    report("requests");
+    await variant(due).catch(log);
+    hasAcquired = false;
+    if (isShuttingDown) break;
+    report("done");
   }
   process.exit();
 }

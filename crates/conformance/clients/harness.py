@@ -1,32 +1,35 @@
-"""Talks to the harness: settings from the environment, and a line for each action."""
+"""Connects a Python client to the harness. docs/real-servers.md describes the protocol."""
 
 import os
+import signal
 import sys
+import threading
 import time
 from types import SimpleNamespace
 
 _servers = os.environ["LOCK_SERVERS"].split(",")
 _host, _port = _servers[0].rsplit(":", 1)
 
-# `host` and `port` are those of the first server. `work` is in seconds.
+# `host` and `port` are those of the first server. `work` is in seconds, and `due`
+# identifies the current run of a scheduled job.
 settings = SimpleNamespace(
-    usage=os.environ.get("LOCK_USAGE"),
+    variant=os.environ.get("LOCK_VARIANT"),
     client=os.environ["LOCK_CLIENT"],
-    name=os.environ.get("LOCK_NAME"),
     servers=_servers,
     host=_host,
     port=int(_port),
     work=float(os.environ["LOCK_WORK"]),
-    leads=os.environ.get("LOCK_LEADS") == "true",
+    is_leader=os.environ.get("LOCK_IS_LEADER") == "true",
+    due=None,
 )
 
 
-def say(line):
+def report(line):
     os.write(1, f"{line}\n".encode())
 
 
 def log(error):
-    """Writes the error and each of its causes to stderr, one a line."""
+    """Writes the error and each of its causes to stderr, one per line."""
     prefix = ""
     while error:
         message = " ".join(str(error).split())
@@ -35,7 +38,7 @@ def log(error):
 
 
 def eventually(attempt):
-    """Returns the first true result. The harness sets the time limit."""
+    """Retries until the attempt returns a true value. The harness sets the timeout."""
     while True:
         try:
             if result := attempt():
@@ -45,35 +48,65 @@ def eventually(attempt):
         time.sleep(0.1)
 
 
+def _breakpoint(name):
+    """Blocks for as long as the harness keeps a file with this name."""
+    if os.path.exists(name):
+        report(f"reaches {name}")
+    while os.path.exists(name):
+        time.sleep(0.002)
+
+
 def spend_work(held=lambda: True):
-    """Makes no progress while the process is frozen. Returns whether it is done."""
+    """Makes no progress while the process is paused. Returns whether it completed."""
     left = settings.work
     while left > 0:
         before = time.monotonic()
         time.sleep(min(left, 0.02))
         spent = time.monotonic() - before
         left -= spent if spent < 0.25 else 0
+        _breakpoint("hang")
         if not held():
             return False
     return True
 
 
 def work(held=lambda: True):
-    """Works and writes, for ever if it leads. Quits once `held()` is false."""
-    say("acquires")
-    while spend_work(held):
-        say("writes")
-        if not settings.leads:
-            return
-    say("quits")
+    """Works and writes, forever if the client is a leader, until `held()` is false."""
+    report("acquires")
+    ending = "stops"
+    try:
+        _breakpoint("work")
+        while spend_work(held):
+            _breakpoint("write")
+            report("writes")
+            if not settings.is_leader:
+                ending = "finishes"
+                break
+    finally:
+        report(ending)
+    _breakpoint("release")
+    if os.path.exists("leak"):
+        threading.Event().wait()
 
 
-def serve(programs, usage):
-    """Names the programs in use, then calls `usage()` once for each line of stdin."""
-    say(f"ready {programs}")
-    for _ in sys.stdin:
+def serve(versions, variant):
+    """Reports the versions, and then calls `variant()` once for each line on stdin."""
+    shutdown = threading.Event()
+
+    def shut_down(*_):
+        shutdown.set()
+        sys.exit()
+
+    signal.signal(signal.SIGTERM, shut_down)
+    report(f"ready {versions}")
+    for line in sys.stdin:
+        settings.due = line.strip()
+        report("requests")
         try:
-            usage()
+            variant()
         except Exception as error:
             log(error)
-        say("done")
+        # A failed release replaces the SystemExit exception.
+        if shutdown.is_set():
+            return
+        report("done")

@@ -59,5 +59,5 @@ pub use storage::{StorageCheck, StorageCheckKind};
 pub use time::{Duration, Time};
 pub use trace::{Recording, Span, SpanKind, Trace};
 pub use what_if::WhatIf;
-pub use workload::{ReleasePolicy, ReleaseTiming, Workload, WorkloadKind};
+pub use workload::{JobTrigger, ReleasePolicy, ReleaseTiming, Workload, WorkloadKind};
 pub use world::{ActiveNodes, InjectionEffect, InjectionPoint, World};

@@ -1,6 +1,6 @@
 //! Tracks liveness: the longest downtime, and the job periods in which the job has completed.
 
-use super::event::{Event, EventKind};
+use super::event::{Event, EventKind, SkipReason, Write};
 use super::node::Period;
 use super::time::{Duration, Time};
 
@@ -31,6 +31,8 @@ impl PeriodSet {
 pub struct LivenessTracker {
     /// The job periods for which storage has accepted an email.
     pub completed_periods: PeriodSet,
+    /// The job periods that are completed, or in which no run is expected.
+    pub settled_periods: PeriodSet,
     period: Option<Period>,
     alive: u8,
     waiting: u8,
@@ -71,13 +73,17 @@ impl LivenessTracker {
                 self.alive &= !bit
             }
             EventKind::PeriodBegan { period } => self.period = Some(period),
+            EventKind::WriteAccepted { write: Write { period: Some(period), .. }, .. }
+            | EventKind::JobSkipped { period, reason: SkipReason::FixedDelay } => {
+                self.settled_periods.insert(period);
+            }
             EventKind::WriteAccepted { .. } => {}
             // A waiter that has lost its queue position still wants the lock.
             kind if kind.ends_belief() => self.holding &= !bit,
             _ => return,
         }
         let is_wanted = match self.period {
-            Some(period) => self.alive != 0 && !self.completed_periods.contains(period),
+            Some(period) => self.alive != 0 && !self.settled_periods.contains(period),
             None => self.alive & (self.waiting | self.holding) != 0,
         };
         let is_idle = is_wanted && self.working_mask() == 0;

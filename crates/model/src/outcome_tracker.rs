@@ -63,7 +63,7 @@ impl OutcomeTracker {
         self.outcome.ending = end.ending;
         self.outcome.downtime = self.liveness.longest_downtime(end.at);
         self.outcome.missed =
-            self.liveness.completed_periods.count_missing_before(end.first_undecided_period);
+            self.liveness.settled_periods.count_missing_before(end.first_undecided_period);
         // A standby that loses its session rejoins the queue, so it does not count as dropped.
         if end.repeats {
             self.outcome.dropped.clear();

@@ -201,8 +201,7 @@ impl World {
             context.emit(Node::Storage, EventKind::PeriodBegan { period });
             for id in setup.client_ids() {
                 let due = now + setup.clients[id].start.since(setup.first_start());
-                context.set_timer(id, due, Timer::JobDue(period));
-                context.faults.extend_horizon(due);
+                actors.clients[id.index()].begin_period(period, due, context);
             }
             context.event_queue.schedule(now + every, ScheduledEvent::PeriodBegins(period.next()));
         });

@@ -150,6 +150,8 @@ keyword_enum! {
         Retry = "retry",
         /// The maximum number of attempts.
         Tries = "tries",
+        /// The time limit for acquiring the lock.
+        MaxWait = "max-wait",
         /// Whether the lock is granted only once per scheduled run of a job.
         Once = "once",
         /// Whether a counter provides fencing tokens.

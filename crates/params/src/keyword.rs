@@ -1,7 +1,7 @@
 //! The keywords that represent enum variants in URLs and in machine-readable output.
 
 use locksim_model::{
-    Anchor, ClockDirection, FaultKind, OutageMode, OutcomeClass, Property, ReleaseMode,
+    Anchor, ClockDirection, FaultKind, JobTrigger, OutageMode, OutcomeClass, Property, ReleaseMode,
     ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 
@@ -142,6 +142,8 @@ impl_keyword!(WorkloadKind {
     Cron = "cron",
     Leader = "leader",
 });
+
+impl_keyword!(JobTrigger { Cron = "cron", FixedRate = "fixed-rate", FixedDelay = "fixed-delay" });
 
 impl_keyword!(ReleaseTiming {
     AfterWriteConfirmed = "confirmed",

@@ -1,8 +1,8 @@
 //! The URL parameters that define a run, with one field for each.
 
 use locksim_model::{
-    Chubby, Consul, Duration, Etcd, FaultList, Kubernetes, OutageMode, PollingPolicy, Postgres,
-    Ppm, Redis, Redlock, ReleaseMode, ReleaseTiming, RenewMode, Service, ServiceKind,
+    Chubby, Consul, Duration, Etcd, FaultList, JobTrigger, Kubernetes, OutageMode, PollingPolicy,
+    Postgres, Ppm, Redis, Redlock, ReleaseMode, ReleaseTiming, RenewMode, Service, ServiceKind,
     ServiceProfile, ShedLock, Start, StorageCheckKind, WorkloadKind, ZooKeeper,
 };
 
@@ -72,6 +72,13 @@ pub struct Params {
     pub retry: Duration,
     /// The maximum number of attempts that a polling client makes. `None` means unlimited.
     pub tries: Option<u32>,
+    /// How long a Redis client waits for the lock. With `None`, a scheduled job makes a single
+    /// attempt, and other clients have no time limit.
+    pub max_wait: Option<Duration>,
+    /// How much of the lease is left when node-redlock renews it.
+    pub renew_threshold: Duration,
+    /// Whether client-go's leader election runs in a controller-runtime manager.
+    pub manager: bool,
     /// Whether Redis grants the lock only once per scheduled run of a job.
     pub once: bool,
     /// The source of fencing tokens on a single Redis server.
@@ -97,6 +104,8 @@ pub struct Params {
     pub workload: WorkloadKind,
     /// The time between two scheduled runs of a job.
     pub every: Duration,
+    /// When each client's job is due.
+    pub schedule: JobTrigger,
     /// The minimum time for which a client holds the lock. It applies only if the client gets as
     /// far as its write.
     pub hold: Duration,
@@ -150,6 +159,9 @@ impl Default for Params {
             nodes: Redlock::DEFAULT_NODES,
             retry: PollingPolicy::DEFAULT.retry_delay,
             tries: None,
+            max_wait: None,
+            renew_threshold: Duration::from_millis(500),
+            manager: false,
             once: false,
             token: TokenSource::None,
             release: ReleaseMode::Safe,
@@ -162,6 +174,7 @@ impl Default for Params {
             restart: RestartMode::Immediate,
             workload: WorkloadKind::Update,
             every: Duration::from_secs(60),
+            schedule: JobTrigger::Cron,
             hold: Duration::ZERO,
             interval: None,
             deadline: None,
@@ -182,6 +195,7 @@ impl Params {
         let polling = PollingPolicy {
             retry_delay: self.retry,
             max_attempts: self.tries,
+            max_wait: self.max_wait.filter(|_| self.has_option(ServiceOption::MaxWait)),
             worst_case_backoff: self.worst_backoff,
         };
         // A transaction keeps the same connection even in a pool, and the model assumes that it
@@ -203,7 +217,12 @@ impl Params {
                 replication_lag: self.replica_lag(),
                 is_once_per_period: self.once,
             }),
-            ServiceKind::Redlock => Service::Redlock(Redlock { lease, nodes: self.nodes, polling }),
+            ServiceKind::Redlock => Service::Redlock(Redlock {
+                lease,
+                nodes: self.nodes,
+                polling,
+                is_once_per_period: self.once,
+            }),
             ServiceKind::Chubby => Service::Chubby(Chubby { lease, lock_delay }),
             ServiceKind::Kubernetes => Service::Kubernetes(Kubernetes {
                 lease,
@@ -232,9 +251,9 @@ impl Params {
             ServiceKind::Etcd => &[Recheck],
             ServiceKind::ZooKeeper => &[Tick, MaxSession],
             ServiceKind::Redis => {
-                &[Retry, Tries, Once, WorstBackoff, Token, Release, Extend, Restart, Lag]
+                &[Retry, Tries, MaxWait, Once, WorstBackoff, Token, Release, Extend, Restart, Lag]
             }
-            ServiceKind::Redlock => &[Nodes, Retry, Tries, WorstBackoff, Restart],
+            ServiceKind::Redlock => &[Nodes, Retry, Tries, Once, WorstBackoff, Restart],
             ServiceKind::Chubby => &[LockDelay, Sequencer],
             ServiceKind::Kubernetes => &[Release, WorstBackoff],
             ServiceKind::Postgres => &[Pool, Keepalive],

@@ -3,9 +3,9 @@
 
 use locksim_model::{
     AbortPolicy, Anchor, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
-    FailoverMode, Fault, FaultKind, FaultList, Protocol, ReleasePolicy, RenewalPolicy, Route,
-    ServerId, ServiceProfile, Setup, Start, StorageCheck, StorageCheckKind, Target, Time, Workload,
-    WorkloadKind,
+    FailoverMode, Fault, FaultKind, FaultList, JobTrigger, Protocol, ReleasePolicy, RenewalPolicy,
+    Route, ServerId, ServiceProfile, Setup, Start, StorageCheck, StorageCheckKind, Target, Time,
+    Workload, WorkloadKind,
 };
 
 use super::choices::{
@@ -14,6 +14,7 @@ use super::choices::{
 };
 use super::params::Params;
 use super::ranges;
+use super::start_times::StartTimes;
 
 /// How long after client A starts its work the scenario's fault begins. For short work, the fault
 /// begins halfway through instead.
@@ -58,11 +59,20 @@ impl Params {
 
     /// Returns the time at which a client first requests the lock.
     fn start_time(&self, client: ClientId) -> Time {
-        match self.scenario == Scenario::SchedulerSkew && client == ClientId::B {
-            true => {
+        // Unlike cron, a fixed rate or delay counts from each instance's own start.
+        let has_own_phase = self.workload.is_scheduled() && self.schedule != JobTrigger::Cron;
+        match self.scenario {
+            Scenario::SchedulerSkew if client == ClientId::B => {
                 (self.starts.get(ClientId::A) + self.pause).min(Time::ZERO + *ranges::START.end())
             }
-            false => self.starts.get(client),
+            _ if has_own_phase
+                && self.scenario != Scenario::Custom
+                && self.starts == StartTimes::default() =>
+            {
+                let phase = self.every * client.index() as u64 / self.clients.into();
+                Time::ZERO + Duration::from_millis(phase.as_millis())
+            }
+            _ => self.starts.get(client),
         }
     }
 
@@ -112,7 +122,7 @@ impl Params {
             service: self.lock_service(),
             workload: match self.workload {
                 WorkloadKind::Update => Workload::Update { release, retries },
-                WorkloadKind::Cron => Workload::Cron { every, release },
+                WorkloadKind::Cron => Workload::Cron { every, trigger: self.schedule, release },
                 WorkloadKind::Leader => Workload::Leader { retries },
             },
             check: self.storage_check(),
@@ -189,8 +199,9 @@ impl Params {
     pub(crate) fn to_custom_scenario(self, setup: &Setup) -> Params {
         let mut params = self;
         params.client_a = params.client_a_behavior();
-        params.starts =
-            params.starts.with(ClientId::B, params.start_time(ClientId::B).since(Time::ZERO));
+        for id in setup.client_ids() {
+            params.starts = params.starts.with(id, setup.clients[id].start.since(Time::ZERO));
+        }
         if params.renewal() == RenewalChoice::DuringWork {
             params.renew = RenewalChoice::DuringWork;
         }

@@ -6,8 +6,8 @@ pub(super) mod value;
 use std::ops::RangeInclusive;
 
 use locksim_model::{
-    Duration, FailoverMode, FaultKind, LeaseClock, OutageMode, Ppm, ReleaseMode, ReleaseTiming,
-    RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
+    Duration, FailoverMode, FaultKind, JobTrigger, LeaseClock, OutageMode, Ppm, ReleaseMode,
+    ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
 };
 use value::{AUTO, Value, ValueKind};
 
@@ -194,6 +194,9 @@ keys! {
         always_relevant, params.work, Value::Duration, Value::duration;
     EVERY "every" as "Job period": ValueKind::Seconds(ranges::EVERY), "The time between two scheduled runs of a job, in seconds.",
         is_scheduled, params.every, Value::Duration, Value::duration;
+    SCHEDULE "schedule" as "Jobs are due": ValueKind::Choice(JobTrigger::KEYWORDS),
+        "When each client’s job is due, as in Spring’s `@Scheduled`. With `cron`, a run is skipped while the client’s previous run continues, and with `fixed-rate` it starts afterward. With `fixed-delay`, it is due `every` seconds after the previous attempt ended. Those two count from each client’s own start, so the starts are spread over the period unless `starts` or the `custom` scenario sets them.",
+        is_scheduled, params.schedule, to_keyword_value(JobTrigger::keyword), from_keyword_value(JobTrigger::from_keyword);
     HOLD "hold" as "Minimum hold": ValueKind::Seconds(ranges::HOLD), "The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease can still expire before then if it is not renewed.",
         releases_after_write, params.hold, Value::Duration, Value::duration;
     INTERVAL "interval" as "Renewal interval": ValueKind::SecondsOr(ranges::RENEWAL, AUTO), "The time between renewals, in seconds. With `auto`, it is half of the lease for Consul and ShedLock, 2/15 of the lease for Kubernetes (RetryPeriod), and a third of the lease otherwise. A leader on PostgreSQL checks its lock every 5 s.",
@@ -201,6 +204,10 @@ keys! {
     DEADLINE "deadline" as "Renewal deadline": ValueKind::SecondsOr(ranges::RENEWAL, AUTO),
         "How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library.",
         Params::has_renewals, params.deadline, duration_or_auto, |value: Value| Some(value.duration());
+    RENEW_THRESHOLD "renew-threshold" as "Renew when the lease has this much left": ValueKind::Seconds(ranges::RENEWAL), "node-redlock’s `automaticExtensionThreshold`, in seconds. It has no effect if `interval` is set.",
+        |params| params.library == Some(LibraryId::NodeRedlock) && params.has_renewals() && params.interval.is_none(), params.renew_threshold, Value::Duration, Value::duration;
+    MANAGER "manager" as "The election runs in a controller-runtime manager": ValueKind::Switch, "Whether client-go’s leader election runs in a controller-runtime manager. The timing is the same, so this changes only the example code.",
+        |params| params.library == Some(LibraryId::ClientGo), params.manager, Value::Switch, Value::switch;
     UNLOCK "unlock" as "Clients release the lock": ValueKind::Choice(ReleaseTiming::KEYWORDS), "Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction.",
         |params| releases_after_write(params) && params.storage != StorageCheckKind::Transaction, params.unlock, to_keyword_value(ReleaseTiming::keyword), from_keyword_value(ReleaseTiming::from_keyword);
     SHUTDOWN "shutdown" as "On shutdown": ValueKind::Choice(ShutdownMode::KEYWORDS), "Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library.",
@@ -240,10 +247,12 @@ keys! {
     RETRY "retry" as "Retry delay": ValueKind::Millis(ranges::RETRY),
         "How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule.",
         |params| params.has_option(ServiceOption::Retry), params.retry, Value::Duration, Value::duration;
-    TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, UNLIMITED), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. A scheduled job always makes a single attempt.",
+    TRIES "tries" as "Maximum attempts": ValueKind::IntegerOr(ranges::TRIES, UNLIMITED), "The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply to a scheduled job.",
         |params| params.has_option(ServiceOption::Tries) && !is_scheduled(params), params.tries,
         |tries: Option<u32>| tries.map_or(Value::Keyword(UNLIMITED), Value::Number), |value: Value| Some(value.number());
-    ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on a single Redis server also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour.",
+    MAX_WAIT "max-wait" as "Maximum wait": ValueKind::SecondsOr(ranges::MAX_WAIT, AUTO), "How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, a scheduled job makes a single attempt, and other clients have no time limit.",
+        |params| params.has_option(ServiceOption::MaxWait), params.max_wait, duration_or_auto, |value: Value| Some(value.duration());
+    ONCE "once" as "Redis grants the lock only once per period": ValueKind::Switch, "Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour.",
         |params| params.has_option(ServiceOption::Once) && is_scheduled(params), params.once, Value::Switch, Value::switch;
     TOKEN "token" as "Fencing token": ValueKind::Choice(TokenSource::KEYWORDS), "Whether a Redis server issues fencing tokens from a counter that `INCR` increments for each new lock holder.",
         |params| params.has_option(ServiceOption::Token), params.token, to_keyword_value(TokenSource::keyword), from_keyword_value(TokenSource::from_keyword);

@@ -142,6 +142,8 @@ impl Params {
             keepalive: clamp_to(self.keepalive, ranges::KEEPALIVE),
             nodes: clamp_to(self.nodes | 1, ranges::NODES[0]..=ranges::NODES[3]),
             tries: self.tries.map(|it| clamp_to(it, ranges::TRIES)),
+            max_wait: self.max_wait.map(|it| clamp_to(it, ranges::MAX_WAIT)),
+            renew_threshold: clamp_to(self.renew_threshold, ranges::RENEWAL),
             max_session: self.max_session.map(|it| clamp_to(it, ranges::LEASE)),
             retry: clamp_to(self.retry, ranges::RETRY),
             slew: clamp_to(self.slew, ranges::SLEW),

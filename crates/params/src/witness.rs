@@ -112,6 +112,7 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         seed: witness.seed,
         faults: witness.faults,
         tries,
+        max_wait: witness.profile().max_wait(),
         worst_backoff,
         ..base
     }

@@ -1,8 +1,8 @@
 //! Tracks whether work gets done: scheduled jobs, downtime, and overlapping work.
 
 use locksim_model::{
-    Event, EventKind, Observer as _, OutcomeClass, OutcomeTracker, Period, RunEndReason, Time,
-    Trace,
+    Event, EventKind, JobTrigger, Observer as _, OutcomeClass, OutcomeTracker, Period,
+    RunEndReason, SkipReason, Time, Trace,
 };
 
 use super::types::{ClientAttempt, Interval, Overlap};
@@ -54,8 +54,13 @@ pub fn scheduled_jobs(trace: &Trace, overlaps: &[Overlap]) -> Vec<ScheduledJob> 
     }
     // If the simulation stopped early, the last jobs may still be pending, so they do not count as
     // missed.
+    let is_expected = |period| {
+        let postponed = EventKind::JobSkipped { period, reason: SkipReason::FixedDelay };
+        trace.setup.workload.trigger() != Some(JobTrigger::FixedDelay)
+            || trace.events.iter().all(|event| event.kind != postponed)
+    };
     jobs.iter_mut()
-        .filter(|job| job.deliveries == 0)
+        .filter(|job| job.deliveries == 0 && is_expected(job.period))
         .take(trace.outcome.missed as usize)
         .for_each(|job| job.is_missed = true);
     let featured = jobs.iter().filter(|job| job.is_featured).count();

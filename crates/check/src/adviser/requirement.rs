@@ -20,7 +20,7 @@ keyword_enum! {
         LibraryRules = "rules",
         /// The holder keeps the lock until its work is done.
         Work = "work",
-        /// A waiter has enough attempts to acquire the lock eventually.
+        /// A waiter has enough attempts and time to acquire the lock eventually.
         Attempts = "tries",
         /// A job's minimum hold time ends before the next scheduled run.
         Period = "period",
@@ -67,7 +67,7 @@ impl Requirement {
             | Requirement::Outage
             | Requirement::FailoverTime => true,
             Requirement::Work => !workload.is_leader(),
-            Requirement::Attempts => lock.profile().max_attempts().is_some() && !workload.repeats(),
+            Requirement::Attempts => lock.profile().has_bounded_wait() && !workload.repeats(),
             Requirement::Period | Requirement::Skew => workload.is_scheduled(),
             Requirement::Partition => workload.is_leader(),
         }

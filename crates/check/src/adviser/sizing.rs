@@ -3,7 +3,7 @@
 
 use locksim_model::{Duration, Setup};
 use locksim_params::library::Unit;
-use locksim_params::{Key, Resolved, schema};
+use locksim_params::{Key, Resolved, ranges, schema};
 
 use super::requirement::{RequiredValues, Requirement, is_valid_config};
 use super::rounding::{DurationGrid, SECOND};
@@ -183,7 +183,7 @@ pub fn with_lease(lock: &Resolved, duration: Duration) -> Resolved {
     }
 }
 
-/// Returns `lock` with enough attempts for a waiter to acquire the lock. If the current limit is
+/// Returns `lock` with enough attempts and time for a waiter to acquire the lock. If a limit is
 /// too low, raises it to a round number such as 50 or 100, or removes it.
 fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
     let is_enough = |it: &Resolved| {
@@ -191,6 +191,16 @@ fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
             || required.measure(Requirement::Attempts, it).is_met
     };
     let params = lock.params();
+    if let Some(current) = lock.setup().profile().max_wait().filter(|_| !is_enough(lock)) {
+        let with = |max_wait| lock.edit(|it| it.max_wait = max_wait);
+        let waits =
+            DurationGrid::coarse(SECOND).starting_at(current).up_to(*ranges::MAX_WAIT.end());
+        let enough = waits.passing_suffix(|it| is_enough(&with(Some(it)))).first().copied();
+        if enough.is_none() {
+            return with_enough_attempts(&with(None), required);
+        }
+        return with(enough);
+    }
     let counts_retries =
         params.library_field(&schema::TRIES).is_some_and(|it| it.unit == Unit::Retries);
     let counts = [20, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 4_500]

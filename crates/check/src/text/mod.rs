@@ -80,6 +80,13 @@ impl Report {
             lock.setup().max_latency().as_millis()
         );
         let others = caveats(lock.setup()).chain(lock.params().library().map(|it| it.behavior));
+        let unmodeled = lock.params().library().map(|it| {
+            format!(
+                "These options are not modeled, and are assumed to have their defaults or the \
+                 values in our example: {}.",
+                it.unmodeled_options().join(", ")
+            )
+        });
         Report {
             headline,
             explanation,
@@ -108,6 +115,7 @@ impl Report {
                 .into_iter()
                 .map(String::from)
                 .chain(others.map(String::from))
+                .chain(unmodeled)
                 .collect(),
         }
     }

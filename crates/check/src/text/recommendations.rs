@@ -196,6 +196,7 @@ pub fn duration_name(key: &Key) -> Option<&'static str> {
         name::MAX_SESSION => "maximum session timeout",
         name::LOCK_DELAY => "lock-delay",
         name::KEEPALIVE => "TCP keepalive",
+        name::MAX_WAIT => "maximum wait",
         _ => return None,
     })
 }
@@ -221,6 +222,7 @@ pub fn describe_change(key: &Key, lock: &Params) -> String {
         name::RELEASE => "release the lock only if you still own it",
         name::EXTEND => "renew the lock only if you still own it",
         name::RECHECK => "after waiting, check that your key still exists",
+        name::MAX_WAIT if lock.max_wait.is_none() => "let a waiter wait without a time limit",
         name::TRIES => {
             return lock.tries.map_or("let a waiter retry forever".into(), |it| {
                 format!("let a waiter make {it} attempts")
@@ -255,7 +257,7 @@ fn describe_effect(advice: &Advice, setting: &Setting, lock: &Params) -> Option<
         name::HOLD if setting.field.is_none() => "After a short job, wait that long before releasing the lock. An instance whose timer fires late then finds the lock held.".into(),
         name::HOLD => "An instance whose timer fires late then finds the lock held, even after a short job.".into(),
         name::ONCE => "An instance whose timer fires late then skips the job.".into(),
-        name::TRIES => "A waiter then keeps trying long enough for the holder to do its work and, after a crash, for its lease to expire.".into(),
+        name::TRIES | name::MAX_WAIT => "A waiter then keeps trying long enough for the holder to do its work and, after a crash, for its lease to expire.".into(),
         name::DB_TIME => "This prevents a host with an incorrect clock from expiring the lock early.".into(),
         name::ABORT => "The library notifies a partitioned leader too late.".into(),
         name::POOL => "Connect directly, or run PgBouncer in session pooling mode.".into(),

@@ -1,13 +1,13 @@
-"""Becomes `consul lock`, with a child that writes until it is told to stop."""
+"""Executes `consul lock`, with a child process that writes until it gets SIGTERM."""
 
 import os
 import subprocess
 from urllib.request import ProxyHandler, build_opener
 
-from harness import eventually, say, settings
+from harness import eventually, report, settings
 
 JOB = f"""
-    trap 'echo quits; exit' TERM
+    trap 'echo stops; exit' TERM
     echo acquires
     while true; do sleep {settings.work} & wait; echo writes; done"""
 
@@ -15,8 +15,9 @@ JOB = f"""
 health = f"http://{settings.servers[0]}/v1/health/state/passing"
 eventually(lambda: b"serfHealth" in build_opener(ProxyHandler({})).open(health).read())
 version = subprocess.check_output(["consul", "--version"], text=True).split()[1]
-say(f"ready Consul {version.lstrip('v')}")
+report(f"ready Consul {version.lstrip('v')}")
 input()
+report("requests")
 # Its TTL is always 15 s.
 command = ["consul", "lock", f"-http-addr={settings.servers[0]}", "-shell=false"]
 os.execvp("consul", [*command, "lock", "sh", "-c", JOB])

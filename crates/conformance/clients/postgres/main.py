@@ -10,12 +10,12 @@ from contextlib import suppress
 from urllib.parse import parse_qsl
 
 import psycopg2
-from harness import eventually, say, settings, spend_work
+from harness import eventually, report, settings, spend_work
 from psycopg2 import InterfaceError, OperationalError
 
 SO_ATTACH_FILTER, BPF_RET = 26, 6
-LINK = dict(parse_qsl(os.environ["LOCK_LINK"]))
-VARIANT = os.environ.get("LOCK_VARIANT")
+QUERY = dict(parse_qsl(os.environ["LOCK_QUERY"]))
+CONDITION = os.environ.get("LOCK_CONDITION")
 
 
 def connect(server=settings.servers[0]):
@@ -26,10 +26,10 @@ def connect(server=settings.servers[0]):
     return connection.cursor()
 
 
-def programs():
+def versions():
     server = session.connection.get_parameter_status("server_version").split()[0]
     names = f"PostgreSQL {server}, psycopg2 {psycopg2.__version__.split()[0]}"
-    if LINK.get("pool") != "transaction":
+    if QUERY.get("pool") != "transaction":
         return names
     pool = subprocess.check_output(["/usr/sbin/pgbouncer", "--version"], text=True)
     return f"{names}, PgBouncer {pool.split()[1]}"
@@ -38,7 +38,7 @@ def programs():
 def go_silent():
     """Drops each packet that arrives. Some kernels allow that only to root."""
     session.execute("SET tcp_keepalives_interval = 1; SET tcp_keepalives_count = 3")
-    session.execute("SET tcp_keepalives_idle = %s", [int(LINK["keepalive"]) - 3])
+    session.execute("SET tcp_keepalives_idle = %s", [int(QUERY["keepalive"]) - 3])
     drop_all = ctypes.create_string_buffer(struct.pack("HBBI", BPF_RET, 0, 0, 0))
     program = struct.pack("HP", 1, ctypes.addressof(drop_all))
     descriptor = session.connection.fileno()
@@ -46,37 +46,39 @@ def go_silent():
         tcp.setsockopt(socket.SOL_SOCKET, SO_ATTACH_FILTER, program)
 
 
-loses_host = VARIANT == "dead-host" and settings.client == "A"
+loses_host = CONDITION == "dead-host" and settings.client == "A"
 # The proxy would answer keepalive probes.
 session = connect(os.environ["LOCK_DIRECT"]) if loses_host else connect()
-say(f"ready {programs()}")
+report(f"ready {versions()}")
 input()
+report("requests")
 while True:
     try:
         session.execute("SELECT pg_advisory_lock(1)")
         break
     except OperationalError:
         session = connect()
-say("acquires")
+report("acquires")
 
 if loses_host:
     go_silent()
-if VARIANT == "busy-pool":
+if CONDITION == "busy-pool":
     # PgBouncer hands out the connection that was used last.
     bystander = connect()
     bystander.execute("BEGIN")
-if VARIANT == "long-query":
+if CONDITION == "long-query":
     session.execute("SELECT pg_sleep(%s)", [settings.work])
 else:
     spend_work()
 
 try:
-    if LINK.get("storage") == "transaction":
+    if QUERY.get("storage") == "transaction":
         session.execute("INSERT INTO writes VALUES (%s)", [settings.client])
-    say("writes")
+    report("writes")
 except OperationalError:
-    say("is-refused")
+    report("write-rejected")
+report("finishes")
 with suppress(InterfaceError, OperationalError):
     session.execute("SELECT pg_advisory_unlock(1)")
-# An application lives on. Closing the connection would hide an unlock that failed.
+# Keep running, because closing the connection would hide a failed unlock.
 signal.pause()

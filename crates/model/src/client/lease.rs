@@ -45,19 +45,19 @@ impl Client {
                     self.schedule_clock_check(context);
                 }
             }
-            Some(LockEvent::Denied { replies, .. }) if !self.protocol.options().is_blocking => {
+            Some(LockEvent::Denied { replies, retry_in: None, .. }) => {
                 let reason = match replies {
                     0 => SkipReason::ServiceUnavailable,
                     _ => SkipReason::LockDenied,
                 };
                 self.skip_scheduled_run(reason, context);
-                self.phase = Phase::Idle;
+                self.await_next_job(context);
             }
             Some(LockEvent::TryLockFailed(reason)) => {
                 self.skip_scheduled_run(reason, context);
                 self.release(context);
             }
-            Some(LockEvent::Denied { grants, replies, retry_in }) => {
+            Some(LockEvent::Denied { grants, replies, retry_in: Some(retry_in) }) => {
                 context.emit(node, EventKind::AcquireFailed { grants, replies, retry_in });
                 context.set_timer(self.id, context.now + retry_in, Timer::Acquire);
             }

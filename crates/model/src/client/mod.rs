@@ -2,9 +2,11 @@
 
 mod faults;
 mod lease;
+mod schedule;
 mod work;
 
 use faults::FaultState;
+use schedule::Scheduler;
 
 use super::clock::{ClientClock, LeaseDeadline};
 use super::context::Context;
@@ -98,6 +100,7 @@ pub struct Client {
     setup: ClientSetup,
     workload: Workload,
     task: TaskState,
+    scheduler: Scheduler,
     protocol: LockClient,
     phase: Phase,
     held_lock: Option<HeldLock>,
@@ -122,6 +125,7 @@ impl Client {
             setup: ClientSetup { abort: setup.abort_policy(id), ..setup.clients[id] },
             workload: setup.workload,
             task: TaskState::new(setup.workload),
+            scheduler: Scheduler::new(setup.clients[id].start),
             protocol,
             phase: if options.is_blocking { Phase::Waiting } else { Phase::Idle },
             held_lock: None,

@@ -2,15 +2,15 @@
 
 use super::{Action, Client, Phase};
 use crate::context::Context;
-use crate::event::{AbortReason, EventKind, SkipReason, Write};
+use crate::event::{AbortReason, EventKind, Write};
 use crate::event_queue::Timer;
 use crate::fault::Anchor;
 use crate::message::Message;
-use crate::node::{Node, Period};
+use crate::node::Node;
 use crate::protocol::LockOptions;
 use crate::setup::RenewalPolicy;
 use crate::time::{Duration, Time};
-use crate::workload::{PostReleaseAction, TaskState};
+use crate::workload::PostReleaseAction;
 
 /// How long a client waits before it retries.
 const RETRY_DELAY: Duration = Duration::from_millis(500);
@@ -36,31 +36,6 @@ impl Client {
                 lock.acquired_at >= last_fault && renewal_interval <= lease / 2,
             )
         })
-    }
-
-    /// Starts the scheduled run of the job for `period`, or skips it if the client is not idle.
-    pub(super) fn on_job_due(&mut self, period: Period, context: &mut Context) {
-        if self.phase != Phase::Idle {
-            let reason = if self.phase == Phase::Leaking {
-                SkipReason::LockLeaked
-            } else {
-                SkipReason::Busy
-            };
-            return context.emit(Node::Client(self.id), EventKind::JobSkipped { period, reason });
-        }
-        if std::mem::replace(&mut self.task, TaskState::Cron(Some(period))).period().is_some() {
-            self.begin_attempt(context);
-        }
-        context.emit(Node::Client(self.id), EventKind::JobDue { period });
-        self.phase = Phase::Waiting;
-        self.protocol.begin_period(period);
-        self.protocol.acquire(context);
-    }
-
-    pub(super) fn skip_scheduled_run(&self, reason: SkipReason, context: &mut Context) {
-        if let Some(period) = self.task.period() {
-            context.emit(Node::Client(self.id), EventKind::JobSkipped { period, reason });
-        }
     }
 
     /// Begins the work. A scheduled job starts immediately, while other workloads first read from
@@ -252,7 +227,7 @@ impl Client {
     pub(super) fn on_released(&mut self, context: &mut Context) {
         match self.task.end_attempt(self.held_lock.is_some()) {
             PostReleaseAction::AwaitPeriod if !self.fault_state.is_shutting_down => {
-                self.phase = Phase::Idle
+                self.await_next_job(context)
             }
             PostReleaseAction::Retry if !self.fault_state.is_shutting_down => {
                 self.schedule_retry(context)
@@ -276,7 +251,7 @@ impl Client {
     }
 
     /// Begins a new attempt, with a fresh session or lock value.
-    fn begin_attempt(&mut self, context: &mut Context) {
+    pub(super) fn begin_attempt(&mut self, context: &mut Context) {
         context.attempts[self.id.index()] = context.attempts[self.id.index()].next();
         self.protocol.begin_attempt();
         self.held_lock = None;

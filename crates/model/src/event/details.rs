@@ -107,7 +107,7 @@ pub enum AbortReason {
     SessionSuspended,
     /// The client's session ended while it was waiting for the lock.
     SessionEnded,
-    /// Every attempt to acquire the lock failed.
+    /// Every attempt to acquire the lock failed, and the client has no attempts or time left.
     AttemptsExhausted,
     /// The client was the leader and could no longer confirm that it holds the lock.
     SteppedDown,
@@ -127,6 +127,8 @@ pub enum SkipReason {
     Busy,
     /// The client's library believes that it still holds the lock from an earlier run of the job.
     LockLeaked,
+    /// The client's fixed delay does not elapse in this job period, so no run is expected in it.
+    FixedDelay,
 }
 
 impl AbortReason {

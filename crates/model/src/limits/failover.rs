@@ -11,6 +11,7 @@ use crate::outcome::{Outcome, RunEndReason};
 use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
+use crate::workload::JobTrigger;
 
 /// The number of seeds to try when a waiter polls at random times, so that its worst case is
 /// unknown.
@@ -101,6 +102,10 @@ fn near_miss_start(run: &Setup, crash: Time) -> Time {
     let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
     // For a scheduled job, keep B's timer in the first job period, but after A's timer.
     run.workload.period().map_or(start, |period| {
+        let period = match run.workload.trigger() {
+            Some(JobTrigger::FixedDelay) => period + run.latency * 2,
+            Some(JobTrigger::Cron | JobTrigger::FixedRate) | None => period,
+        };
         crash + Duration::from_micros(start.since(crash).as_micros() % period.as_micros().max(1))
     })
 }

@@ -27,7 +27,7 @@ pub fn max_work(setup: &Setup) -> Limit {
     }
     // Run the job only once. With long work, later job timers would just add simulation steps.
     let workload = match lock.workload {
-        Workload::Cron { release, .. } => Workload::Cron { every: YEAR, release },
+        Workload::Cron { trigger, release, .. } => Workload::Cron { every: YEAR, trigger, release },
         Workload::Update { .. } | Workload::Leader { .. } => lock.workload,
     };
     let keeps_lock = |work| {
@@ -73,6 +73,13 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
         let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
         return Limit { duration: Err(NoLimit::Unbounded), witness };
     }
+    // A job that waits for the lock runs again as soon as the first run has released it.
+    if lock.profile().max_wait().is_some() && !runs_once(lock, Duration::ZERO) {
+        return Limit {
+            duration: Err(NoLimit::Impossible),
+            witness: with_skew(lock, Duration::ZERO),
+        };
+    }
     let skew = bisect(released, |skew| runs_once(lock, skew));
     Limit { duration: Ok(skew), witness: with_skew(lock, skew) }
 }
@@ -83,8 +90,8 @@ pub fn min_hold_ends_before_next_run(lock: &Setup) -> bool {
         || Outcome::of(with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
 }
 
-/// Returns the minimum time that a waiter with a limited number of attempts keeps trying to acquire
-/// the lock.
+/// Returns the minimum time that a waiter keeps trying to acquire the lock, if its attempts or its
+/// waiting time are limited.
 pub fn acquire_timeout(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let unbounded = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
@@ -96,10 +103,10 @@ pub fn acquire_timeout(setup: &Setup) -> Limit {
         Some(first_event_time(Setup { seed, ..busy }, is_exhausted)?.since(lock.clients[B].start))
     };
     // Over many attempts, the random backoffs average out.
-    let seeds = rules
-        .polling
-        .max_attempts
-        .map_or(0, |attempts| if attempts > 100 { 1 } else { SEED_COUNT });
+    let seeds = match rules.polling.max_attempts {
+        Some(..=100) => SEED_COUNT,
+        Some(_) | None => rules.polling.is_bounded().into(),
+    };
     (0..seeds).filter_map(wait).min().map_or(unbounded, |timeout| Limit {
         duration: Ok(timeout),
         witness: lock.with_work(timeout + rules.polling.retry_delay * 4),

@@ -62,7 +62,7 @@ impl LockClient {
 
     /// Returns whether a waiter keeps polling for the lock with no limit on attempts.
     pub fn polls_forever(&self) -> bool {
-        matches!(self, LockClient::Keys(lock) if lock.rules.polling.max_attempts.is_none())
+        matches!(self, LockClient::Keys(lock) if !lock.rules.polling.is_bounded())
     }
 
     /// Returns whether the server enforces the minimum hold time, so that the client does not have

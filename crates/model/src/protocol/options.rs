@@ -61,7 +61,8 @@ pub enum LockEvent {
     Denied {
         grants: u8,
         replies: u8,
-        retry_in: Duration,
+        /// The delay before the next attempt, or `None` if a scheduled job skips this run.
+        retry_in: Option<Duration>,
     },
     /// The library has lost contact with the service, so the session may have expired.
     InDoubt,

@@ -169,6 +169,9 @@ pub struct PollingPolicy {
     pub retry_delay: Duration,
     /// The maximum number of attempts. `None` means unlimited.
     pub max_attempts: Option<u32>,
+    /// How long a client keeps trying, from its first attempt. With `None`, a scheduled job makes
+    /// a single attempt, and other clients have no time limit.
+    pub max_wait: Option<Duration>,
     /// Whether the client always uses the maximum jitter instead of a random one.
     pub worst_case_backoff: bool,
 }
@@ -178,8 +181,14 @@ impl PollingPolicy {
     pub const DEFAULT: PollingPolicy = PollingPolicy {
         retry_delay: Duration::from_millis(200),
         max_attempts: None,
+        max_wait: None,
         worst_case_backoff: false,
     };
+
+    /// Returns whether a waiter gives up after a number of attempts or a timeout.
+    pub fn is_bounded(&self) -> bool {
+        self.max_attempts.is_some() || self.max_wait.is_some()
+    }
 }
 
 /// The rules of a service that stores the lock as a compare-and-set record.

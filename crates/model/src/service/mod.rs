@@ -95,9 +95,12 @@ impl Service {
                 replication_lag,
                 is_once_per_period: false,
             }),
-            ServiceKind::Redlock => {
-                Service::Redlock(Redlock { lease, nodes: Redlock::DEFAULT_NODES, polling })
-            }
+            ServiceKind::Redlock => Service::Redlock(Redlock {
+                lease,
+                nodes: Redlock::DEFAULT_NODES,
+                polling,
+                is_once_per_period: false,
+            }),
             ServiceKind::Chubby => Service::Chubby(Chubby { lease, lock_delay: None }),
             ServiceKind::Kubernetes => {
                 Service::Kubernetes(Kubernetes { lease, release, worst_case_backoff: false })
@@ -147,14 +150,19 @@ impl Service {
         }
     }
 
-    /// Returns this service with no limit on polling attempts. If `worst_case_backoff` is set,
+    /// Returns this service with no limit on polling. If `worst_case_backoff` is set,
     /// waiters always choose the backoff that delays them the most.
     pub(crate) fn with_unlimited_attempts(mut self, worst_case_backoff: bool) -> Service {
         match &mut self {
             Service::Redis(Redis { polling, .. })
             | Service::Redlock(Redlock { polling, .. })
             | Service::ShedLock(ShedLock { polling, .. }) => {
-                *polling = PollingPolicy { max_attempts: None, worst_case_backoff, ..*polling };
+                *polling = PollingPolicy {
+                    max_attempts: None,
+                    max_wait: None,
+                    worst_case_backoff,
+                    ..*polling
+                };
             }
             Service::Kubernetes(service) => service.worst_case_backoff = worst_case_backoff,
             Service::Etcd(_)

@@ -168,6 +168,16 @@ impl ServiceProfile {
         if let Protocol::Keys(rules) = self.protocol { rules.polling.max_attempts } else { None }
     }
 
+    /// Returns how long a client waits for the lock, or `None` if that has no time limit.
+    pub fn max_wait(&self) -> Option<Duration> {
+        if let Protocol::Keys(rules) = self.protocol { rules.polling.max_wait } else { None }
+    }
+
+    /// Returns whether a waiter gives up after a number of attempts or a timeout.
+    pub fn has_bounded_wait(&self) -> bool {
+        matches!(self.protocol, Protocol::Keys(rules) if rules.polling.is_bounded())
+    }
+
     /// Returns the time that a client subtracts from its lease to allow for clock drift.
     pub fn drift_allowance(&self) -> Duration {
         if let Protocol::Keys(rules) = self.protocol {

@@ -28,6 +28,8 @@ pub struct Redlock {
     pub nodes: u8,
     /// How a waiter polls for the lock.
     pub polling: PollingPolicy,
+    /// See [`Redis::is_once_per_period`](super::Redis::is_once_per_period).
+    pub is_once_per_period: bool,
 }
 
 impl Redlock {
@@ -50,7 +52,7 @@ impl Redlock {
                 enforces_min_hold: false,
                 releases_after_timeout: true,
                 polling: self.polling,
-                is_once_per_period: false,
+                is_once_per_period: self.is_once_per_period,
             }),
             servers: self.nodes.clamp(1, ServerId::MAX),
             granted_lease,

@@ -21,7 +21,7 @@ enumerable! {
         /// Each client waits for the lock, reads, works, writes once and releases the lock.
         #[default]
         Update,
-        /// A scheduled job. In every job period, each client tries once to acquire the lock. If it
+        /// A scheduled job. In every job period, each client tries to acquire the lock. If it
         /// succeeds, it does its work and sends an email.
         Cron,
         /// Each client waits for the lock, then keeps it and performs updates continuously.
@@ -37,6 +37,21 @@ enumerable! {
         /// As soon as its write is sent, as when the lock is released inside a transaction that
         /// commits later.
         AfterWriteSent,
+    }
+}
+
+enumerable! {
+    /// How each client's scheduler decides when its job is due, as in Spring's `@Scheduled`.
+    #[derive(Default)]
+    pub enum JobTrigger {
+        /// Once per job period. A run is skipped if the client's previous run has not finished.
+        #[default]
+        Cron,
+        /// Once per job period. An overdue run starts as soon as the client's previous run has
+        /// finished. If several runs are overdue, the model keeps only the latest.
+        FixedRate,
+        /// One job period after the client's previous attempt has finished.
+        FixedDelay,
     }
 }
 
@@ -79,6 +94,8 @@ pub enum Workload {
     Cron {
         /// The job period: the time between two scheduled runs.
         every: Duration,
+        /// When each client's job is due.
+        trigger: JobTrigger,
         /// When a client releases the lock.
         release: ReleasePolicy,
     },
@@ -114,6 +131,14 @@ impl Workload {
     pub fn period(self) -> Option<Duration> {
         match self {
             Workload::Cron { every, .. } => Some(every),
+            Workload::Update { .. } | Workload::Leader { .. } => None,
+        }
+    }
+
+    /// Returns when each client's job is due, or `None` if the workload is not a scheduled job.
+    pub fn trigger(self) -> Option<JobTrigger> {
+        match self {
+            Workload::Cron { trigger, .. } => Some(trigger),
             Workload::Update { .. } | Workload::Leader { .. } => None,
         }
     }

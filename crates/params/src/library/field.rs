@@ -109,8 +109,10 @@ impl Field {
                 format!("{} * time.Millisecond", duration.as_millis())
             }
             (Unit::GoSeconds, _) => format!("{value} * time.Second"),
-            // Only the Python example supports a lock without an expiry.
+            // Only the Python example uses optional values, such as a lock without an expiry.
             (Unit::Seconds, None) => "None".into(),
+            // The code that would use this value belongs to another variant.
+            (Unit::Millis, None) => "0".into(),
             _ => value,
         }
     }

@@ -66,6 +66,24 @@ impl LibrarySpec {
         LibraryId::ALL.iter().map(|id| id.spec())
     }
 
+    /// Returns the timing options in the library's public API that the model cannot vary. It
+    /// assumes their values in the example client, or else their defaults. Every other timing
+    /// option is one of the [`fields`](Self::fields).
+    pub fn unmodeled_options(&self) -> &'static [&'static str] {
+        match self.id {
+            LibraryId::ClientGo => client_go::UNMODELED_OPTIONS,
+            LibraryId::Etcd => etcd::UNMODELED_OPTIONS,
+            LibraryId::Patroni => patroni::UNMODELED_OPTIONS,
+            LibraryId::ShedLock => shedlock::UNMODELED_OPTIONS,
+            LibraryId::Redisson => redisson::UNMODELED_OPTIONS,
+            LibraryId::RedisPy => redis_py::UNMODELED_OPTIONS,
+            LibraryId::NodeRedlock => node_redlock::UNMODELED_OPTIONS,
+            LibraryId::Redsync => redsync::UNMODELED_OPTIONS,
+            LibraryId::Laravel => laravel::UNMODELED_OPTIONS,
+            LibraryId::Curator => curator::UNMODELED_OPTIONS,
+        }
+    }
+
     /// Returns the example client, or `None` if the harness does not run this library. This is a
     /// method rather than a field so that a page that only simulates the library does not download
     /// the example's source.

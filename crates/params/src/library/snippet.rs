@@ -3,7 +3,7 @@
 
 use locksim_model::Duration;
 
-use crate::library::{ExampleClient, LibrarySpec, Unit, Variant};
+use crate::library::{ExampleClient, Field, LibrarySpec, Unit, Variant};
 use crate::{Key, Params, Query, schema};
 
 /// The highest latency for which code is shown. The example clients time out after 0.5 s, so they
@@ -27,7 +27,11 @@ static CLIENT_CODE_KEYS: &[&Key] = &[
     &schema::NODES,
     &schema::RETRY,
     &schema::TRIES,
+    &schema::MAX_WAIT,
     &schema::ONCE,
+    &schema::SCHEDULE,
+    &schema::RENEW_THRESHOLD,
+    &schema::MANAGER,
     &schema::TOKEN,
     &schema::RELEASE,
     &schema::EXTEND,
@@ -116,7 +120,9 @@ impl Params {
 impl LibrarySpec {
     /// Returns the full source of an example client, with the values of `params` filled in.
     pub fn render_example(&self, example: &ExampleClient, params: &Params) -> String {
-        self.fields.iter().fold(example.template.into(), |text, field| {
+        // The job period is not a setting of any lock library, but of the scheduler.
+        const PERIOD: Field = Field::new("period", &schema::EVERY, Unit::Iso8601);
+        self.fields.iter().chain([&PERIOD]).fold(example.template.into(), |text, field| {
             text.replace(&placeholder(field.key), &field.expression(params))
         })
     }

@@ -6,7 +6,7 @@ use super::settings::Rule;
 use crate::keyword_enum;
 use crate::library_id::LibraryId;
 use crate::params::Params;
-use crate::schema::Key;
+use crate::schema::{self, Key};
 
 /// The description of a lock client library.
 #[derive(Debug)]
@@ -84,6 +84,11 @@ impl Field {
     pub(super) const fn new(name: &'static str, key: &'static Key, unit: Unit) -> Field {
         Field { name, key, unit, condition: FieldCondition::Always, line_markers: &[] }
     }
+
+    /// The choice of a job that also sets one key for each scheduled run. Every Redis library can
+    /// do that with its ordinary API.
+    pub(super) const KEY_PER_PERIOD: Field =
+        Field::new("Key per period", &schema::ONCE, Unit::Choice(&[("off", "no"), ("on", "yes")]));
 
     pub(super) const fn only_when(self, condition: FieldCondition) -> Field {
         Field { condition, ..self }

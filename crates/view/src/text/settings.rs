@@ -2,7 +2,8 @@
 //! so does the text about a run.
 
 use locksim_model::{
-    OutageMode, ReleaseMode, ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
+    JobTrigger, OutageMode, ReleaseMode, ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind,
+    WorkloadKind,
 };
 use locksim_params::schema::name;
 use locksim_params::{
@@ -72,6 +73,13 @@ pub fn describe_setting(key: &Key, run: &Resolved) -> String {
         name::CLOCK => "Clocks are slewed gradually",
         name::SEQUENCER => "Storage validates each sequencer with Chubby",
         name::RESTART => "A server that loses its keys stays down for one lease plus 1 s",
+        name::SCHEDULE => match params.schedule {
+            JobTrigger::Cron => "Jobs follow a cron schedule",
+            JobTrigger::FixedRate => "Jobs run at a fixed rate",
+            JobTrigger::FixedDelay => "Jobs run with a fixed delay",
+        },
+        name::MAX_WAIT => return format!("Clients wait for the lock for up to {value}"),
+        name::RENEW_THRESHOLD => return format!("Holders renew when {value} of the lease is left"),
         name::WORK => return format!("The work takes {value}"),
         name::HOLD => return format!("Holders keep the lock for at least {value}"),
         name::INTERVAL => return format!("The renewal interval is {value}"),
@@ -130,6 +138,11 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
             OutageMode::LoseState => "It restarts and loses unpersisted state",
         },
         name::WORKLOAD => workload_name(WorkloadKind::from_keyword(keyword)?),
+        name::SCHEDULE => match JobTrigger::from_keyword(keyword)? {
+            JobTrigger::Cron => "By a cron schedule",
+            JobTrigger::FixedRate => "At a fixed rate",
+            JobTrigger::FixedDelay => "After a fixed delay",
+        },
         name::UNLOCK => match ReleaseTiming::from_keyword(keyword)? {
             ReleaseTiming::AfterWriteConfirmed => "After the commit",
             ReleaseTiming::AfterWriteSent => "Before the commit",

@@ -137,7 +137,11 @@ impl ConnectionLock {
             }
             (ConnectionState::Locking, Reply::Denied) => {
                 self.enter_state(ConnectionState::Closed, now);
-                Some(LockEvent::Denied { grants: 0, replies: 1, retry_in: Duration::ZERO })
+                Some(LockEvent::Denied {
+                    grants: 0,
+                    replies: 1,
+                    retry_in: self.options.is_blocking.then_some(Duration::ZERO),
+                })
             }
             (ConnectionState::Locking, Reply::Unavailable) if !self.options.is_blocking => {
                 Some(LockEvent::TryLockFailed(SkipReason::ServiceUnavailable))

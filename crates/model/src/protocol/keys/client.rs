@@ -54,6 +54,8 @@ pub struct KeyLock {
     renew_at: Option<Time>,
     /// The number of attempts remaining, if they are limited.
     attempts_left: Option<u32>,
+    /// When the client stops trying to acquire the lock, if its wait has a time limit.
+    wait_deadline: Option<Time>,
     /// The scheduled run that the client claims when it acquires the lock. It is set only if the
     /// lock is granted once per scheduled run.
     claimed_period: Option<Period>,
@@ -80,6 +82,7 @@ impl KeyLock {
             round: None,
             renew_at: None,
             attempts_left: rules.polling.max_attempts.filter(|_| options.is_blocking),
+            wait_deadline: None,
             claimed_period: None,
         }
     }
@@ -97,6 +100,9 @@ impl KeyLock {
     /// Requests the lock from all servers.
     pub fn acquire(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::LockRequested);
+        if let Some(max_wait) = self.rules.polling.max_wait {
+            self.wait_deadline.get_or_insert(context.now + max_wait);
+        }
         self.start_round(Operation::Acquire, context);
     }
 
@@ -211,11 +217,12 @@ impl KeyLock {
                     self.broadcast(Operation::Release, context);
                 }
                 self.attempts_left = self.attempts_left.map(|left| left.saturating_sub(1));
-                Some(match self.attempts_left {
-                    Some(0) => LockEvent::WaitFailed(AbortReason::AttemptsExhausted),
-                    Some(_) | None => {
-                        LockEvent::Denied { grants, replies, retry_in: self.next_backoff(context) }
+                let retry_in = self.next_attempt_delay(context);
+                Some(match retry_in {
+                    None if self.options.is_blocking => {
+                        LockEvent::WaitFailed(AbortReason::AttemptsExhausted)
                     }
+                    Some(_) | None => LockEvent::Denied { grants, replies, retry_in },
                 })
             }
             Operation::Renew if is_valid => {
@@ -247,6 +254,17 @@ impl KeyLock {
                 None
             }
         }
+    }
+
+    /// Returns the delay before the next attempt to acquire the lock, or `None` if the client gives
+    /// up.
+    fn next_attempt_delay(&self, context: &mut Context) -> Option<Duration> {
+        if self.attempts_left == Some(0) {
+            return None;
+        }
+        let delay = self.next_backoff(context);
+        let is_in_time = |deadline| context.now + delay <= deadline;
+        self.wait_deadline.map_or(self.options.is_blocking, is_in_time).then_some(delay)
     }
 
     /// Returns the delay before the next attempt, including jitter.

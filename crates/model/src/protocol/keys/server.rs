@@ -32,6 +32,8 @@ struct StoredKey {
 struct Server {
     clock: Clock,
     key: Option<StoredKey>,
+    /// The last scheduled run that a client has claimed.
+    last_claimed_period: Option<Period>,
     /// The number of active faults that keep the server down.
     active_crashes: u8,
 }
@@ -83,8 +85,6 @@ pub struct KeyService {
     holder: Option<ClientId>,
     /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
-    /// The last scheduled run that a client has claimed.
-    last_claimed_period: Option<Period>,
     release: ReleaseMode,
     renew_mode: RenewMode,
     replica: Option<Replica>,
@@ -114,7 +114,6 @@ impl KeyService {
             ],
             holder: None,
             next_token,
-            last_claimed_period: None,
             release: rules.release,
             renew_mode: rules.renew_mode,
             replica: rules.replication_lag.map(|lag| Replica {
@@ -162,9 +161,9 @@ impl KeyService {
         let reply = match request {
             Request::Acquire(value) | Request::Claim(value, _)
                 if server.key.is_none()
-                    && (period.is_none() || period > self.last_claimed_period) =>
+                    && (period.is_none() || period > server.last_claimed_period) =>
             {
-                self.last_claimed_period = self.last_claimed_period.max(period);
+                server.last_claimed_period = server.last_claimed_period.max(period);
                 let token = self.next_token;
                 self.next_token = token.map(Token::next);
                 self.set_key(to, client, value, token, context);
@@ -235,7 +234,8 @@ impl KeyService {
         // The next replica starts from the same state as the promoted one.
         replica.in_flight.clear();
         context.emit(Node::Server(PRIMARY), EventKind::ReplicaPromoted { lag: replica.lag });
-        server.clock = Clock::default();
+        (server.clock, server.last_claimed_period) =
+            (Clock::default(), replicated.last_claimed_period);
         let was_down = std::mem::take(&mut server.active_crashes) > 0;
         // Cancel the old primary's restart, because the replica has replaced it.
         let restart = ScheduledEvent::FaultEnds(FaultKind::Restart, Target::Server(PRIMARY));
@@ -247,8 +247,7 @@ impl KeyService {
         if old_key.map(|key| key.value) != key.map(|key| key.value) {
             self.delete_key(PRIMARY, LockEndReason::StateLost, context);
         }
-        (self.next_token, self.last_claimed_period) =
-            (replicated.next_token, replicated.last_claimed_period);
+        self.next_token = replicated.next_token;
         self.restore_key(PRIMARY, key, context);
         if was_down {
             context.emit(Node::Server(PRIMARY), EventKind::ServerUp);
@@ -296,10 +295,13 @@ impl KeyService {
 
     /// Sends the primary's current state to the replica, if there is one.
     fn replicate(&mut self, context: &Context) {
-        let key = self.servers.first().and_then(|server| server.key);
-        if let Some(replica) = &mut self.replica {
-            let (next_token, last_claimed_period) = (self.next_token, self.last_claimed_period);
-            replica.enqueue(context.now, Snapshot { key, next_token, last_claimed_period });
+        if let (Some(replica), Some(&Server { key, last_claimed_period, .. })) =
+            (&mut self.replica, self.servers.first())
+        {
+            replica.enqueue(
+                context.now,
+                Snapshot { key, next_token: self.next_token, last_claimed_period },
+            );
         }
     }
 
@@ -317,23 +319,22 @@ impl KeyService {
         if server.active_crashes == 1 {
             context.emit(Node::Server(id), EventKind::ServerDown { downtime });
         }
-        self.reset_auxiliary_keys();
-        self.delete_key(id, LockEndReason::StateLost, context);
+        self.lose_data(id, context);
     }
 
     /// Clears every server's key and the token counter, and replicates that loss.
     pub fn lose_all_data(&mut self, context: &mut Context) {
-        self.reset_auxiliary_keys();
         for id in ServerId::first(self.servers.len() as u8) {
-            self.delete_key(id, LockEndReason::StateLost, context);
+            self.lose_data(id, context);
         }
         self.replicate(context);
     }
 
-    /// Resets the keys that are stored next to the lock key: the token counter and the last claimed
-    /// scheduled run.
-    fn reset_auxiliary_keys(&mut self) {
-        (self.next_token, self.last_claimed_period) = (self.next_token.map(|_| Token::FIRST), None);
+    /// Clears a server's lock key, its token counter and its claims of scheduled runs.
+    fn lose_data(&mut self, id: ServerId, context: &mut Context) {
+        self.next_token = self.next_token.map(|_| Token::FIRST);
+        self.servers[id.index()].last_claimed_period = None;
+        self.delete_key(id, LockEndReason::StateLost, context);
     }
 
     /// Deletes a client's key on every server.

@@ -258,7 +258,8 @@ impl RecordLock {
                             ))
                     }
                 };
-                let retry_in = retry_in / self.rules.polls_per_interval;
+                let retry_in =
+                    self.options.is_blocking.then_some(retry_in / self.rules.polls_per_interval);
                 Some(LockEvent::Denied { grants: 0, replies, retry_in })
             }
             Role::Holder | Role::SteppedDown => {

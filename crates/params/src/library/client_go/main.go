@@ -1,4 +1,4 @@
-// Leader election with client-go, on a Kubernetes Lease.
+// Leader election with client-go or a controller-runtime manager, on a Kubernetes Lease.
 package main
 
 import (
@@ -15,6 +15,8 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"sigs.k8s.io/controller-runtime/pkg/manager"
+	metrics "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
 
 // region: leader
@@ -36,8 +38,8 @@ func lead(ctx context.Context, config *rest.Config, name, id string,
 		LeaseDuration: __LEASE__,
 		RenewDeadline: renewDeadline,
 		RetryPeriod:   __INTERVAL__,
-		// With true, the takeover after a shutdown is quick. But a leader that cannot
-		// renew releases before it stops: allow half a deadline more in LeaseDuration.
+		// If true, failover after a shutdown is fast. However, a leader that cannot renew
+		// tries to release before it stops, so add RenewDeadline / 2 to LeaseDuration.
 		ReleaseOnCancel: __SHUTDOWN__,
 		Callbacks: leaderelection.LeaderCallbacks{
 			OnStartedLeading: func(leading context.Context) { elected <- leading },
@@ -72,6 +74,35 @@ func lead(ctx context.Context, config *rest.Config, name, id string,
 
 // endregion
 
+// region: manager
+// runManager runs work while this process is the leader. Controllers that you add to
+// the manager also run only then. Exit the process when it returns.
+func runManager(ctx context.Context, config *rest.Config, name string,
+	work func(context.Context) error) error {
+	mgr, err := manager.New(config, manager.Options{
+		LeaderElection:          true,
+		LeaderElectionID:        name,
+		LeaderElectionNamespace: "default",
+		LeaseDuration:           new(__LEASE__),
+		RenewDeadline:           new(__DEADLINE__),
+		RetryPeriod:             new(__INTERVAL__),
+		// If true, failover after a shutdown is fast. However, a leader that cannot renew
+		// tries to release before it stops, so add RenewDeadline / 2 to LeaseDuration.
+		LeaderElectionReleaseOnCancel: __SHUTDOWN__,
+		Metrics:                       metrics.Options{BindAddress: "0"}, // Disabled.
+	})
+	if err != nil {
+		return err
+	}
+	if err := mgr.Add(manager.RunnableFunc(work)); err != nil {
+		return err
+	}
+	// After losing the election, Start returns without waiting for work to stop.
+	return mgr.Start(ctx)
+}
+
+// endregion
+
 func main() {
 	config := &rest.Config{
 		Host:        "https://" + servers()[0],
@@ -84,10 +115,13 @@ func main() {
 	}
 	serve(func(ctx context.Context) (string, error) {
 		return warmUp(ctx, *config)
-	}, usages{
+	}, variants{
 		"leader": func(ctx context.Context) error {
 			name, id := env("LOCK_NAME"), env("LOCK_CLIENT")
 			return lead(ctx, config, name, id, simulatedWork)
+		},
+		"manager": func(ctx context.Context) error {
+			return runManager(ctx, config, env("LOCK_NAME"), simulatedWork)
 		},
 	})
 }
@@ -110,7 +144,8 @@ func warmUp(ctx context.Context, config rest.Config) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	versions := fmt.Sprintf("Kubernetes %s, client-go %s",
-		strings.TrimPrefix(server.GitVersion, "v"), moduleVersion("k8s.io/client-go"))
+	versions := fmt.Sprintf("Kubernetes %s, client-go %s, controller-runtime %s",
+		strings.TrimPrefix(server.GitVersion, "v"), moduleVersion("k8s.io/client-go"),
+		moduleVersion("sigs.k8s.io/controller-runtime"))
 	return versions, leases.Delete(ctx, lease.Name, metav1.DeleteOptions{})
 }

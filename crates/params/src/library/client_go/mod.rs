@@ -10,7 +10,7 @@ use super::{
     ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, Note, NoteTopic, Remedy,
     SymptomId, Unit, Variant,
 };
-use crate::schema::{DEADLINE, INTERVAL, LEASE, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, RELEASE, SHUTDOWN, STORAGE, WORKLOAD};
 use crate::{Params, ShutdownMode};
 
 /// The fields of `LeaderElectionConfig`. `None` corresponds to `auto` in a URL.
@@ -54,6 +54,15 @@ const BEHAVIOR: &str = "controller-runtime has the same settings. The leader ren
     RetryPeriod and steps down if renewals fail for RenewDeadline. With ReleaseOnCancel, it first \
     tries to release the Lease and keeps leading in the meantime.";
 
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "WatchDog",
+    "Coordinated",
+    "GracefulShutdownTimeout",
+    "rest.Config’s Timeout",
+    "QPS",
+    "Burst",
+];
+
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ClientGo,
     name: "client-go",
@@ -80,6 +89,14 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             "ReleaseOnCancel",
             &SHUTDOWN,
             Unit::Choice(&[("auto", "false"), ("release", "true")]),
+        ),
+        Field::new(
+            "API",
+            &MANAGER,
+            Unit::Choice(&[
+                ("off", "leaderelection package"),
+                ("on", "controller-runtime manager"),
+            ]),
         ),
     ],
     adjusts_invalid_settings: false,
@@ -131,6 +148,16 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             name: "leader",
             title: "A leader with ReleaseOnCancel",
             query: "lease=8&interval=1&deadline=5&shutdown=release",
+        },
+        Variant {
+            name: "manager",
+            title: "A controller-runtime manager",
+            query: "lease=8&interval=1&deadline=5&manager=on",
+        },
+        Variant {
+            name: "manager",
+            title: "A manager with LeaderElectionReleaseOnCancel",
+            query: "lease=8&interval=1&deadline=5&manager=on&shutdown=release",
         },
     ],
 };

@@ -7,6 +7,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -18,7 +19,7 @@ import org.apache.curator.framework.state.ConnectionStateListener;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 
 public class Main {
-    // region: mutex leader
+    // region: mutex mutex-until-lost leader
     static CuratorFramework connect(String servers) {
         CuratorFramework client = CuratorFrameworkFactory.builder()
             .connectString(servers)
@@ -32,13 +33,34 @@ public class Main {
     // endregion
 
     // region: mutex
-    /** The work must stop when its thread is interrupted. */
+
+    /** Stops on SUSPENDED, which comes before another process can acquire the lock. */
     static void withLock(CuratorFramework client, Runnable work) throws Exception {
+        withLock(client, work, state -> !state.isConnected());
+    }
+    // endregion
+
+    // region: mutex-until-lost
+
+    /**
+     * Keeps working while SUSPENDED. LOST comes a full session timeout later, when
+     * another process already holds the lock. Prefer `!state.isConnected()`.
+     */
+    static void withLockUntilLost(CuratorFramework client, Runnable work)
+            throws Exception {
+        withLock(client, work, state -> state == ConnectionState.LOST);
+    }
+    // endregion
+
+    // region: mutex mutex-until-lost
+
+    /** The work must stop when its thread is interrupted. */
+    static void withLock(CuratorFramework client, Runnable work,
+            Predicate<ConnectionState> stopsWork) throws Exception {
         var task = new FutureTask<Void>(work, null);
-        // The mutex does not notice that its session has ended. LOST can come after
-        // another process has the lock. To stop sooner, also cancel on SUSPENDED.
+        // The mutex itself does not notice that its session has expired.
         ConnectionStateListener cancelOnLoss = (source, state) -> {
-            if (state == ConnectionState.LOST) {
+            if (stopsWork.test(state)) {
                 task.cancel(true);
             }
         };
@@ -47,7 +69,7 @@ public class Main {
         try {
             client.getConnectionStateListenable().addListener(cancelOnLoss);
             if (!client.getZookeeperClient().isConnected()) {
-                task.cancel(false); // The listener may have missed the news.
+                task.cancel(false); // The listener may have missed the event.
             }
             task.run();
             task.get();
@@ -62,7 +84,7 @@ public class Main {
     // endregion
 
     // region: leader
-    /** Leads until `stop` completes. The work must go on until it is interrupted. */
+    /** Leads until `stop` completes. The work must continue until it is interrupted. */
     static void lead(CuratorFramework client, Runnable work, CompletableFuture<?> stop)
             throws Exception {
         var worker = Executors.newSingleThreadExecutor();
@@ -102,14 +124,17 @@ public class Main {
         String versions = "ZooKeeper " + Harness.retry(Main::serverVersion)
             + ", Curator " + Harness.version(LeaderLatch.class);
         CuratorFramework client = connect(Harness.SERVERS);
+        Harness.onExit = client::close;
         String warmUpPath = "/warm-up-" + Harness.CLIENT;
         Runnable work = Harness::work;
-        switch (Harness.USAGE) {
-            case "mutex" -> {
+        switch (Harness.VARIANT) {
+            case "mutex", "mutex-until-lost" -> {
                 var mutex = new InterProcessMutex(client, warmUpPath);
                 mutex.acquire();
                 mutex.release();
-                Harness.serve(versions, () -> withLock(client, work));
+                Harness.serve(versions, Harness.VARIANT.equals("mutex")
+                    ? () -> withLock(client, work)
+                    : () -> withLockUntilLost(client, work));
             }
             case "leader" -> {
                 try (var latch = new LeaderLatch(client, warmUpPath)) {
@@ -117,14 +142,14 @@ public class Main {
                     latch.await();
                 }
                 var stop = new CompletableFuture<Void>();
-                Harness.onTerminate(() -> stop.complete(null), client::close);
+                Harness.onShutdown = () -> stop.complete(null);
                 Harness.serve(versions, () -> lead(client, work, stop));
             }
-            default -> throw Harness.unknownUsage();
+            default -> throw Harness.unknownVariant();
         }
     }
 
-    /** Asks with the command `srvr`, since a session does not tell the version. */
+    /** Uses the `srvr` command, because a session does not expose the version. */
     private static String serverVersion() throws IOException {
         String[] address = Harness.SERVERS.split(",")[0].split(":");
         try (var socket = new Socket(address[0], Integer.parseInt(address[1]))) {
@@ -134,7 +159,7 @@ public class Main {
             String status = new String(answer, StandardCharsets.UTF_8);
             var version = Pattern.compile("version: ([0-9.]+)").matcher(status);
             if (!version.find()) {
-                throw new IOException("the server does not serve yet: " + status);
+                throw new IOException("the server is not ready: " + status);
             }
             return version.group(1);
         }

@@ -12,11 +12,11 @@ use locksim_model::{
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, Language, LibraryId, LibrarySpec, LogMessage, Note, NoteTopic, Remedy,
-    SymptomId, Unit, Variant,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
+    NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
-use crate::schema::{LEASE, MAX_SESSION, TICK};
+use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK};
 
 /// The client's session timeout, and the settings in `zoo.cfg` that limit it.
 struct Settings {
@@ -55,8 +55,20 @@ impl Settings {
 
 const BEHAVIOR: &str = "The server caps the session timeout at maxSessionTimeout, which defaults \
     to 20 ticks. isAcquiredInThisProcess() still returns true after the session has expired, so \
-    listen for the LOST state. A LeaderLatch steps down as soon as its connection drops, and \
+    stop the work on SUSPENDED: by the time of LOST, another client holds the lock. \
+    A LeaderLatch steps down as soon as its connection drops, and \
     regains leadership if its session survives.";
+
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "acquire()’s wait time",
+    "connectionTimeoutMs",
+    "retryPolicy",
+    "simulatedSessionExpirationPercent",
+    "connectionStateErrorPolicy",
+    "maxCloseWaitMs",
+    "waitForShutdownTimeoutMs",
+    "minSessionTimeout",
+];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Curator,
@@ -73,6 +85,13 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("sessionTimeoutMs", &LEASE, Unit::Millis),
         Field::new("maxSessionTimeout", &MAX_SESSION, Unit::Millis),
         Field::new("tickTime", &TICK, Unit::Millis),
+        Field::new(
+            "Stop the work on",
+            &ABORT,
+            Unit::Choice(&[("off", "LOST"), ("on", "SUSPENDED")]),
+        )
+        .only_when(FieldCondition::NotLeader)
+        .with_line_markers(&["state ->"]),
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,
@@ -108,7 +127,16 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
     file: "Main.java",
     template: include_str!("Main.java"),
     variants: &[
-        Variant { name: "mutex", title: "InterProcessMutex", query: "lease=9" },
+        Variant {
+            name: "mutex",
+            title: "InterProcessMutex that stops on SUSPENDED",
+            query: "lease=9&abort=on",
+        },
+        Variant {
+            name: "mutex-until-lost",
+            title: "InterProcessMutex that works until LOST",
+            query: "lease=9",
+        },
         Variant { name: "leader", title: "LeaderLatch", query: "workload=leader&lease=9" },
     ],
 };

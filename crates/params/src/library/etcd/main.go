@@ -17,7 +17,7 @@ import (
 
 // region: mutex election
 func connect(endpoints []string) (*clientv3.Client, error) {
-	// By default the wait grows to two minutes, and a lease can end during it.
+	// The default backoff grows to two minutes, during which a lease can expire.
 	quick := backoff.DefaultConfig
 	quick.BaseDelay, quick.MaxDelay = 200*time.Millisecond, 200*time.Millisecond
 	params := grpc.ConnectParams{Backoff: quick, MinConnectTimeout: 5 * time.Second}
@@ -30,7 +30,7 @@ func connect(endpoints []string) (*clientv3.Client, error) {
 // newSession returns a session that renews its lease in the background.
 func newSession(ctx context.Context, c *clientv3.Client) (*concurrency.Session, error) {
 	const ttl = __LEASE__
-	// NewSession would grant the lease by itself, but could not be cancelled meanwhile.
+	// NewSession can grant the lease itself, but that request cannot be canceled.
 	lease, err := c.Grant(ctx, ttl)
 	if err != nil {
 		return nil, err
@@ -42,20 +42,20 @@ func newSession(ctx context.Context, c *clientv3.Client) (*concurrency.Session, 
 // endregion
 
 // region: mutex
-// withLock waits for the lock and runs work. It cancels work if the session ends.
+// withLock waits for the lock and runs work. It cancels work if the session expires.
 func withLock(ctx context.Context, client *clientv3.Client, name string,
 	work func(context.Context) error) (err error) {
 	session, err := newSession(ctx, client)
 	if err != nil {
 		return fmt.Errorf("create session: %w", err)
 	}
-	// Close revokes the lease, and that releases the lock.
+	// Close revokes the lease, which releases the lock.
 	defer func() { err = errors.Join(err, session.Close()) }()
 
-	// The work ends with the session. So does the wait, once etcd answers again.
+	// Cancel the work, or the wait for the lock, when the session expires.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	context.AfterFunc(session.Ctx(), func() { cancel(errors.New("session ended")) })
+	context.AfterFunc(session.Ctx(), func() { cancel(errors.New("session expired")) })
 
 	if err := concurrency.NewMutex(session, name).Lock(ctx); err != nil {
 		return fmt.Errorf("acquire lock: %w", cmp.Or(context.Cause(ctx), err))
@@ -74,13 +74,13 @@ func lead(ctx context.Context, client *clientv3.Client, name, id string,
 	if err != nil {
 		return fmt.Errorf("create session: %w", err)
 	}
-	// Close revokes the lease, so the next candidate can lead at once.
+	// Close revokes the lease, so the next candidate takes over immediately.
 	defer func() { err = errors.Join(err, session.Close()) }()
 
-	// The work ends with the session. So does the wait, once etcd answers again.
+	// Cancel the work, or the wait for the lock, when the session expires.
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	context.AfterFunc(session.Ctx(), func() { cancel(errors.New("session ended")) })
+	context.AfterFunc(session.Ctx(), func() { cancel(errors.New("session expired")) })
 
 	election := concurrency.NewElection(session, name)
 	if err := election.Campaign(ctx, id); err != nil {
@@ -96,7 +96,7 @@ func lead(ctx context.Context, client *clientv3.Client, name, id string,
 
 // endregion
 
-// leadUnchecked is wrong on purpose. It shows that Campaign can elect a candidate
+// leadUnchecked is deliberately wrong. It shows that Campaign can elect a candidate
 // whose key has expired.
 func leadUnchecked(ctx context.Context, client *clientv3.Client, name, id string,
 	work func(context.Context) error) (err error) {
@@ -122,7 +122,7 @@ func main() {
 	id := env("LOCK_CLIENT")
 	serve(func(ctx context.Context) (string, error) {
 		return warmUp(ctx, client)
-	}, usages{
+	}, variants{
 		"mutex": func(ctx context.Context) error {
 			return withLock(ctx, client, "report", simulatedWork)
 		},

@@ -45,6 +45,18 @@ const BEHAVIOR: &str = "A session renews its lease every third of the TTL, up to
     rechecks its own key after waiting, but Election.Campaign does not. By default, gRPC’s \
     reconnect backoff keeps growing; the model and our example code cap it.";
 
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "DialTimeout",
+    "DialKeepAliveTime",
+    "DialKeepAliveTimeout",
+    "AutoSyncInterval",
+    "MaxUnaryRetries",
+    "BackoffWaitBetween",
+    "BackoffJitterFraction",
+    "gRPC’s ConnectParams",
+    "a deadline on the context",
+];
+
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Etcd,
     name: "etcd’s Go client",

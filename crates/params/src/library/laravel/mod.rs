@@ -38,6 +38,9 @@ const BEHAVIOR: &str = "withoutOverlapping() skips a task while its lock exists,
     schedule:clear-cache. onOneServer() lets only one server start the task in each scheduled \
     minute.";
 
+pub const UNMODELED_OPTIONS: &[&str] =
+    &["the arguments of Cache::lock() and block()", "the Redis connection’s timeouts"];
+
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Laravel,
     name: "Laravel",

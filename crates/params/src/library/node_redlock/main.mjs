@@ -2,38 +2,38 @@
 
 import { readFileSync } from "node:fs";
 import { eventually, serve, settings, work } from "./harness.mjs";
-// region: update renewing job
+// region: update renewing job once
 import Redis from "ioredis";
 import Redlock from "redlock";
 // endregion
 // region: renewing
 import { setTimeout as sleep } from "node:timers/promises";
 // endregion
-// region: job
+// region: job once
 import { ResourceLockedError } from "redlock";
 // endregion
-// region: update renewing job
+// region: update renewing job once
 
 function connect(urls) {
   const options = {
     commandTimeout: 500,
     connectTimeout: 500,
     retryStrategy: () => 100,
-    // Queued commands would take the lock after an outage, when nobody waits for it.
+    // A queued command could acquire the lock after its caller has timed out.
     maxRetriesPerRequest: 0,
   };
   const clients = urls.map((url) => new Redis(url, options));
   for (const client of clients) {
     client.on("error", (error) => console.warn(`Redis: ${error.message}`));
   }
-  // Retries set here would also apply to extending and releasing, and so delay
-  // the news that the lock is lost.
+  // Retries configured here would also apply to extending and releasing, and would
+  // delay the detection of a lost lock.
   return new Redlock(clients, { retryCount: 0 });
 }
 // endregion
 // region: update
 
-/** Throws if the lock stays taken, or if it expired during the work. */
+/** Throws if all attempts fail, or if the lock expired during the work. */
 async function runLocked(redlock, work) {
   const retries = { retryCount: __TRIES__, retryDelay: __RETRY__ };
   const lock = await redlock.acquire(["report"], __LEASE__, retries);
@@ -49,12 +49,13 @@ async function runLocked(redlock, work) {
 /** Calls work(signal). The work must check the signal often, and stop on abort. */
 async function runRenewing(redlock, work) {
   const [retryCount, retryDelay] = [__TRIES__, __RETRY__];
-  // using() counts the duration from its first try, and would abort the work after
-  // a long wait. So the retries are here.
+  const options = { automaticExtensionThreshold: __RENEWTHRESHOLD__ };
+  // using() measures the duration from its first attempt, and would abort the work
+  // after a long wait, so the retries are outside of it.
   for (let retries = 0; ; retries++) {
     let started = false;
     try {
-      return await redlock.using(["report"], __LEASE__, async (signal) => {
+      return await redlock.using(["report"], __LEASE__, options, async (signal) => {
         started = true;
         const result = await work(signal);
         if (signal.aborted) throw signal.error;
@@ -67,22 +68,27 @@ async function runRenewing(redlock, work) {
   }
 }
 // endregion
-// region: job
+// region: job once
 
-/** Skips the job if another instance is running it. */
-async function runJob(redlock, work) {
-  let lock;
+/** Returns null if another instance holds the lock. */
+async function tryAcquire(redlock, name, duration) {
   try {
-    lock = await redlock.acquire(["report"], __LEASE__);
+    return await redlock.acquire([name], duration);
   } catch (error) {
-    // A taken lock and an outage throw the same error. The votes tell them apart.
+    // A held lock and an outage throw the same error, but the votes differ.
     const attempt = await error.attempts?.[0];
     const reasons = [...(attempt?.votesAgainst.values() ?? [])];
     const taken = reasons.filter((reason) => reason instanceof ResourceLockedError);
     const failed = reasons.length - taken.length;
-    if (taken.length > 0 && failed < attempt.quorumSize) return;
+    if (taken.length > 0 && failed < attempt.quorumSize) return null;
     throw error;
   }
+}
+
+/** Skips the job if another instance is running it. */
+async function runJob(redlock, work) {
+  const lock = await tryAcquire(redlock, "report", __LEASE__);
+  if (!lock) return;
   try {
     await work();
   } finally {
@@ -90,8 +96,19 @@ async function runJob(redlock, work) {
   }
 }
 // endregion
+// region: once
 
-/** Wrong on purpose: after a long wait, using() takes its new lock for expired. */
+/** Also skips the job if it has already run. `due` is its scheduled time. */
+function runOnce(redlock, work, due) {
+  const day = 24 * 3600 * 1000;
+  return runJob(redlock, async () => {
+    // This key is never released, so an instance that fires late still finds it.
+    if (await tryAcquire(redlock, `report:${due}`, day)) await work();
+  });
+}
+// endregion
+
+/** Deliberately wrong: after a long wait, using() considers its new lock expired. */
 function runWithOwnRetries(redlock, work) {
   const retries = { retryCount: __TRIES__, retryDelay: __RETRY__ };
   return redlock.using(["report"], __LEASE__, retries, work);
@@ -110,11 +127,12 @@ async function warmUp(redlock) {
   return `Redis ${server}, ${version("redlock")}, ${version("ioredis")}`;
 }
 
-const usage = {
+const variant = {
   update: runLocked,
   renewing: runRenewing,
   job: runJob,
+  once: runOnce,
   "bare-using": runWithOwnRetries,
-}[settings.usage];
+}[settings.variant];
 const redlock = connect(settings.servers.map((server) => `redis://${server}`));
-await serve(await eventually(() => warmUp(redlock)), () => usage(redlock, work));
+await serve(await eventually(() => warmUp(redlock)), (due) => variant(redlock, work, due));

@@ -14,7 +14,7 @@ use super::{
     SymptomId, Unit, Variant,
 };
 use crate::Params;
-use crate::schema::{LEASE, NODES, RENEW, RETRY, TRIES};
+use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
 
 /// The options of `Redlock`, and how the application acquires the lock.
 struct Settings {
@@ -22,7 +22,7 @@ struct Settings {
     /// The number of attempts after the first. `None` means unlimited.
     retry_count: Option<u32>,
     retry_delay: Duration,
-    /// How much of the lease remains when `using()` renews the lock. No URL parameter sets this.
+    /// How much of the lease remains when `using()` renews the lock.
     automatic_extension_threshold: Duration,
     /// Whether the application calls `using()`, which renews the lock, instead of `acquire()`.
     calls_using: bool,
@@ -35,7 +35,7 @@ impl Settings {
             duration: params.lease,
             retry_count: params.tries.map(|tries| tries.saturating_sub(1)),
             retry_delay: params.retry,
-            automatic_extension_threshold: Duration::from_millis(500),
+            automatic_extension_threshold: params.renew_threshold,
             calls_using: params.renews(),
             servers: params.nodes,
         }
@@ -62,14 +62,30 @@ impl Settings {
     fn rules(&self) -> Vec<Rule> {
         let renewed_lease = self.calls_using.then_some(self.duration);
         let shortest = self.automatic_extension_threshold + Duration::from_millis(100);
-        vec![Rule::new(&LEASE, renewed_lease, Relation::AtLeast, shortest)]
+        vec![
+            Rule::new(&LEASE, renewed_lease, Relation::AtLeast, shortest)
+                .with_bound_name("automaticExtensionThreshold + 100 ms"),
+        ]
     }
 }
 
 const BEHAVIOR: &str = "A waiter throws after retryCount retries, which takes about 2 s by \
-    default. acquire() does not renew the lock. using() does, but only 0.5 s before it expires. \
+    default. acquire() does not renew the lock. using() does, but only when \
+    automaticExtensionThreshold is left, which is therefore its pause tolerance. \
     using() also measures the duration from its first attempt, so it aborts after a long wait. Our \
     example code and the model retry outside using().";
+
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "driftFactor",
+    "retryJitter",
+    "extend()’s duration",
+    "ioredis’s commandTimeout",
+    "connectTimeout",
+    "socketTimeout",
+    "keepAlive",
+    "retryStrategy",
+    "maxRetriesPerRequest",
+];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::NodeRedlock,
@@ -94,6 +110,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             &NODES,
             Unit::Choice(&[("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")]),
         ),
+        Field::new("automaticExtensionThreshold", &RENEW_THRESHOLD, Unit::Millis),
+        Field::KEY_PER_PERIOD,
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,
@@ -145,5 +163,15 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             query: "lease=6&tries=200&renew=on&nodes=5",
         },
         Variant { name: "job", title: "A job on one server", query: "workload=cron&lease=5" },
+        Variant {
+            name: "once",
+            title: "A job with one key per period",
+            query: "workload=cron&lease=5&once=on",
+        },
+        Variant {
+            name: "renewing",
+            title: "using() with a threshold of 3 s",
+            query: "lease=6&tries=200&renew=on&renew-threshold=3",
+        },
     ],
 };

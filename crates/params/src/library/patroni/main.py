@@ -17,7 +17,7 @@ from urllib.request import ProxyHandler, build_opener
 import psutil
 import psycopg
 import yaml
-from harness import eventually, log, say, settings
+from harness import eventually, log, report, settings
 from patroni.version import __version__ as patroni_version
 
 DATA = Path("data").resolve()
@@ -44,14 +44,15 @@ class Role:
     def change(self, leads):
         with self.mutex:
             if self.reports and leads != self.leads:
-                say("acquires" if leads else "quits")
+                report("acquires" if leads else "stops")
             self.leads = leads
 
     def start_reporting(self):
         with self.mutex:
             self.reports = True
+            report("requests")
             if self.leads:
-                say("acquires")
+                report("acquires")
 
 
 def free_ports():
@@ -88,7 +89,7 @@ def configuration(api_port, postgres_port):
                 "unix_socket_directories": "",
                 # A killed server would leave its files in /dev/shm.
                 "dynamic_shared_memory_type": "mmap",
-                # Each INSERT that a replica refuses would fill two lines.
+                # Each INSERT that a replica rejects would log two lines.
                 "log_min_messages": "fatal",
             },
         },
@@ -101,7 +102,7 @@ def configuration(api_port, postgres_port):
     ]
     # The replica would wait a whole loop_wait for the primary to create its slot.
     config["bootstrap"]["dcs"]["postgresql"] = {"use_slots": False}
-    if settings.usage == "watchdog":
+    if settings.variant == "watchdog":
         config["watchdog"] |= {"driver": "testing", "device": str(WATCHDOG)}
     else:
         # By default Patroni would open this machine's real watchdog.
@@ -145,7 +146,7 @@ def signal_postgres(number):
 
 def act_as_watchdog(role):
     """Any write restarts the timer, "Ctimeout=N" sets it, and "V" stops it."""
-    # With a writer of our own, Patroni's death is silence and not the end of the file.
+    # Open it for writing too, so that reads block instead of ending when Patroni dies.
     device = os.open(WATCHDOG, os.O_RDWR)
     timeout, armed = 60, False
     while True:
@@ -162,7 +163,7 @@ def act_as_watchdog(role):
 
 
 def warm_up(address):
-    """Names the programs once A is the primary, or once B streams from it."""
+    """Returns the versions once A is the primary, or once B streams from it."""
     with psycopg.connect(address, autocommit=True) as session:
         if settings.client == "A":
             session.execute("CREATE TABLE IF NOT EXISTS writes (client text)")
@@ -178,7 +179,7 @@ def warm_up(address):
 
 
 def keep_writing(address):
-    """Writes whatever Patroni says, as an application with this address would."""
+    """Writes regardless of the role, as an application with this address would."""
     session, last_error = None, None
     while True:
         time.sleep(settings.work)
@@ -186,7 +187,7 @@ def keep_writing(address):
             if session is None or session.closed:
                 session = psycopg.connect(address, autocommit=True)
             session.execute("INSERT INTO writes VALUES (%s)", [settings.client])
-            say("writes")
+            report("writes")
             last_error = None
         except psycopg.Error as error:
             if str(error) != last_error:
@@ -202,7 +203,7 @@ def main():
     api_port, postgres_port = free_ports()
     address = f"postgresql://postgres@{settings.host}:{postgres_port}"
     role = Role()
-    if settings.usage == "watchdog":
+    if settings.variant == "watchdog":
         os.mkfifo(WATCHDOG)
         in_background(act_as_watchdog, role)
     patroni = start_patroni(configuration(api_port, postgres_port))
@@ -219,7 +220,7 @@ def main():
         while not role.settled.wait(0.1):
             if patroni.poll() is not None:
                 sys.exit("Patroni ended before it was ready.")
-        say(f"ready {eventually(lambda: warm_up(address))}")
+        report(f"ready {eventually(lambda: warm_up(address))}")
         if sys.stdin.readline():
             role.start_reporting()
             in_background(keep_writing, address)

@@ -66,6 +66,14 @@ const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if
     writes alongside the new primary. To prevent that, set watchdog.mode to required. \
     failsafe_mode is not modeled.";
 
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "failsafe_mode",
+    "watchdog.safety_margin",
+    "primary_start_timeout",
+    "primary_stop_timeout",
+    "member_slots_ttl",
+];
+
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Patroni,
     name: "Patroni",

@@ -8,7 +8,7 @@ bootstrap:
     retry_timeout: __DEADLINE__
 
 # Resets the host if Patroni dies or hangs, 5 s before the leader key expires.
-# With `required`, a node without /dev/watchdog never leads.
+# With `required`, a node without /dev/watchdog never becomes the primary.
 watchdog:
   mode: required
 # endregion

@@ -6,7 +6,7 @@ import threading
 import time
 
 # endregion
-# region: update renewing job
+# region: update renewing job once bounded-wait
 import redis
 from redis.backoff import NoBackoff
 from redis.retry import Retry
@@ -15,15 +15,15 @@ from redis.retry import Retry
 import harness
 
 
-# region: update renewing job
+# region: update renewing job once bounded-wait
 def connect(host, port):
-    """While Redis is away, taking a lock raises RedisError. Then call again."""
+    """While Redis is unavailable, acquiring a lock raises RedisError. Retry it."""
     return redis.Redis(
         host,
         port,
         socket_timeout=0.5,
         socket_connect_timeout=0.5,
-        # A repeated SET would find our own key, and take it for another client's.
+        # A retried SET would find our own key and mistake it for another client's.
         retry=Retry(NoBackoff(), retries=0),
     )
 
@@ -78,11 +78,37 @@ def run_renewing(client, work):
 
 
 # endregion
-# region: job
+# region: job once
 def run_job(client, work):
     """Skips the job if another instance is running it."""
     lock = client.lock("report", timeout=__LEASE__)
     if not lock.acquire(blocking=False):
+        return
+    try:
+        work()
+    finally:
+        lock.release()  # Raises LockNotOwnedError if the lock has expired.
+
+
+# endregion
+# region: once
+def run_once(client, work, due):
+    """Also skips the job if it has already run. `due` is its scheduled time."""
+
+    def claim_and_work():
+        # This key is never deleted, so an instance that fires late still finds it.
+        if client.set(f"report:{due}", "claimed", nx=True, ex=24 * 3600):
+            work()
+
+    run_job(client, claim_and_work)
+
+
+# endregion
+# region: bounded-wait
+def run_if_acquired(client, work):
+    """Waits for a limited time. A job that waited runs again after the first one."""
+    lock = client.lock("report", timeout=__LEASE__, sleep=__RETRY__)
+    if not lock.acquire(blocking_timeout=__MAXWAIT__):
         return
     try:
         work()
@@ -98,11 +124,17 @@ def warm_up(client):
 
 
 def main():
-    usages = {"update": run_locked, "renewing": run_renewing, "job": run_job}
-    usage = usages[harness.settings.usage]
+    variants = {
+        "update": run_locked,
+        "renewing": run_renewing,
+        "job": run_job,
+        "once": lambda client, work: run_once(client, work, harness.settings.due),
+        "bounded-wait": run_if_acquired,
+    }
+    variant = variants[harness.settings.variant]
     client = connect(harness.settings.host, harness.settings.port)
-    programs = harness.eventually(lambda: warm_up(client))
-    harness.serve(programs, lambda: usage(client, harness.work))
+    versions = harness.eventually(lambda: warm_up(client))
+    harness.serve(versions, lambda: variant(client, harness.work))
 
 
 if __name__ == "__main__":

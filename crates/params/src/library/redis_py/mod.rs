@@ -13,24 +13,30 @@ use super::{
     SymptomId, Unit, Variant,
 };
 use crate::Params;
-use crate::schema::{LEASE, RENEW, RETRY};
+use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
 
 /// The arguments of `Redis.lock()`.
 struct Settings {
     /// The lease duration. With `None`, the lock never expires.
     timeout: Option<Duration>,
     sleep: Duration,
+    blocking_timeout: Option<Duration>,
 }
 
 impl Settings {
     fn from_params(params: &Params) -> Settings {
-        Settings { timeout: params.lease.finite(), sleep: params.retry }
+        Settings {
+            timeout: params.lease.finite(),
+            sleep: params.retry,
+            blocking_timeout: params.max_wait,
+        }
     }
 
     fn configure(&self, setup: &mut Setup) {
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.timeout.unwrap_or(Duration::FOREVER);
             service.polling.retry_delay = self.sleep;
+            service.polling.max_wait = self.blocking_timeout;
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
@@ -46,6 +52,15 @@ const BEHAVIOR: &str = "Without a timeout, the lock never expires. It is renewed
     call reacquire(), which requires thread_local=False if you call it from another thread. A \
     scheduled job needs blocking=False. Otherwise, the second instance waits and then runs the job \
     too. A waiter raises an exception while Redis is unavailable; the model assumes that you retry.";
+
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "extend()’s additional_time",
+    "socket_timeout",
+    "socket_connect_timeout",
+    "socket_keepalive",
+    "retry",
+    "health_check_interval",
+];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::RedisPy,
@@ -67,6 +82,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             Unit::Choice(&[("auto", "never called"), ("on", "called during the work")]),
         )
         .only_when(FieldCondition::NotLeader),
+        Field::new("blocking_timeout", &MAX_WAIT, Unit::Seconds),
+        Field::KEY_PER_PERIOD,
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,
@@ -106,5 +123,20 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
         Variant { name: "update", title: "A lock", query: "lease=5" },
         Variant { name: "renewing", title: "A lock with reacquire()", query: "lease=6&renew=on" },
         Variant { name: "job", title: "A job with blocking=False", query: "workload=cron&lease=5" },
+        Variant {
+            name: "once",
+            title: "A job with one key per period",
+            query: "workload=cron&lease=5&once=on",
+        },
+        Variant {
+            name: "bounded-wait",
+            title: "A lock with blocking_timeout",
+            query: "lease=5&max-wait=8",
+        },
+        Variant {
+            name: "bounded-wait",
+            title: "A job with blocking_timeout",
+            query: "workload=cron&lease=5&max-wait=2",
+        },
     ],
 };

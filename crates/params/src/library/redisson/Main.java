@@ -1,15 +1,18 @@
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.redisson.Redisson;
+import org.redisson.api.RBucket;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.api.redisnode.RedisNode;
 import org.redisson.api.redisnode.RedisNodes;
+import org.redisson.client.codec.StringCodec;
 import org.redisson.config.Config;
 
 public class Main {
-    // region: watchdog job
+    // region: watchdog job once
     static RedissonClient connect(Config config) {
-        // The watchdog renews a held lock after each third of this time.
+        // The watchdog renews a held lock every third of this timeout.
         config.setLockWatchdogTimeout(__LEASE__);
         return Redisson.create(config);
     }
@@ -18,14 +21,14 @@ public class Main {
     // region: watchdog
     static void withLock(RedissonClient redisson, Runnable work) {
         RLock lock = redisson.getLock("report");
-        // A lease time would turn the watchdog off. While Redis is away, this throws
-        // RedisException after some seconds. Then call again.
+        // A lease time would turn the watchdog off. If Redis is unavailable, this
+        // throws RedisException after several seconds. Retry it.
         lock.lock();
         try {
             work.run();
         } finally {
             // Throws IllegalMonitorStateException if the lock was lost. Do not
-            // hide that: Redisson gives the work no other signal.
+            // swallow it, because Redisson does not notify you in any other way.
             lock.unlock();
         }
     }
@@ -34,20 +37,20 @@ public class Main {
     // region: lease-time
     static void withLease(RedissonClient redisson, Runnable work) {
         RLock lock = redisson.getLock("report");
-        // With a lease time, the watchdog does not renew the lock. While Redis is
-        // away, this throws RedisException after some seconds. Then call again.
+        // With a lease time, the watchdog does not renew the lock. If Redis is
+        // unavailable, this throws RedisException after several seconds. Retry it.
         lock.lock(__LEASE__, TimeUnit.MILLISECONDS);
         try {
             work.run();
         } finally {
             // Throws IllegalMonitorStateException if the lock has expired. Do not
-            // hide that: Redisson gives the work no other signal.
+            // swallow it, because Redisson does not notify you in any other way.
             lock.unlock();
         }
     }
     // endregion
 
-    // region: job
+    // region: job once
     static void runOrSkip(RedissonClient redisson, Runnable job) {
         RLock lock = redisson.getLock("report");
         if (!lock.tryLock()) {
@@ -57,7 +60,39 @@ public class Main {
             job.run();
         } finally {
             // Throws IllegalMonitorStateException if the lock was lost. Do not
-            // hide that: Redisson gives the job no other signal.
+            // swallow it, because Redisson does not notify you in any other way.
+            lock.unlock();
+        }
+    }
+    // endregion
+
+    // region: once
+
+    /** Also skips the job if it has already run. `due` is its scheduled time. */
+    static void runOnce(RedissonClient redisson, String due, Runnable job) {
+        runOrSkip(redisson, () -> {
+            // This key is never deleted, so an instance that fires late still finds it.
+            RBucket<String> claim = redisson.getBucket("report:" + due, StringCodec.INSTANCE);
+            if (claim.setIfAbsent("claimed", Duration.ofDays(1))) {
+                job.run();
+            }
+        });
+    }
+    // endregion
+
+    // region: bounded-wait
+    /** Waits for a limited time. A job that waited runs again after the first one. */
+    static void runIfAcquired(RedissonClient redisson, Runnable work)
+            throws InterruptedException {
+        RLock lock = redisson.getLock("report");
+        if (!lock.tryLock(__MAXWAIT__, __LEASE__, TimeUnit.MILLISECONDS)) {
+            return;
+        }
+        try {
+            work.run();
+        } finally {
+            // Throws IllegalMonitorStateException if the lock has expired. Do not
+            // swallow it, because Redisson does not notify you in any other way.
             lock.unlock();
         }
     }
@@ -68,16 +103,18 @@ public class Main {
     public static void main(String[] args) throws Exception {
         RedissonClient redisson = Harness.retry(() -> connect(config()));
         Runnable work = Harness::work;
-        Harness.Usage usage = switch (Harness.USAGE) {
+        Harness.Variant variant = switch (Harness.VARIANT) {
             case "watchdog" -> () -> withLock(redisson, work);
             case "lease-time" -> () -> withLease(redisson, work);
             case "job" -> () -> runOrSkip(redisson, work);
-            default -> throw Harness.unknownUsage();
+            case "once" -> () -> runOnce(redisson, Harness.due, work);
+            case "bounded-wait" -> () -> runIfAcquired(redisson, work);
+            default -> throw Harness.unknownVariant();
         };
-        Harness.serve(Harness.retry(() -> warmUp(redisson)), usage);
+        Harness.serve(Harness.retry(() -> warmUp(redisson)), variant);
     }
 
-    /** Small pools make the start cheap. Timeouts and retries are the defaults. */
+    /** Small pools speed up the start. Timeouts and retries are the defaults. */
     private static Config config() {
         Config config = new Config().setThreads(1).setNettyThreads(2);
         String address = "redis://" + Harness.SERVERS;

@@ -13,7 +13,7 @@ use super::{
     NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
-use crate::schema::{LEASE, RENEW};
+use crate::schema::{LEASE, MAX_WAIT, RENEW};
 
 /// The argument of `lock()`, and the watchdog's configuration.
 struct Settings {
@@ -48,6 +48,23 @@ const BEHAVIOR: &str = "Without a lease time, a watchdog renews the lock every t
     lost. If Sentinel or a replica is configured, lock() waits for the replica unless it is \
     disconnected. The model simulates a client with a single address, which never waits.";
 
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "timeout",
+    "connectTimeout",
+    "retryAttempts",
+    "retryDelay",
+    "reconnectionDelay",
+    "subscriptionTimeout",
+    "pingConnectionInterval",
+    "idleConnectionTimeout",
+    "the TCP keepalive options",
+    "tcpUserTimeout",
+    "dnsMonitoringInterval",
+    "slavesSyncTimeout",
+    "checkLockSyncedSlaves",
+    "fairLockWaitTimeout",
+];
+
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Redisson,
     name: "Redisson",
@@ -69,6 +86,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         .with_line_markers(&["lock.lock("]),
         Field::new("lockWatchdogTimeout", &LEASE, Unit::Millis).only_when(FieldCondition::Renewing),
         Field::new("leaseTime", &LEASE, Unit::Millis).only_when(FieldCondition::NotRenewing),
+        Field::new("waitTime", &MAX_WAIT, Unit::Millis),
+        Field::KEY_PER_PERIOD,
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,
@@ -118,5 +137,20 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             query: "lease=5&renew=off",
         },
         Variant { name: "job", title: "A job with tryLock()", query: "workload=cron&lease=9" },
+        Variant {
+            name: "once",
+            title: "A job with one key per period",
+            query: "workload=cron&lease=9&once=on",
+        },
+        Variant {
+            name: "bounded-wait",
+            title: "tryLock() with a wait time",
+            query: "lease=5&renew=off&max-wait=8",
+        },
+        Variant {
+            name: "bounded-wait",
+            title: "A job that waits in tryLock()",
+            query: "workload=cron&lease=5&renew=off&max-wait=2",
+        },
     ],
 };

@@ -15,13 +15,13 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// region: update renewing job
+// region: update renewing job once
 const lease = __LEASE__
 
 func newRedsync(addrs []string) *redsync.Redsync {
 	var pools []redsyncredis.Pool
 	for _, addr := range addrs {
-		// Fail fast: redsync waits for every server, and the lease runs meanwhile.
+		// Fail fast, because redsync waits for every server while the lease elapses.
 		pools = append(pools, goredis.NewPool(redis.NewClient(&redis.Options{
 			Addr:          addr,
 			DialTimeout:   500 * time.Millisecond,
@@ -100,14 +100,14 @@ func renew(ctx context.Context, mutex *redsync.Mutex, onLost func(error)) {
 
 // endregion
 
-// region: job
-// runUnlessLocked skips work if the lock is taken. The work must end within the lease.
+// region: job once
+// runUnlessLocked skips work if the lock is held. The work must end within the lease.
 func runUnlessLocked(ctx context.Context, rs *redsync.Redsync, name string,
 	work func() error) (err error) {
 	mutex := rs.NewMutex(name, redsync.WithExpiry(lease))
 	err = mutex.TryLockContext(ctx)
 	if _, taken := errors.AsType[*redsync.ErrTaken](err); taken {
-		log.Printf("skipping %s: another process has the lock", name)
+		log.Printf("skipping %s: another process holds the lock", name)
 		return nil
 	}
 	if err != nil {
@@ -119,7 +119,27 @@ func runUnlessLocked(ctx context.Context, rs *redsync.Redsync, name string,
 
 // endregion
 
-// region: update renewing job
+// region: once
+// runOnce also skips work if it has already run. due is its scheduled time.
+func runOnce(ctx context.Context, rs *redsync.Redsync, name, due string,
+	work func() error) error {
+	return runUnlessLocked(ctx, rs, name, func() error {
+		// This key is never released, so an instance that fires late still finds it.
+		claim := rs.NewMutex(name+":"+due, redsync.WithExpiry(24*time.Hour))
+		err := claim.TryLockContext(ctx)
+		if _, taken := errors.AsType[*redsync.ErrTaken](err); taken {
+			return nil
+		}
+		if err != nil {
+			return fmt.Errorf("claim run: %w", err)
+		}
+		return work()
+	})
+}
+
+// endregion
+
+// region: update renewing job once
 func unlock(mutex *redsync.Mutex) error {
 	if ok, err := mutex.Unlock(); !ok {
 		return fmt.Errorf("lock was lost, or could not be released: %w", err)
@@ -131,24 +151,27 @@ func unlock(mutex *redsync.Mutex) error {
 
 func main() {
 	rs := newRedsync(servers())
-	uncancellableWork := func() error { return simulatedWork(context.Background()) }
+	work := func() error { return simulatedWork(shutdown) }
 	serve(func(ctx context.Context) (string, error) {
 		return warmUp(ctx, rs)
-	}, usages{
+	}, variants{
 		"update": func(ctx context.Context) error {
-			return withLock(ctx, rs, "report", uncancellableWork)
+			return withLock(ctx, rs, "report", work)
 		},
 		"renewing": func(ctx context.Context) error {
 			return withRenewedLock(ctx, rs, "report", simulatedWork)
 		},
 		"job": func(ctx context.Context) error {
-			return runUnlessLocked(ctx, rs, "report", uncancellableWork)
+			return runUnlessLocked(ctx, rs, "report", work)
+		},
+		"once": func(ctx context.Context) error {
+			return runOnce(ctx, rs, "report", due, work)
 		},
 	})
 }
 
 func warmUp(ctx context.Context, rs *redsync.Redsync) (string, error) {
-	// A lock needs only a quorum, so each server is asked whether it is up.
+	// A lock needs only a quorum, so check that every server is up.
 	var server string
 	for _, addr := range servers() {
 		client := redis.NewClient(&redis.Options{Addr: addr})

@@ -57,6 +57,17 @@ impl Settings {
 const BEHAVIOR: &str = "A waiter returns an error when it runs out of attempts, after about 5 s \
     by default. The lock is renewed only when you call Extend().";
 
+pub const UNMODELED_OPTIONS: &[&str] = &[
+    "WithRetryDelay",
+    "WithRetryDelayFunc",
+    "WithDriftFactor",
+    "WithTimeoutFactor",
+    "WithFailFast",
+    "WithSetNXOnExtend",
+    "go-redis’s timeouts and retries",
+    "a deadline on the context",
+];
+
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::Redsync,
     name: "redsync",
@@ -82,6 +93,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             &NODES,
             Unit::Choice(&[("1", "1"), ("3", "3"), ("5", "5"), ("7", "7")]),
         ),
+        Field::KEY_PER_PERIOD,
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,
@@ -135,5 +147,10 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             query: "lease=6&tries=200&renew=on&nodes=5",
         },
         Variant { name: "job", title: "A job with TryLock()", query: "workload=cron&lease=5" },
+        Variant {
+            name: "once",
+            title: "A job with one key per period",
+            query: "workload=cron&lease=5&once=on",
+        },
     ],
 };

@@ -1,10 +1,7 @@
 import java.lang.reflect.Field;
 import java.sql.SQLException;
-import java.time.Clock;
-import java.time.Duration;
 import java.util.concurrent.Executors;
 import javax.sql.DataSource;
-import net.javacrumbs.shedlock.core.ClockProvider;
 import net.javacrumbs.shedlock.core.LockAssert;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.provider.jdbctemplate.JdbcTemplateLockProvider;
@@ -20,17 +17,18 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 import org.springframework.stereotype.Component;
 import sun.misc.Unsafe;
 
-// region: job keep-alive client-clock
+// region: job keep-alive client-clock fixed-rate fixed-delay
 // CREATE TABLE shedlock (
 //     name VARCHAR(64) PRIMARY KEY, lock_until TIMESTAMP NOT NULL,
 //     locked_at TIMESTAMP NOT NULL, locked_by VARCHAR(255) NOT NULL);
 
 // endregion
 
-// region: job
+// region: job fixed-rate fixed-delay
 @Configuration(proxyBeanMethods = false)
 @EnableScheduling
 @EnableSchedulerLock(defaultLockAtMostFor = "__LEASE__")
@@ -58,8 +56,8 @@ class KeepAliveConfig {
                 .withJdbcTemplate(new JdbcTemplate(dataSource))
                 .usingDbTime() // The clocks of the instances can differ.
                 .build());
-        // Extends the lock after each half of lockAtMostFor (at least 30 s).
-        // After one exception it stops for that run, and logs nothing.
+        // Extends the lock every half of lockAtMostFor, which must be at least 30 s.
+        // After one exception, it silently stops extending the lock for that run.
         var threads = new CustomizableThreadFactory("shedlock-");
         threads.setDaemon(true);
         return new KeepAliveLockProvider(
@@ -75,7 +73,7 @@ class KeepAliveConfig {
 class ClientClockConfig {
     @Bean
     LockProvider lockProvider(DataSource dataSource) {
-        // Each instance goes by its own clock. Prefer usingDbTime().
+        // Each instance uses its own clock. Prefer usingDbTime().
         return new JdbcTemplateLockProvider(dataSource);
     }
 }
@@ -91,8 +89,52 @@ class ReportJob {
         this.work = work;
     }
 
-    // Skipped if the lock is taken. ShedLock does not stop a job that loses it.
+    // Skipped if the lock is held. ShedLock does not stop a job that loses it.
     @Scheduled(cron = "${report.cron}")
+    @SchedulerLock(
+        name = "report", lockAtMostFor = "__LEASE__", lockAtLeastFor = "__HOLD__")
+    public void run() {
+        LockAssert.assertLocked(); // Fails if the call bypassed Spring's proxy.
+        work.run();
+    }
+}
+// endregion
+
+// region: fixed-rate
+
+@Component
+class FixedRateJob {
+    private final Runnable work;
+
+    FixedRateJob(Runnable work) {
+        this.work = work;
+    }
+
+    // Each instance counts from its own start, so their timers fire at different
+    // times. Only a lockAtLeastFor close to the period limits how often the job runs.
+    @Scheduled(fixedRateString = "__EVERY__")
+    @SchedulerLock(
+        name = "report", lockAtMostFor = "__LEASE__", lockAtLeastFor = "__HOLD__")
+    public void run() {
+        LockAssert.assertLocked(); // Fails if the call bypassed Spring's proxy.
+        work.run();
+    }
+}
+// endregion
+
+// region: fixed-delay
+
+@Component
+class FixedDelayJob {
+    private final Runnable work;
+
+    FixedDelayJob(Runnable work) {
+        this.work = work;
+    }
+
+    // Each instance counts from its last attempt, so their timers fire at different
+    // times. Only a lockAtLeastFor close to the period limits how often the job runs.
+    @Scheduled(fixedDelayString = "__EVERY__")
     @SchedulerLock(
         name = "report", lockAtMostFor = "__LEASE__", lockAtLeastFor = "__HOLD__")
     public void run() {
@@ -110,7 +152,7 @@ class WarmUp {
 }
 
 public class Main {
-    /** The advisory lock lets two clients start at once. */
+    /** The advisory lock lets two clients start at the same time. */
     private static final String SCHEMA = """
         SELECT pg_advisory_xact_lock(1);
         CREATE SCHEMA IF NOT EXISTS jobs;
@@ -121,32 +163,44 @@ public class Main {
 
     public static void main(String[] args) throws Exception {
         setHostname(Harness.CLIENT);
-        String skew = System.getenv("LOCK_SKEW");
-        if (skew != null) {
-            var ahead = Duration.ofMillis(Math.round(1000 * Double.parseDouble(skew)));
-            ClockProvider.setClock(Clock.offset(Clock.systemUTC(), ahead));
-        }
         DataSource dataSource = dataSource();
         String server = Harness.retry(() -> createTable(dataSource));
 
-        // The harness says when the job is due, so Spring's own schedule is off.
+        // The harness triggers a cron job, because Spring would align it with the wall clock.
         System.setProperty("report.cron", Scheduled.CRON_DISABLED);
-        Class<?> config = switch (Harness.USAGE) {
-            case "job" -> LockConfig.class;
+        Class<?> config = switch (Harness.VARIANT) {
+            case "job", "fixed-rate", "fixed-delay" -> LockConfig.class;
             case "keep-alive" -> KeepAliveConfig.class;
             case "client-clock" -> ClientClockConfig.class;
-            default -> throw Harness.unknownUsage();
+            default -> throw Harness.unknownVariant();
         };
         var context = new AnnotationConfigApplicationContext();
         context.registerBean(DataSource.class, () -> dataSource);
         context.registerBean(Runnable.class, () -> Harness::work);
         context.register(config, ReportJob.class, WarmUp.class);
+        context.registerBean(ThreadPoolTaskScheduler.class, Main::reportingScheduler);
+        // Spring schedules a lazy bean when it is first requested.
+        context.registerBean(FixedRateJob.class, bean -> bean.setLazyInit(true));
+        context.registerBean(FixedDelayJob.class, bean -> bean.setLazyInit(true));
         context.refresh();
 
         Harness.retry(Executors.callable(context.getBean(WarmUp.class)::run));
-        String library = Harness.version(LockProvider.class);
-        ReportJob job = context.getBean(ReportJob.class);
-        Harness.serve("PostgreSQL " + server + ", ShedLock " + library, job::run);
+        String versions =
+            "PostgreSQL " + server + ", ShedLock " + Harness.version(LockProvider.class);
+        switch (Harness.VARIANT) {
+            case "fixed-rate" ->
+                Harness.forEachLine(versions, () -> context.getBean(FixedRateJob.class));
+            case "fixed-delay" ->
+                Harness.forEachLine(versions, () -> context.getBean(FixedDelayJob.class));
+            default -> Harness.serve(versions, context.getBean(ReportJob.class)::run);
+        }
+    }
+
+    /** Returns Spring's usual scheduler, which reports each run to the harness. */
+    private static ThreadPoolTaskScheduler reportingScheduler() {
+        var scheduler = new ThreadPoolTaskScheduler();
+        scheduler.setTaskDecorator(task -> () -> Harness.attempt(task::run));
+        return scheduler;
     }
 
     /** Has no pool and short timeouts, so an outage fails a statement within 1 s. */
@@ -174,7 +228,7 @@ public class Main {
     }
 
     /**
-     * ShedLock tells owners apart by host name, and keeps that in a final field. Both
+     * ShedLock identifies owners by hostname, which it keeps in a final field. Both
      * clients run on one host here, so each overwrites the field.
      */
     private static void setHostname(String name) throws ReflectiveOperationException {

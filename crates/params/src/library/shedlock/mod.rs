@@ -15,7 +15,7 @@ use super::{
     Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
-use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, WORKLOAD};
+use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
 
 /// The attributes of `@SchedulerLock`, and the configuration of the lock provider.
 struct Settings {
@@ -63,10 +63,14 @@ impl Settings {
     }
 }
 
-const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires. Only \
+const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires. With \
+    fixedRate or fixedDelay, the instances fire at unrelated times, so the scheduler skew can be \
+    almost a whole period. Only \
     KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
     usingDbTime(). Otherwise, a fast clock can expire the lock early. The model assumes that a \
     statement fails within a second if the database is unavailable.";
+
+pub const UNMODELED_OPTIONS: &[&str] = &["initialDelay", "zone", "the DataSource’s timeouts"];
 
 pub static LIBRARY: LibrarySpec = LibrarySpec {
     id: LibraryId::ShedLock,
@@ -86,6 +90,15 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             .with_line_markers(&["usingDbTime()"]),
         Field::new("KeepAliveLockProvider", &RENEW, Unit::Choice(&[("auto", "no"), ("on", "yes")]))
             .only_when(FieldCondition::NotLeader),
+        Field::new(
+            "@Scheduled",
+            &SCHEDULE,
+            Unit::Choice(&[
+                ("cron", "cron"),
+                ("fixed-rate", "fixedRate"),
+                ("fixed-delay", "fixedDelay"),
+            ]),
+        ),
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,
@@ -128,5 +141,15 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             query: "lease=30&db-time=on&renew=on",
         },
         Variant { name: "client-clock", title: "A job without usingDbTime()", query: "lease=5" },
+        Variant {
+            name: "fixed-rate",
+            title: "A job with fixedRate",
+            query: "lease=5&db-time=on&schedule=fixed-rate",
+        },
+        Variant {
+            name: "fixed-delay",
+            title: "A job with fixedDelay",
+            query: "lease=5&db-time=on&schedule=fixed-delay",
+        },
     ],
 };

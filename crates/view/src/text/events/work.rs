@@ -73,7 +73,7 @@ impl Narrator<'_> {
                 }
                 AbortReason::SteppedDown => format!("Client {me} steps down."),
                 AbortReason::AttemptsExhausted => {
-                    format!("Client {me} runs out of attempts, and its library reports an error.")
+                    format!("Client {me} stops waiting, and its library reports the failure.")
                 }
                 AbortReason::SessionSuspended => {
                     format!("Client {me} aborts its work as a precaution, without writing.")
@@ -102,6 +102,7 @@ impl Narrator<'_> {
                     SkipReason::ServiceUnavailable => "it cannot reach the lock service",
                     SkipReason::Busy => "it is still busy",
                     SkipReason::LockLeaked => "its library still considers the lock held",
+                    SkipReason::FixedDelay => "its fixed delay has not elapsed",
                 };
                 format!("Client {me} skips job {period} because {cause}.")
             }
@@ -158,7 +159,7 @@ impl Narrator<'_> {
                     format!("Client {me} loses its place in the queue and stops waiting.")
                 }
                 AbortReason::AttemptsExhausted => {
-                    format!("Client {me} runs out of attempts and stops waiting.")
+                    format!("Client {me} gives up waiting for the lock.")
                 }
                 AbortReason::StorageTimeout => {
                     format!("Client {me} gets no reply from storage and stops.")
@@ -172,6 +173,7 @@ impl Narrator<'_> {
                     SkipReason::ServiceUnavailable => "cannot reach the lock service",
                     SkipReason::Busy => "is still busy",
                     SkipReason::LockLeaked => "never released the previous lock",
+                    SkipReason::FixedDelay => "is waiting for its fixed delay",
                 };
                 format!("Client {me} {cause}, so it skips job {period}.")
             }
