@@ -373,11 +373,13 @@ impl EventKind {
         }
     }
 
-    /// Returns whether this event ends the acting client's local lease. A crash ends it too.
+    /// Returns whether this event ends the acting client's local lease. A crash ends it too, and so
+    /// does a retry, because a leader can return to standby without releasing the lock.
     pub(crate) fn ends_local_lease(&self) -> bool {
         matches!(
             self,
             EventKind::LocalLeaseExpired
+                | EventKind::Retrying
                 | EventKind::Releasing
                 | EventKind::ReleaseDeferred { .. }
                 | EventKind::Crashed

@@ -3,7 +3,7 @@
 use super::budget::StepBudget;
 use super::outcome::{Outcome, RunEnd, RunEndReason};
 use super::outcome_tracker::OutcomeTracker;
-use super::protocol::{LockOptions, Protocol};
+use super::protocol::{ClientRules, LockOptions, Protocol};
 use super::service::ServiceProfile;
 use super::setup::{AbortPolicy, ClientSetup, Setup};
 use super::time::{Duration, Time};
@@ -50,6 +50,9 @@ impl WhatIf {
                 let abort = AbortPolicy::OnLockLost;
                 setup = setup.map_clients(|_, it| ClientSetup { checks_lease: false, abort, ..it });
                 setup.renewal_abort = setup.renewal_abort.min(abort);
+                if let ClientRules::Sessions(rules) = &mut setup.client_rules {
+                    rules.suspends_leadership = false;
+                }
             }
             WhatIf::NoGracePeriod
             | WhatIf::NoLockDelay

@@ -204,6 +204,15 @@ fn no_lease_overlap_without_state_loss_or_clock_fault() {
 }
 
 #[test]
+fn curator_leader_that_returns_to_standby_causes_no_lease_overlap() {
+    let leader = "library=curator&workload=leader&scenario=custom";
+    let partitioned = resolve_query(&format!("{leader}&faults=partition:A-service:1:100"));
+    assert_eq!(Outcome::of(*partitioned.setup()).lease_overlap, Duration::ZERO);
+    let found = search(parse_params(leader), parse_bounds("double:1:partition"));
+    assert_eq!(found.counterexample, None);
+}
+
+#[test]
 fn single_lost_message_never_loses_data() {
     for service in ServiceKind::ALL.iter().copied() {
         let params =
