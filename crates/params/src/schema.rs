@@ -261,7 +261,7 @@ keys! {
     EXTEND "extend" as "Renewing a key after losing it": ValueKind::Choice(RenewMode::KEYWORDS),
         "What happens when a Redis client renews a lock key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner.",
         |params| params.has_option(ServiceOption::Extend), params.extend, to_keyword_value(RenewMode::keyword), from_keyword_value(RenewMode::from_keyword);
-    RECHECK "recheck" as "Clients check that their key still exists after waiting": ValueKind::Switch, "Whether an etcd client checks that its own lock key still exists when it reaches the front of the queue. etcd’s client has made this check since version 3.5.",
+    RECHECK "recheck" as "Clients check that their key still exists after waiting": ValueKind::Switch, "Whether an etcd client checks that its own lock key still exists when it reaches the front of the queue. In etcd’s Go client, `Mutex` has made this check since version 3.5, but `Election.Campaign` does not make it.",
         |params| params.has_option(ServiceOption::Recheck), params.recheck, Value::Switch, Value::switch;
     LAG "lag" as "The replica lags by": ValueKind::Millis(ranges::LAG),
         "The replication lag of Redis or of ShedLock’s database, in milliseconds. In the `failover` scenario, the replica has not yet received A’s lock. `storage=transaction` assumes no lag.",

@@ -25,9 +25,9 @@ const MIN_LEASE_TTL: Duration = Duration::from_secs(2);
 ///   doing (`client/v3/concurrency/session.go`, `NewSession`).
 /// - A waiter watches the last key created before its own. Once that key is deleted, the waiter
 ///   checks that its own key still exists (`client/v3/concurrency`: `Mutex.Lock`, `waitDeletes`).
-///   The check was added in December 2019, for 3.5. Without it (`recheck=off`), a waiter that has
-///   lost its key wrongly believes that it holds the lock (etcd#11456). Version 3.4 still has this
-///   bug.
+///   The check was added to `Mutex` in December 2019, for 3.5. Without it (`recheck=off`), a waiter
+///   that has lost its key wrongly believes that it holds the lock (etcd#11456). `Mutex` in 3.4
+///   still has this bug, and so does `Election.Campaign`, which did not get the check.
 /// - The token is the revision that created the client's key, so it is assigned when the client
 ///   joins the queue.
 /// - A new leader resets every lease to its full TTL plus one election timeout (`lessor.Promote`),
