@@ -2,6 +2,7 @@
 
 use locksim_model::{ClientId, Duration, Fault, LockEndReason, StepBudget, WhatIf, World};
 
+use super::evidence::LeaseAge;
 use crate::diagnosis::{Cause, without_causes};
 use crate::run::{NEVER, Run};
 
@@ -13,6 +14,9 @@ pub struct Downtime {
     /// The responsible faults. Without any one of them, the downtime would have been much shorter
     /// or would not have started when it did.
     pub faults: Vec<Fault>,
+    /// The age of the lease when one of `faults` began, if that fault was shorter than the lease but
+    /// still made it expire.
+    pub lease_age: Option<LeaseAge>,
     /// The client that held the lock during the downtime.
     pub holder: Option<ClientId>,
     /// The last client that started working before the downtime.
@@ -110,10 +114,12 @@ impl Downtime {
             .iter()
             .filter(|(it, _)| *it != DowntimeCause::Polling)
             .fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
+        let faults: Vec<Fault> = setup.faults.iter().copied().filter(is_responsible).collect();
 
         Some(Downtime {
             duration,
-            faults: setup.faults.iter().copied().filter(is_responsible).collect(),
+            lease_age: faults.iter().find_map(|fault| LeaseAge::of(run, fault)),
+            faults,
             holder: tenure.map(|tenure| tenure.client),
             predecessor: run
                 .attempts()

@@ -1,13 +1,14 @@
 //! Collects the evidence for each violation from a run.
 
 use locksim_model::{
-    AbortReason, ClientId, Duration, Property, StepBudget, StorageCheckKind, Token, WhatIf,
+    AbortReason, ClientId, Duration, EventKind, Fault, Property, StepBudget, StorageCheckKind,
+    Token, WhatIf,
 };
 use locksim_params::schema;
 
 use super::attribution::{UncheckedRenewal, find_unchecked_renewal};
 use crate::diagnosis::{Cause, Finding};
-use crate::run::{AcceptedWrite, NEVER, Overlap, Run, Tenure};
+use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Overlap, Run, Tenure};
 
 /// The details of a violation, other than the affected clients.
 #[derive(Clone, PartialEq, Debug)]
@@ -55,7 +56,7 @@ pub enum Evidence {
         /// What stepping down achieved.
         effect: StepdownEffect,
     },
-    /// Evidence for [`Property::Stuck`]: why the lock is never freed, if known.
+    /// Evidence for [`Property::Stuck`]: why no client can make progress, if known.
     Stuck(Option<StuckReason>),
     /// No further evidence is available.
     None,
@@ -122,7 +123,7 @@ pub enum StepdownEffect {
     PreservedSafety,
 }
 
-/// The reason why a lock is never freed.
+/// The reason why no client can make progress.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum StuckReason {
     /// A pooled connection holds the lock.
@@ -133,6 +134,48 @@ pub enum StuckReason {
     Leaked(ClientId),
     /// The given client hangs while its library keeps renewing the lease.
     RenewedWhileHung(ClientId),
+    /// Every client has stepped down for good or exited, so none campaigns for leadership.
+    NoCandidates,
+}
+
+/// The part of a lease that had already passed when a fault began.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeaseAge {
+    /// The client whose lease expired.
+    pub client: ClientId,
+    /// The time from the client's last confirmed grant or renewal until the fault began.
+    pub age: Duration,
+    /// Whether that confirmation was a renewal rather than the grant.
+    pub was_renewed: bool,
+}
+
+impl LeaseAge {
+    /// Returns the age of an expired lease at the start of `fault`, if that is a pause, a partition
+    /// or an outage that is shorter than the lease but outlasts what was left of it.
+    pub(super) fn of(run: &Run, fault: &Fault) -> Option<LeaseAge> {
+        let duration = Some(fault.duration()).filter(|it| *it < run.setup().granted_lease())?;
+        run.attempts().find_map(|attempt| {
+            let expired_at = attempt.lease_expired_at?;
+            let confirmation = run.trace.events.iter().rfind(|it| {
+                it.at < expired_at
+                    && it.client() == Some(attempt.id)
+                    && matches!(it.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
+            })?;
+            let span = (attempt.pauses.iter())
+                .chain(attempt.partitions.iter().map(|it| &it.span))
+                .chain(run.service_faults.iter().map(|it| &it.span))
+                .find(|it| {
+                    it.duration() == duration
+                        && confirmation.at < it.from
+                        && it.contains(expired_at)
+                })?;
+            Some(LeaseAge {
+                client: attempt.id,
+                age: span.from.since(confirmation.at),
+                was_renewed: matches!(confirmation.kind, EventKind::Renewed { .. }),
+            })
+        })
+    }
 }
 
 impl Evidence {
@@ -278,8 +321,17 @@ fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
     }
 }
 
-/// Returns why the lock is never freed, or `None` if it is freed or no known reason applies.
+/// Returns why no client can make progress, or `None` if no known reason applies.
 fn stuck_reason(run: &Run) -> Option<StuckReason> {
+    let last_attempts = || run.setup().client_ids().map(|id| run.attempt_at(id, NEVER));
+    let stepped_down =
+        |it: &ClientAttempt| matches!(it.aborted, Some((_, AbortReason::SteppedDown)));
+    let has_exited = |it: &ClientAttempt| it.crashed_at.or(it.shut_down_at).is_some();
+    if last_attempts().all(|it| stepped_down(it) || has_exited(it))
+        && last_attempts().any(|it| !has_exited(it))
+    {
+        return Some(StuckReason::NoCandidates);
+    }
     let id = run.tenures.last().filter(|tenure| tenure.span.to == NEVER)?.client;
     if run.setup().profile().is_pooled() {
         return Some(StuckReason::HeldByPool);

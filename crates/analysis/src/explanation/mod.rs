@@ -8,16 +8,17 @@ mod safe_outcome;
 pub use attribution::{Attribution, FaultEffect, ObservedCause, UncheckedRenewal};
 pub use downtime::{Downtime, DowntimeCause};
 pub use evidence::{
-    DuplicateAcquisition, Evidence, NearMissReason, OverwriteCause, StepdownEffect, StuckReason,
+    DuplicateAcquisition, Evidence, LeaseAge, NearMissReason, OverwriteCause, StepdownEffect,
+    StuckReason,
 };
 use locksim_model::{OutcomeClass, Property, StepBudget, Target};
 use locksim_params::{RenewalChoice, Resolved, schema};
 pub use safe_outcome::{
-    Leadership, RetryOutcome, SafeOutcome, SafetyReason, TermOutcome, Termination,
+    JobOutcome, Leadership, RetryOutcome, SafeOutcome, SafetyReason, TermOutcome, Termination,
 };
 
 use super::diagnosis::{Cause, Diagnosis, Finding, diagnose_within};
-use super::run::Run;
+use super::run::{Overlap, Run};
 
 /// All facts that the verdict of a run reports.
 #[derive(Clone, PartialEq, Debug)]
@@ -30,6 +31,10 @@ pub struct Explanation {
     pub other_violations: Vec<ViolationReport>,
     /// The longest downtime, or `None` if there is none worth reporting.
     pub downtime: Option<Downtime>,
+    /// The longest interval in which several clients worked on a single update. That is not a
+    /// violation, so it is reported only if the rest of the verdict would hide it: the run is safe,
+    /// or one of the clients is a [stale holder](Run::stale_holder).
+    pub concurrent_work: Option<Overlap>,
 }
 
 /// The finding that determines the outcome class of a run.
@@ -61,6 +66,9 @@ pub struct ViolationReport {
     /// Whether every cause is something that lasted longer than the lease, such as a pause or slow
     /// work.
     pub outlasts_lease: bool,
+    /// The age of the lease when a fault began, if that fault was shorter than the lease but still
+    /// made it expire.
+    pub lease_age: Option<LeaseAge>,
 }
 
 /// Diagnoses a run and collects the evidence. This reruns the simulation without each candidate
@@ -111,7 +119,10 @@ fn build_explanation(run: &Run, budget: &StepBudget) -> Explanation {
                 || *class == OutcomeClass::Safe
         }
     };
+    let reports_concurrent_work = !run.is_recurring()
+        && (matches!(conclusion, Conclusion::Safe(_)) || run.stale_holder().is_some());
     Explanation {
+        concurrent_work: reports_concurrent_work.then(|| run.longest_update_overlap()).flatten(),
         downtime: reports_downtime.then(|| Downtime::of(run, budget)).flatten(),
         diagnosis,
         conclusion,
@@ -130,6 +141,10 @@ fn report_violation(run: &Run, finding: &Finding, budget: &StepBudget) -> Violat
         evidence: Evidence::of(run, finding, budget),
         attribution,
         outlasts_lease,
+        lease_age: match finding.causes.as_slice() {
+            [Cause::Fault(fault)] if outlasts_lease => LeaseAge::of(run, fault),
+            _ => None,
+        },
     }
 }
 

@@ -1,6 +1,8 @@
 //! Explains why a run had no violation.
 
-use locksim_model::{AbortReason, ClientId, Duration, LockEndReason, OutcomeClass, RejectReason};
+use locksim_model::{
+    AbortReason, ClientId, Duration, EventKind, LockEndReason, OutcomeClass, Period, RejectReason,
+};
 
 use crate::run::{
     ClientAttempt, NEVER, RejectedWrite, Run, ServiceFault, ServiceFaultKind, Tenure,
@@ -10,14 +12,7 @@ use crate::run::{
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum SafeOutcome {
     /// Every scheduled job ran exactly once.
-    JobsDone {
-        /// The first client whose email was dropped as a duplicate.
-        deduplicated: Option<ClientId>,
-        /// The first client that sent its email after losing the lock.
-        sent_without_lock: Option<ClientId>,
-        /// The first client that skipped a job because it could not acquire the lock.
-        skipped: Option<ClientId>,
-    },
+    JobsDone(JobOutcome),
     /// Only one leader worked at a time.
     SingleLeader(Leadership),
     /// Storage rejected a write.
@@ -73,6 +68,29 @@ pub enum SafeOutcome {
     },
 }
 
+/// The most notable event in a run in which every scheduled job ran exactly once, most notable
+/// first.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum JobOutcome {
+    /// The given client's email was dropped as a duplicate.
+    Deduplicated(ClientId),
+    /// The given client sent its email after losing the lock.
+    SentWithoutLock(ClientId),
+    /// A client acquired the lock but did not complete its job, and another client did.
+    TakenOver {
+        /// The client that did not complete the job.
+        client: ClientId,
+        /// The client that completed it.
+        successor: ClientId,
+        /// The job period.
+        period: Period,
+    },
+    /// The given client skipped the given job period because it could not acquire the lock.
+    Skipped(ClientId, Period),
+    /// None of the other variants applies.
+    Uneventful,
+}
+
 /// The result of a client's retries after a failed attempt.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum RetryOutcome {
@@ -107,6 +125,15 @@ pub enum SafetyReason {
         client: ClientId,
         /// Whether the client's write had been accepted by then.
         had_written: bool,
+    },
+    /// The service granted the lock to a client that never used it, which blocked every client.
+    OrphanedLock {
+        /// The client to which the lock was granted.
+        client: ClientId,
+        /// The time for which the lock was blocked.
+        duration: Duration,
+        /// Whether the reply that granted the lock was lost.
+        is_reply_lost: bool,
     },
     /// Client A paused but resumed in time.
     ResumedInTime {
@@ -164,14 +191,7 @@ pub enum TermOutcome {
 impl SafeOutcome {
     pub(super) fn of(run: &Run) -> SafeOutcome {
         if run.workload().is_scheduled() {
-            SafeOutcome::JobsDone {
-                deduplicated: run.rejected_writes.first().map(|it| it.write.client),
-                sent_without_lock: run
-                    .attempts()
-                    .find(|it| it.lock_lost_at.is_some() && it.write_sent_at > it.lock_lost_at)
-                    .map(|it| it.id),
-                skipped: run.attempts().find(|it| it.skipped_at.is_some()).map(|it| it.id),
-            }
+            SafeOutcome::JobsDone(job_outcome(run))
         } else if run.workload().is_leader() {
             SafeOutcome::SingleLeader(summarize_leadership(run))
         } else if let Some(rejection) = run.first_holder_rejection().or(run.rejected_writes.first())
@@ -196,6 +216,29 @@ impl SafeOutcome {
             .unwrap_or_else(|| SafeOutcome::Completed { all_written, reason: safety_reason(run) })
         }
     }
+}
+
+fn job_outcome(run: &Run) -> JobOutcome {
+    let sent_without_lock = |it: &ClientAttempt| {
+        (it.write_sent_at? > it.lock_lost_at?).then_some(JobOutcome::SentWithoutLock(it.id))
+    };
+    let taken_over = |it: &ClientAttempt| {
+        let email = run.accepted_writes.iter().find(|email| email.write.period == it.period)?.write;
+        let (client, successor, period) = (it.id, email.client, it.period?);
+        let is_first = Some(it.acquired_at?) < run.attempt_at(successor, email.sent_at).acquired_at;
+        (is_first && successor != client).then_some(JobOutcome::TakenOver {
+            client,
+            successor,
+            period,
+        })
+    };
+    let skipped =
+        |it: &ClientAttempt| it.skipped_at.and(it.period).map(|at| JobOutcome::Skipped(it.id, at));
+    (run.rejected_writes.first().map(|it| JobOutcome::Deduplicated(it.write.client)))
+        .or_else(|| run.attempts().find_map(sent_without_lock))
+        .or_else(|| run.attempts().find_map(taken_over))
+        .or_else(|| run.attempts().find_map(skipped))
+        .unwrap_or(JobOutcome::Uneventful)
 }
 
 fn has_accepted_write(run: &Run, client: ClientId) -> bool {
@@ -273,14 +316,12 @@ fn safety_reason(run: &Run) -> SafetyReason {
     let has_slow_write = run.arrivals().iter().any(|arrival| arrival.is_slow);
     if run.setup().profile().is_pooled() {
         SafetyReason::PoolReusedConnection
-    } else if let Some(&Tenure { client, span, .. }) = run
+    } else if let Some(index) = run
         .tenures
         .iter()
-        .find(|tenure| tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released))
+        .position(|tenure| tenure.end_reason.is_some_and(|it| it != LockEndReason::Released))
     {
-        let had_written =
-            run.accepted_writes.iter().any(|it| it.write.client == client && it.at <= span.to);
-        SafetyReason::NoLateWrite { client, had_written }
+        explain_unreleased_tenure(run, index)
     } else if a.pauses.iter().any(|pause| is_held(pause.from)) {
         SafetyReason::ResumedInTime { has_slow_write }
     } else if has_slow_write {
@@ -298,6 +339,20 @@ fn safety_reason(run: &Run) -> SafetyReason {
     } else {
         SafetyReason::NoFault
     }
+}
+
+/// Explains why it was harmless that the tenure at `index` ended without a release.
+fn explain_unreleased_tenure(run: &Run, index: usize) -> SafetyReason {
+    let Tenure { client, span, event, .. } = run.tenures[index];
+    let attempt = run.attempt_at(client, span.from);
+    let is_grant = matches!(run.trace.events[event].kind, EventKind::Granted { .. });
+    if is_grant && attempt.tenure.is_none_or(|used| used > index) {
+        let is_reply_lost = run.delayed_grant(attempt, index).is_some_and(|it| it.delay.is_none());
+        return SafetyReason::OrphanedLock { client, duration: span.duration(), is_reply_lost };
+    }
+    let had_written =
+        run.accepted_writes.iter().any(|it| it.write.client == client && it.at <= span.to);
+    SafetyReason::NoLateWrite { client, had_written }
 }
 
 fn summarize_leadership(run: &Run) -> Leadership {

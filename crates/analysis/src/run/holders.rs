@@ -1,6 +1,6 @@
 //! Classifies what a lock holder is doing, and why it continues after losing the lock.
 
-use locksim_model::{Duration, Event, EventKind, LockEndReason, Period};
+use locksim_model::{ClientId, Duration, Event, EventKind, LockEndReason, Period};
 
 use super::Run;
 use super::types::ClientAttempt;
@@ -35,7 +35,43 @@ pub enum StaleHolderReason {
     Unaware,
 }
 
+/// A client that still relies on a lock that was taken from it before its successor acquired it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct StaleHolder {
+    /// The client that lost the lock.
+    pub client: ClientId,
+    /// The client that acquired the lock afterward.
+    pub successor: ClientId,
+    /// The time from the loss until the successor acquired the lock.
+    pub gap: Duration,
+}
+
 impl Run {
+    /// Returns the client in [`Run::lease_overlap`] that only believed that it held the lock.
+    ///
+    /// Returns `None` if both clients can be said to hold it: the service broke a lease that was
+    /// still valid, two primaries each reported a holder, or the clients shared a connection.
+    pub fn stale_holder(&self) -> Option<StaleHolder> {
+        let overlap = self.lease_overlap.as_ref()?;
+        let attempts = || overlap.clients.iter().map(|&id| self.attempt_at(id, overlap.span.from));
+        let (first, next) =
+            (attempts().min_by_key(|it| it.tenure)?, attempts().max_by_key(|it| it.tenure)?);
+        let was_taken = match self.tenure_end_reason(first)? {
+            LockEndReason::Revoked
+            | LockEndReason::Disconnected
+            | LockEndReason::Deleted { .. } => true,
+            LockEndReason::StateLost => {
+                !self.setup().profile().has_lease()
+                    && self.stale_holder_reason(first) != StaleHolderReason::OldPrimary
+            }
+            LockEndReason::Released | LockEndReason::Expired | LockEndReason::ConnectionReused => {
+                false
+            }
+        };
+        let gap = next.acquired_at?.since(first.lock_lost_at?);
+        was_taken.then_some(StaleHolder { client: first.id, successor: next.id, gap })
+    }
+
     /// Returns a client's main activity while it holds the lock.
     pub fn holder_activity(&self, client: &ClientAttempt) -> HolderActivity {
         let threshold = (self.setup().latency * 5).max(Duration::from_millis(300));

@@ -10,7 +10,7 @@ mod renewals;
 mod types;
 
 pub use failover::{Failover, FailoverEffect};
-pub use holders::{HolderActivity, StaleHolderReason};
+pub use holders::{HolderActivity, StaleHolder, StaleHolderReason};
 use locksim_model::{
     ClientId, Duration, EventKind, LockEndReason, MessageTopic, Proof, Property, Route, Setup,
     StorageCheckKind, Time, Token, Trace, WorkloadKind, Write,

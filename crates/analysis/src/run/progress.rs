@@ -1,8 +1,8 @@
 //! Tracks whether work gets done: scheduled jobs, downtime, and overlapping work.
 
 use locksim_model::{
-    Event, EventKind, JobTrigger, Observer as _, OutcomeClass, OutcomeTracker, Period,
-    RunEndReason, SkipReason, Time, Trace,
+    ClientId, Event, EventKind, Observer as _, OutcomeClass, OutcomeTracker, Period, RunEndReason,
+    Time, Trace,
 };
 
 use super::types::{ClientAttempt, Interval, Overlap};
@@ -116,24 +116,31 @@ pub fn idle_intervals(trace: &Trace) -> Vec<Interval> {
 
 /// Returns the intervals in which several jobs or leaders work at the same time.
 pub fn work_overlaps(trace: &Trace) -> Vec<Overlap> {
+    match trace.outcome.work_overlap.is_zero() {
+        true => Vec::new(),
+        false => overlaps_among(trace, &|_, _| true),
+    }
+}
+
+/// Returns the intervals in which several clients work at the same time, counting a client only
+/// while `counts` is true for it.
+fn overlaps_among(trace: &Trace, counts: &dyn Fn(ClientId, Time) -> bool) -> Vec<Overlap> {
     let (mut tracker, mut overlaps) = (OutcomeTracker::default(), Vec::<Overlap>::new());
     let ends = trace.events.iter().skip(1).map(|next| next.at).chain([trace.end]);
-    for (event, to) in
-        trace.events.iter().zip(ends).filter(|_| !trace.outcome.work_overlap.is_zero())
-    {
+    for (event, to) in trace.events.iter().zip(ends) {
         tracker.observe(*event);
-        if tracker.working_clients().count() < 2 || to == event.at {
+        let working = || tracker.working_clients().filter(|&id| counts(id, event.at));
+        if working().count() < 2 || to == event.at {
             continue;
         }
         match overlaps.last_mut().filter(|last| last.span.to == event.at) {
             Some(last) => {
                 last.span.to = to;
-                last.clients =
-                    sorted_unique(tracker.working_clients().chain(last.clients.iter().copied()));
+                last.clients = sorted_unique(working().chain(last.clients.iter().copied()));
             }
             None => overlaps.push(Overlap {
                 span: Interval { from: event.at, to },
-                clients: tracker.working_clients().collect(),
+                clients: working().collect(),
             }),
         }
     }
@@ -150,6 +157,17 @@ impl Run {
     /// overlap is at least 90% as long, returns the earliest such overlap instead.
     pub fn longest_work_overlap(&self) -> Option<&Overlap> {
         longest_overlap(&self.work_overlaps)
+    }
+
+    /// Returns the longest interval in which several clients work on their single update at the
+    /// same time. A client works from its read until it sends its write or aborts.
+    pub(crate) fn longest_update_overlap(&self) -> Option<Overlap> {
+        let is_working = |id, at| {
+            let attempt = self.attempt_at(id, at);
+            attempt.read_at.is_some_and(|read| read <= at)
+                && attempt.write_sent_at.is_none_or(|sent| at < sent)
+        };
+        longest_overlap(&overlaps_among(&self.trace, &is_working)).cloned()
     }
 
     /// Returns the longest interval in which no client works.

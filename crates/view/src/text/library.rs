@@ -1,10 +1,11 @@
 //! Text for a client library's configuration, validation errors and log messages.
 
-use locksim_model::FaultKind;
-use locksim_params::Resolved;
-use locksim_params::library::{Relation, RuleViolation};
+use locksim_model::{FaultKind, ServiceKind};
+use locksim_params::library::{LibraryId, Relation, RuleViolation};
+use locksim_params::{Params, Resolved};
 
 use super::names::format_exact;
+use super::services::CONSUL_LOCK_CAVEAT;
 use super::settings::describe_setting;
 
 /// A library configuration that the user can copy.
@@ -67,6 +68,18 @@ pub fn validation_error(run: &Resolved) -> Option<String> {
         "{} {verb} {}={value}: {} {relation} {bound}.",
         library.name, field.key.name, field.name
     ))
+}
+
+/// Returns the warning for a tool that holds the lock on behalf of a child process, which survives
+/// a crash or pause of the tool. The model stops both, so it shows one writer where there are two.
+pub fn child_process_caveat(params: &Params) -> Option<&'static str> {
+    match params.library().map(|it| it.id) {
+        Some(LibraryId::Patroni) => Some(
+            "If only the Patroni process crashes or pauses, its PostgreSQL keeps accepting writes \
+             alongside the new primary until someone stops it.",
+        ),
+        _ => (params.service == ServiceKind::Consul).then_some(CONSUL_LOCK_CAVEAT),
+    }
 }
 
 /// Says when a library logged a message, such as "after a pause". `fault` is the first fault of the

@@ -1,10 +1,10 @@
 //! Text for the table of limits: pause tolerance, outage tolerance, failover time and data loss.
 
 use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit};
-use locksim_model::{Duration, OutageMode, Setup, StorageCheckKind};
+use locksim_model::{Duration, OutageMode, ServiceKind, Setup, StorageCheckKind};
 
 use super::names::{format_exact, nowrap_duration};
-use super::services::service_text;
+use super::services::{CONSUL_LOCK_CAVEAT, service_text};
 
 /// The assumptions that apply to the limits of every lock.
 pub const ASSUMPTIONS: &str = "These limits assume a single fault at the worst possible time. Each \
@@ -70,6 +70,7 @@ pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
         service_text(lock.service.kind()).limits_caveat.filter(|_| !lock.profile().is_pooled());
     service_caveat
         .into_iter()
+        .chain((lock.service.kind() == ServiceKind::Consul).then_some(CONSUL_LOCK_CAVEAT))
         .chain((lock.check.kind() == StorageCheckKind::Transaction).then_some(replication))
 }
 

@@ -372,7 +372,7 @@ impl DiagramBuilder<'_> {
             self.label_conflict(longest, labels::work_overlap(longest, run.workload()));
         } else if let Some(overlap) = &run.lease_overlap {
             self.draw_conflict(overlap);
-            self.label_conflict(overlap, labels::overlap(overlap, run.setup()));
+            self.label_conflict(overlap, labels::overlap(overlap, run));
         }
     }
 

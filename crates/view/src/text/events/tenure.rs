@@ -9,6 +9,7 @@ use locksim_model::{ClientId, LockEndReason, Node, Protocol, StorageCheckKind};
 use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{actor_name, format_instant, join_with_and};
 use crate::text::phrases::{format_duration, spell_number};
+use crate::text::services::{ReleaseText, release_text};
 
 impl Narrator<'_> {
     pub(super) fn log_tenure(&self, client: ClientId, annotation: &TenureAnnotation) -> String {
@@ -246,10 +247,13 @@ impl Narrator<'_> {
                  not a majority.{unaware}"
             ),
             LockEndReason::StateLost => format!("As a result, {client}’s lock is lost.{unaware}"),
-            LockEndReason::Deleted { by } => format!(
-                "Client {by} deletes the key without checking its owner, which is now \
-                 {client}.{unaware}"
-            ),
+            LockEndReason::Deleted { by } => {
+                let ReleaseText { present, object, .. } = release_text(self.setup.service.kind());
+                format!(
+                    "Client {by} {present} the {object} without checking its owner, which is now \
+                     {client}.{unaware}"
+                )
+            }
             LockEndReason::Released => {
                 format!("{} processes {client}’s release.", self.service_text.name)
             }

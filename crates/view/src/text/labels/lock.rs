@@ -4,7 +4,7 @@ use locksim_analysis::Run;
 use locksim_analysis::run::{
     DisplacedHolder, NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure,
 };
-use locksim_model::{ClientId, Duration, ServiceKind, Setup, WorkloadKind};
+use locksim_model::{ClientId, Duration, ServiceKind, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
 use crate::text::names::{backend_name, join_clients, server_name, service_name};
@@ -117,13 +117,18 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     }
 }
 
-/// Labels an interval in which two clients both have a valid lease, or both hold the lock.
-pub fn overlap(overlap: &Overlap, setup: &Setup) -> LabelVariants {
-    let what = if setup.profile().has_lease() { "a lease" } else { "the lock" };
+/// Labels an interval in which two clients both have a valid lease, both hold the lock, or both
+/// rely on a lock that one of them has lost.
+pub fn overlap(overlap: &Overlap, run: &Run) -> LabelVariants {
+    let what = match run.setup().profile().has_lease() {
+        true => "hold a lease",
+        false if run.stale_holder().is_some() => "rely on the lock",
+        false => "hold the lock",
+    };
     let names = join_clients(&overlap.clients);
     vec![
-        format!("{names} both hold {what}"),
-        format!("both hold {what}"),
+        format!("{names} both {what}"),
+        format!("both {what}"),
         "two holders".into(),
         "2 holders".into(),
     ]

@@ -2,6 +2,10 @@
 
 use super::{ElectionText, ServiceText};
 
+/// The warning that a fault of `consul lock` does not stop the command that it runs.
+pub const CHILD_PROCESS_CAVEAT: &str = "If only the “consul lock” process crashes or pauses, its \
+    child process keeps running alongside the new holder.";
+
 pub static TEXT: ServiceText = ServiceText {
     name: "Consul",
     backend: "Consul",

@@ -12,6 +12,7 @@ mod redlock;
 mod shedlock;
 mod zookeeper;
 
+pub use consul::CHILD_PROCESS_CAVEAT as CONSUL_LOCK_CAVEAT;
 use locksim_model::{ClientId, ServiceKind};
 
 /// The text specific to one lock service.
@@ -56,6 +57,27 @@ pub struct ElectionText {
     pub leader_lost: &'static str,
     /// The sentence shown when the service is available again under a new leader.
     pub leader_elected: &'static str,
+}
+
+/// The words for what a release does on the server, as in "deletes the key".
+pub struct ReleaseText {
+    /// The verb in the present tense.
+    pub present: &'static str,
+    /// The verb in the past tense.
+    pub past: &'static str,
+    /// The object that represents the lock.
+    pub object: &'static str,
+}
+
+/// Returns the words for a release that does not check the owner. Only Redis, Redlock, Kubernetes
+/// and ShedLock allow such a release.
+pub fn release_text(service: ServiceKind) -> ReleaseText {
+    let (present, past, object) = match service {
+        ServiceKind::Kubernetes => ("clears the holder of", "cleared the holder of", "Lease"),
+        ServiceKind::ShedLock => ("unlocks", "unlocked", "row"),
+        _ => ("deletes", "deleted", "key"),
+    };
+    ReleaseText { present, past, object }
 }
 
 /// Returns the text specific to `service`.

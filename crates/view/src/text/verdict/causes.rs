@@ -11,6 +11,7 @@ use locksim_params::{ClientABehavior, Key, RenewalChoice, Resolved};
 use crate::text::faults::{Tense, fault_clause, message_name};
 use crate::text::names::{capitalize, capitalize_article, join_with_and, service_name};
 use crate::text::phrases::{format_duration, format_times, spell_number};
+use crate::text::services::{ReleaseText, release_text};
 
 /// Lists the causes of a violation in the past tense: "A paused for 8 s and renewal was off".
 pub fn describe_causes(Attribution { observed, masked }: &Attribution, run: &Resolved) -> String {
@@ -63,7 +64,8 @@ fn cause_clause(cause: ObservedCause, run: &Resolved) -> String {
         ObservedCause::Fault(it, effect) => fault_effect_clause(&it, effect, run.setup()),
         ObservedCause::UncheckedRelease { by, holder, next } => {
             let next = next.map(|next| format!(" and let {next} acquire the lock"));
-            format!("{by} deleted {holder}’s key{}", next.unwrap_or_default())
+            let ReleaseText { past, object, .. } = release_text(run.setup().service.kind());
+            format!("{by} {past} {holder}’s {object}{}", next.unwrap_or_default())
         }
         ObservedCause::UncheckedRenewal(renewal) => unchecked_renewal_clause(renewal),
         ObservedCause::Setting(key) => setting_clause(key, run)

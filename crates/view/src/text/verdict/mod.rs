@@ -14,6 +14,7 @@ use locksim_analysis::explanation::{
 use locksim_model::{ClientId, Duration, Property, RunEndReason, Time};
 use serde::{Deserialize, Serialize};
 
+use super::library::child_process_caveat;
 use super::names::join_clients;
 use super::phrases::{format_approx, format_duration, join_possessives, spell_number};
 
@@ -32,7 +33,8 @@ pub struct Verdict {
 
 /// Builds the verdict for a run from its explanation.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
-    let Explanation { diagnosis, conclusion, other_violations, downtime } = explanation;
+    let Explanation { diagnosis, conclusion, other_violations, downtime, concurrent_work } =
+        explanation;
     let (VerdictText { title, mut reason }, worst) = match conclusion {
         Conclusion::Violation { report, conditions } => (
             violation_verdict(run, explanation, report, conditions.as_ref()),
@@ -59,7 +61,22 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             }
         } else if !is_implied(finding.property, diagnosis) {
             reason += &format!(" {title}.");
+        } else {
+            continue;
         }
+        reason += &match other.evidence {
+            Evidence::Stuck(Some(it @ StuckReason::NoCandidates)) => {
+                violations::describe_stuck_lock(it)
+            }
+            _ => violations::describe_stale_holder(run, &other.evidence),
+        };
+    }
+    if let Some(overlap) = concurrent_work {
+        reason += &format!(
+            " {} worked at the same time for {}.",
+            clients_subject(&overlap.clients),
+            format_approx(overlap.span.duration())
+        );
     }
     let is_outranked =
         worst.is_some_and(|it| ![Property::Stepdown, Property::MissedJob].contains(&it.property));
@@ -79,6 +96,12 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
             " The run was truncated after {}.",
             format_duration(run.trace.end.since(Time::ZERO))
         );
+    }
+    let has_halted_holder = run
+        .attempts()
+        .any(|it| it.acquired_at.is_some() && (it.crashed_at.is_some() || !it.pauses.is_empty()));
+    if let Some(caveat) = child_process_caveat(run.params()).filter(|_| has_halted_holder) {
+        reason += &format!(" {caveat} That case is not simulated.");
     }
     let causes =
         diagnosis.causes().iter().map(|cause| cause.to_query_text(&run.resolved)).collect();

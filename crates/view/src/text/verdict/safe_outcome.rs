@@ -2,7 +2,8 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{
-    Downtime, Leadership, RetryOutcome, SafeOutcome, SafetyReason, TermOutcome, Termination,
+    Downtime, JobOutcome, Leadership, RetryOutcome, SafeOutcome, SafetyReason, TermOutcome,
+    Termination,
 };
 use locksim_analysis::run::RejectedWrite;
 use locksim_model::{
@@ -10,6 +11,7 @@ use locksim_model::{
 };
 
 use super::downtime::{describe_faults, describe_protocol_delays, explain_downtime};
+use super::violations::describe_lease_age;
 use super::{VerdictText, clients_subject, writes_subject};
 use crate::text::names::{backend_name, capitalize_article, service_name, storage_check_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
@@ -18,9 +20,7 @@ const NOTHING_LOST: &str = "Nothing is lost.";
 
 pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>) -> VerdictText {
     let reason = match outcome {
-        SafeOutcome::JobsDone { deduplicated, sent_without_lock, skipped } => {
-            return jobs_verdict(deduplicated, sent_without_lock, skipped);
-        }
+        SafeOutcome::JobsDone(outcome) => return jobs_verdict(outcome),
         SafeOutcome::SingleLeader(leadership) => {
             return leadership_verdict(leadership, run.setup(), downtime);
         }
@@ -213,6 +213,11 @@ fn describe_safe_run(setup: &Setup, all_written: bool, reason: SafetyReason) -> 
         SafetyReason::NoLateWrite { client, had_written: false } => {
             format!("Client {client} lost the lock, but every write was based on the latest data.")
         }
+        SafetyReason::OrphanedLock { client, duration, is_reply_lost } => format!(
+            "Client {client} was granted the lock but {}, so the lock blocked every client for {}.",
+            if is_reply_lost { "the reply was lost" } else { "did not learn of it in time" },
+            format_approx(duration)
+        ),
         SafetyReason::ResumedInTime { has_slow_write: true } => {
             format!("{RESUMED_IN_TIME} {SLOW_WRITE_IN_TIME}")
         }
@@ -229,22 +234,22 @@ fn describe_safe_run(setup: &Setup, all_written: bool, reason: SafetyReason) -> 
     written + &details
 }
 
-fn jobs_verdict(
-    deduplicated: Option<ClientId>,
-    sent_without_lock: Option<ClientId>,
-    skipped: Option<ClientId>,
-) -> VerdictText {
-    let reason = match (deduplicated, skipped) {
-        (Some(client), _) => {
+fn jobs_verdict(outcome: JobOutcome) -> VerdictText {
+    let reason = match outcome {
+        JobOutcome::Deduplicated(client) => {
             format!("Client {client} also ran the job, but the receiver dropped its email.")
         }
-        (None, _) if let Some(client) = sent_without_lock => {
+        JobOutcome::SentWithoutLock(client) => {
             format!("Client {client} lost the lock during its job and sent the email anyway.")
         }
-        (None, Some(client)) => {
-            format!("Client {client} could not acquire the lock, so it skipped the job.")
+        JobOutcome::TakenOver { client, successor, period } => format!(
+            "Client {client} did not complete job {period}, but {successor} acquired the lock and \
+             ran it."
+        ),
+        JobOutcome::Skipped(client, period) => {
+            format!("Client {client} could not acquire the lock, so it skipped job {period}.")
         }
-        (None, None) => "Only one email was delivered for each job.".into(),
+        JobOutcome::Uneventful => "Only one email was delivered for each job.".into(),
     };
     VerdictText::new("Each email arrives once.", reason)
 }
@@ -300,7 +305,8 @@ fn describe_leader_gap(downtime: &Downtime, setup: &Setup) -> (String, String) {
         Some(cause) => format!("{cause}. Then {end}."),
         None => format!("Then {end}."),
     };
-    (title, summary)
+    let age = downtime.lease_age.filter(|_| downtime.successor.is_some()).map(describe_lease_age);
+    (title, summary + &age.unwrap_or_default())
 }
 
 /// Returns the verdict's title and first sentence for a leader election without downtime.

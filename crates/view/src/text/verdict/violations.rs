@@ -3,10 +3,10 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{
-    DuplicateAcquisition, Evidence, NearMissReason, ObservedCause, OverwriteCause, StepdownEffect,
-    StuckReason, ViolationReport,
+    DuplicateAcquisition, Evidence, LeaseAge, NearMissReason, ObservedCause, OverwriteCause,
+    StepdownEffect, StuckReason, ViolationReport,
 };
-use locksim_analysis::run::{ClientAttempt, Tenure};
+use locksim_analysis::run::{ClientAttempt, StaleHolder, Tenure};
 use locksim_model::{LockEndReason, OutcomeClass, Setup, StorageCheckKind, WorkloadKind};
 
 use super::causes::{describe_causes_capitalized, sentence_case, unchecked_renewal_clause};
@@ -33,6 +33,9 @@ pub fn title(run: &Run, ViolationReport { finding, evidence, .. }: &ViolationRep
                 false => format!("Leaders {}", join_clients(&overlap.clients)),
             };
             format!("{overlapping} overlapped for {}", format_approx(overlap.span.duration()))
+        }
+        Evidence::LeaseOverlap if run.stale_holder().is_some() => {
+            format!("{subject} both believed they held the lock")
         }
         Evidence::LeaseOverlap => format!("{subject} held the lock at the same time"),
         Evidence::LateWrite(_) if workload.is_scheduled() => {
@@ -98,7 +101,9 @@ pub fn reason(run: &Run, report: &ViolationReport) -> String {
             }
         }
         Evidence::WorkOverlap(_) if run.workload().is_scheduled() => String::new(),
-        Evidence::LeaseOverlap | Evidence::WorkOverlap(_) => " Nothing was lost this time.".into(),
+        Evidence::LeaseOverlap | Evidence::WorkOverlap(_) => {
+            describe_stale_holder(run, &report.evidence) + " Nothing was lost this time."
+        }
         Evidence::LateWrite(_) if run.workload().is_scheduled() => {
             " No other client sent it this time.".into()
         }
@@ -132,7 +137,32 @@ pub fn reason(run: &Run, report: &ViolationReport) -> String {
         },
         Evidence::Stepdown { .. } | Evidence::None => String::new(),
     };
-    format!("{}{lease}.{details}", describe_causes_capitalized(&report.attribution, &run.resolved))
+    let causes = describe_causes_capitalized(&report.attribution, &run.resolved);
+    let age = report.lease_age.map(describe_lease_age).unwrap_or_default();
+    format!("{causes}{lease}.{age}{details}")
+}
+
+/// Explains how a fault that is shorter than the lease could make it expire.
+pub fn describe_lease_age(LeaseAge { client, age, was_renewed }: LeaseAge) -> String {
+    format!(
+        " When the fault began, {client}’s {} was already {} old.",
+        if was_renewed { "last renewal" } else { "lease" },
+        format_approx(age)
+    )
+}
+
+/// Returns a sentence on when a client lost the lock that it still believed it held. Returns an
+/// empty string if `evidence` is not about such a client.
+pub fn describe_stale_holder(run: &Run, evidence: &Evidence) -> String {
+    match (evidence, run.stale_holder()) {
+        (Evidence::LeaseOverlap, Some(StaleHolder { client, successor, gap }))
+            if !gap.is_zero() =>
+        {
+            let gap = format_approx(gap);
+            format!(" Client {client} had lost the lock {gap} before {successor} acquired it.")
+        }
+        _ => String::new(),
+    }
 }
 
 /// Returns a sentence on whether stepping down was worth it for the leader. Returns an empty string
@@ -151,12 +181,15 @@ pub fn describe_stepdown_tradeoff(report: &ViolationReport) -> &'static str {
     }
 }
 
-/// Explains why the lock never becomes free.
+/// Explains why no client can make progress.
 pub fn describe_stuck_lock(reason: StuckReason) -> String {
     match reason {
         StuckReason::HeldByPool => " The lock is held until the pool closes its connection.".into(),
         StuckReason::Leaked(client) => {
             format!(" {client}’s library holds the lock for as long as {client} is running.")
+        }
+        StuckReason::NoCandidates => {
+            " A leader that steps down does not campaign again, so no candidate is left.".into()
         }
         StuckReason::NoExpiry(client) => format!(" {client}’s lock never expires."),
         StuckReason::RenewedWhileHung(client) => {

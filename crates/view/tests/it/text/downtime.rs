@@ -25,7 +25,7 @@ fn verdict_names_each_downtime_cause() {
         ),
         (
             "service=consul&workload=leader&lease=15&scenario=custom&faults=crash:A:5",
-            "No leader for 40 s. Client A crashed, and B took over. Consul invalidates a session only after twice its 15 s TTL. The lock-delay kept the lock unavailable for 15 s. Nothing is lost.",
+            "No leader for 40 s. Client A crashed, and B took over. Consul invalidates a session only after twice its 15 s TTL. The lock-delay kept the lock unavailable for 15 s. Nothing is lost. If only the “consul lock” process crashes or pauses, its child process keeps running alongside the new holder. That case is not simulated.",
         ),
         (
             "library=shedlock&every=1m&work=1&lease=10m&hold=2m&scenario=normal",

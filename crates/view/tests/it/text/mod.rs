@@ -9,6 +9,7 @@ mod goldens;
 mod library;
 mod limits;
 mod log;
+mod reported_verdicts;
 mod search;
 mod sentences;
 mod summary;

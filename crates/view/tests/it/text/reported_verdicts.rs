@@ -1,0 +1,119 @@
+//! Regression tests for verdicts that were once wrong or incomplete.
+
+use locksim_test_support::{parse_query, run_query};
+use locksim_view::text::library::child_process_caveat;
+use locksim_view::text::limits::caveats;
+
+use crate::support::verdict_text;
+
+fn verdict_with_faults(settings: &str, faults: &str) -> String {
+    verdict_text(&run_query(&format!("{settings}&scenario=custom&faults={faults}")))
+}
+
+#[track_caller]
+fn assert_says(verdict: &str, statement: &str) {
+    assert!(verdict.contains(statement), "“{statement}” is not in: {verdict}");
+}
+
+#[test]
+fn leader_that_stepped_down_is_not_a_second_holder() {
+    let verdict =
+        verdict_with_faults("library=curator&workload=leader", "partition:A-service:1:100");
+    assert_says(&verdict, "Client A stepped down");
+    assert_says(&verdict, "Stepping down trades availability for safety.");
+    assert_says(&verdict, "There was no leader for 15.4 s.");
+    assert!(!verdict.contains("held the lock"), "{verdict}");
+}
+
+#[test]
+fn revoked_holder_works_concurrently_but_does_not_hold_the_lock() {
+    let verdict = verdict_with_faults("service=postgres&work=70m&starts=0,45m", "revoke:A:30m");
+    assert_says(&verdict, "Client A had lost the lock 15 min before B acquired it.");
+    assert_says(&verdict, "Clients A and B worked at the same time for 25 min.");
+    assert!(!verdict.contains("held the lock at the same time"), "{verdict}");
+}
+
+#[test]
+fn safe_run_reports_concurrent_work() {
+    let verdict =
+        verdict_with_faults("library=curator&lease=40&work=80", "partition:A-service:1:100");
+    assert_says(&verdict, "Clients A and B worked at the same time for 24.6 s.");
+}
+
+#[test]
+fn client_that_only_awaits_its_write_is_not_working() {
+    let verdict = verdict_with_faults("storage=fencing&renew=off", "delay:A-storage:write:8");
+    assert_says(&verdict, "Token 33 was stale");
+    assert!(!verdict.contains("worked at the same time"), "{verdict}");
+}
+
+#[test]
+fn job_that_another_client_took_over_is_not_reported_as_skipped() {
+    let verdict = verdict_with_faults(
+        "library=shedlock&every=10m&lease=60&renew=on&work=120&starts=0,65&abort=on",
+        "partition:A-service:1:100",
+    );
+    assert_says(&verdict, "Client A did not complete job 1, but B acquired the lock and ran it.");
+    assert!(!verdict.contains("skipped"), "{verdict}");
+}
+
+#[test]
+fn pause_shorter_than_lease_is_explained_by_age_of_lease() {
+    let verdict = verdict_with_faults(
+        "library=redis-py&workload=leader&lease=45&interval=30",
+        "pause:A:29:17",
+    );
+    assert_says(&verdict, "When the fault began, A’s lease was already 29 s old.");
+}
+
+#[test]
+fn pause_shorter_than_lease_is_explained_by_age_of_renewal() {
+    let verdict = verdict_with_faults(
+        "library=redis-py&workload=leader&lease=45&interval=30",
+        "pause:A:59:17",
+    );
+    assert_says(&verdict, "A’s last renewal was already 28.9 s old.");
+}
+
+#[test]
+fn lost_grant_blocks_every_client() {
+    let verdict = verdict_with_faults("service=redis", "lose:service-A:0,lose:A-service:0.1");
+    assert_says(&verdict, "the reply was lost, so the lock blocked every client for 5 s.");
+    assert!(!verdict.contains("lost the lock"), "{verdict}");
+}
+
+#[test]
+fn election_without_candidates_is_explained() {
+    let verdict =
+        verdict_with_faults("library=client-go", "outage:service:3:13,outage:service:60:13");
+    assert_says(&verdict, "does not campaign again, so no candidate is left.");
+}
+
+#[test]
+fn unchecked_release_on_kubernetes_clears_holder_of_lease() {
+    let verdict = verdict_with_faults(
+        "library=client-go&lease=22&deadline=20&interval=1&shutdown=release&clients=3",
+        "partition:A-service:2.1:25",
+    );
+    assert_says(&verdict, "A cleared the holder of C’s Lease");
+    assert!(!verdict.contains("key"), "{verdict}");
+}
+
+#[test]
+fn crash_or_pause_of_supervising_tool_warns_about_child_process() {
+    for tool in ["service=consul&workload=leader&lease=15", "library=patroni"] {
+        let caveat = child_process_caveat(&parse_query(tool).params).expect(tool);
+        for fault in ["crash:A:9", "pause:A:9:60"] {
+            assert_says(&verdict_with_faults(tool, fault), caveat);
+        }
+        assert!(!verdict_with_faults(tool, "partition:A-service:9:60").contains(caveat), "{tool}");
+    }
+}
+
+#[test]
+fn limits_and_article_share_warning_about_consul_lock() {
+    let consul = parse_query("service=consul");
+    let caveat = child_process_caveat(&consul.params).expect("Consul should have a caveat");
+    assert!(caveats(consul.run().setup()).any(|it| it == caveat));
+    assert_says(include_str!("../../../src/course/chapters/leaders.html"), caveat);
+}
