@@ -1,8 +1,8 @@
 //! Tracks whether work gets done: scheduled jobs, downtime, and overlapping work.
 
 use locksim_model::{
-    ClientId, Event, EventKind, Observer as _, OutcomeClass, OutcomeTracker, Period, RunEndReason,
-    Time, Trace,
+    ClientId, Event, EventKind, JobTrigger, Observer as _, OutcomeClass, OutcomeTracker, Period,
+    RunEndReason, SkipReason, Time, Trace,
 };
 
 use super::types::{ClientAttempt, Interval, Overlap};

@@ -6,6 +6,7 @@ use locksim_model::{Duration, Setup, StorageCheckKind};
 use locksim_params::Resolved;
 use locksim_params::library::NoteTopic;
 use locksim_params::schema::{self, name};
+use locksim_view::text::library::child_process_caveat;
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::{capitalize, join_with_and, server_software_name};
 
@@ -90,7 +91,9 @@ pub fn describe_risks(advice: &Advice) -> Vec<LinkedText> {
         text: describe_risk(*risk, run.setup()),
         query: run.resolved().map(Resolved::print_minimal),
     });
-    let notes = lock.notes_on(NoteTopic::ResidualRisk).map(String::from);
+    // A library states this risk in its own notes, together with the remedy.
+    let child_process = child_process_caveat(&lock).filter(|_| lock.library().is_none());
+    let notes = lock.notes_on(NoteTopic::ResidualRisk).chain(child_process).map(String::from);
     let (safest, settings) = advice.free_remedies();
     let unsafe_settings = settings.iter().map(|it| {
         format!(

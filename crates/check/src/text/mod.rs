@@ -79,7 +79,10 @@ impl Report {
             lock.setup().clients.count(),
             lock.setup().max_latency().as_millis()
         );
-        let others = caveats(lock.setup()).chain(lock.params().library().map(|it| it.behavior));
+        let risks = consequences::describe_risks(advice);
+        let others = caveats(lock.setup())
+            .filter(|caveat| risks.iter().all(|risk| risk.text != *caveat))
+            .chain(lock.params().library().map(|it| it.behavior));
         let unmodeled = lock.params().library().map(|it| {
             format!(
                 "These options are not modeled, and are assumed to have their defaults or the \
@@ -109,7 +112,6 @@ impl Report {
             proposed: advice.proposed.filter(|it| *it != advice.query).map(|it| it.print()),
             rows: table::rows(advice),
             tradeoffs: consequences::describe_tradeoffs(advice),
-            risks: consequences::describe_risks(advice),
             example_code: advice.proposed.and_then(|_| library_config(&lock)),
             assumptions: [ASSUMPTIONS, margin, &network]
                 .into_iter()
@@ -117,6 +119,7 @@ impl Report {
                 .chain(others.map(String::from))
                 .chain(unmodeled)
                 .collect(),
+            risks,
         }
     }
 }

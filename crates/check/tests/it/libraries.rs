@@ -1,13 +1,14 @@
 //! Tests that proposals respect each library's rules and behavior.
 
 use locksim_check::adviser::with_proposed_settings;
+use locksim_check::text::Report;
 use locksim_model::Duration;
 use locksim_model::limits::Limits;
 use locksim_params::Params;
 use locksim_test_support::{parse_query, run, seconds};
-use locksim_view::text::library::validation_error;
+use locksim_view::text::library::{child_process_caveat, validation_error};
 
-use crate::support::proposed;
+use crate::support::{advice, proposed};
 
 #[test]
 fn client_go_proposal_allows_for_hanging_release() {
@@ -52,5 +53,16 @@ fn pause_during_renewal_must_end_before_client_go_deadline() {
         let run = with_proposed_settings(parse_query(&format!("library=client-go&{query}")).run())
             .expect(query);
         assert!(run.setup().deadline > Some(run.params().pause), "{query}");
+    }
+}
+
+#[test]
+fn surviving_child_process_is_listed_once_as_residual_risk() {
+    for query in ["service=consul&workload=leader&lease=15", "library=patroni"] {
+        let caveat = child_process_caveat(&parse_query(query).params).expect(query);
+        let report = Report::of(&advice(&format!("{query}&wait=10m&protects=work")));
+        let risks = report.risks.iter().filter(|it| it.text.starts_with(caveat));
+        assert_eq!(risks.count(), 1, "{query}: {:?}", report.risks);
+        assert!(report.assumptions.iter().all(|it| it != caveat), "{query}");
     }
 }

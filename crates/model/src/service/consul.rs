@@ -31,6 +31,8 @@ const BLOCKING_QUERY_TIMEOUT: Duration = Duration::from_secs(300);
 ///
 /// Not modeled: health checks, which invalidate a failed node's session sooner, and a waiter that
 /// exits on an error. In Consul, any waiter may acquire the lock next; the model picks the first.
+/// A crash or pause affects the whole client, whereas the child process of `consul lock` keeps
+/// running if only its parent is killed or paused.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Consul {
     /// The session TTL that clients request.
