@@ -65,7 +65,7 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     let mut harness =
         cmd!(sh, "cargo run --quiet --locked --package locksim-harness -- {arguments...}");
     if let [command, rest @ ..] = arguments
-        && command == "clients"
+        && ["clients", "fuzz", "replay"].contains(&command.as_str())
         && !rest.iter().any(|it| it == "--help" || it == "-h")
     {
         packages::require(sh, CLIENT_PACKAGES)?;
@@ -78,15 +78,15 @@ pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
     step("Real lock services", || Ok(harness.run()?))
 }
 
-/// Returns whether the harness’s `clients` command may need Kubernetes or Consul, which are
+/// Returns whether a command that runs example clients may need Kubernetes or Consul, which are
 /// installed from conda-forge, when it is run with these arguments.
 fn needs_conda(arguments: &[String]) -> bool {
     let mut names = arguments
         .iter()
         .take_while(|it| *it != "--only")
-        .filter(|it| !it.starts_with('-'))
+        .filter(|it| !it.starts_with('-') && it.parse::<u64>().is_err())
         .peekable();
-    names.peek().is_none() || names.any(|it| ["client-go", "consul"].contains(&it.as_str()))
+    names.peek().is_none() || names.any(|it| it.contains("client-go") || it == "consul")
 }
 
 /// Installs Kubernetes and Consul, which Debian 12 does not package, and returns their directory.
@@ -141,5 +141,7 @@ mod tests {
     fn only_kubernetes_and_consul_need_conda() {
         assert!(!needs_conda(&QUICK_CLIENTS.map(String::from)));
         assert!(needs_conda(&["consul".into()]) && needs_conda(&["--sample".into()]));
+        let campaign = ["--seed", "1", "--runs", "9", "redis-py"].map(String::from);
+        assert!(needs_conda(&campaign[..4]) && !needs_conda(&campaign));
     }
 }

@@ -6,13 +6,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 
-use locksim_model::{
-    AbortReason, ClientId, Duration, EventKind, Fault, Setup, SkipReason, Start, Time, Trace,
-    WorkloadKind,
-};
+use locksim_model::{ClientId, Duration, Setup, Time, WorkloadKind};
 use locksim_params::library::LogMessage;
 use locksim_params::{Query, Resolved};
 use serde::{Deserialize, Serialize};
+
+use crate::history::{Action, Entry, History};
+use crate::trigger::Trigger;
 
 /// The number of random seeds with which the model is simulated for comparison with a real run, if
 /// the setup involves randomness.
@@ -28,6 +28,30 @@ pub fn tolerance(workload: WorkloadKind) -> Duration {
     Duration::from_millis(if workload.is_leader() { 1_000 } else { 500 })
 }
 
+/// Returns the [`tolerance`] for a time in a run of `setup`. The model assumes the worst-case
+/// renewal delay, but a real timer may fire on time, so that delay is added.
+pub fn timing_tolerance(setup: &Setup) -> Duration {
+    let lateness =
+        if setup.has_renewals() { setup.client_rules.renewal_delay() } else { Duration::ZERO };
+    tolerance(setup.workload.kind()) + lateness
+}
+
+/// The number of start times that are simulated, because it is unknown when a real server runs its
+/// periodic tasks.
+const PHASES: u32 = 8;
+
+/// Simulates `setup` with one seed. The seed also selects the start time, and half of the seeds use
+/// the library’s best-case timing.
+pub(crate) fn sample_history(setup: &Setup, seed: u32, window: Option<Duration>) -> History {
+    let client_rules = if (seed / PHASES).is_multiple_of(2) {
+        setup.client_rules
+    } else {
+        setup.client_rules.best_case()
+    };
+    let phase = setup.profile().scan_period * (seed % PHASES).into() / PHASES.into();
+    History::simulate(&Setup { seed, client_rules, ..*setup }, phase, window)
+}
+
 /// A conformance test case and all of its real runs.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
@@ -40,16 +64,13 @@ pub struct Case {
     pub query: String,
     /// The name of the variant that the example client should run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "usage")]
-    pub variant_name: Option<String>,
+    pub variant: Option<String>,
     /// The phase of the holder’s first renewal at which the harness injects the fault. If `None`,
-    /// the fault starts at the time given in the query.
+    /// the query alone determines the [`Trigger`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "moment")]
     pub renewal_phase: Option<RenewalPhase>,
     /// An extra condition of the real runs that the query cannot express.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[serde(rename = "variant")]
     pub condition: Option<SpecialCondition>,
     /// How long the clients are observed, in seconds.
     pub seconds: u64,
@@ -67,12 +88,26 @@ impl Case {
         *Query::parse(&self.query).0.run()
     }
 
-    /// Returns whether the case has at least [`RUNS_PER_CASE`] completed runs whose client source
-    /// code has the given hash.
-    pub fn has_enough_runs(&self, hash: &str) -> bool {
+    /// Returns the trigger of each fault, in the order of the query.
+    pub fn triggers(&self) -> Vec<Trigger> {
+        let setup = *self.resolved().setup();
+        let trigger = |fault| match (Trigger::of(&setup, fault), self.renewal_phase) {
+            (Trigger::Clock(at), Some(phase)) => Trigger::Renewal {
+                client: ClientId::A,
+                expected: Time::ZERO + at.since(Time::ZERO).saturating_sub(phase.delay()),
+                offset: phase.delay(),
+            },
+            (trigger, _) => trigger,
+        };
+        setup.faults.iter().map(trigger).collect()
+    }
+
+    /// Returns how many of the [`RUNS_PER_CASE`] completed runs the case still lacks, for the client
+    /// source code with the given hash.
+    pub fn missing_runs(&self, hash: &str) -> usize {
         let is_current =
             |run: &&Measurement| run.hash.as_deref() == Some(hash) && run.timeline.is_ok();
-        self.runs.iter().filter(is_current).count() >= RUNS_PER_CASE
+        RUNS_PER_CASE.saturating_sub(self.runs.iter().filter(is_current).count())
     }
 
     /// Returns the first recorded log line that starts with `message`.
@@ -83,8 +118,8 @@ impl Case {
 
     /// Returns whether the harness would run both cases identically.
     pub fn has_same_inputs(&self, other: &Case) -> bool {
-        (&self.query, &self.variant_name, self.renewal_phase, self.condition)
-            == (&other.query, &other.variant_name, other.renewal_phase, other.condition)
+        (&self.query, &self.variant, self.renewal_phase, self.condition)
+            == (&other.query, &other.variant, other.renewal_phase, other.condition)
     }
 }
 
@@ -94,13 +129,7 @@ impl Case {
 ///
 /// Returns any serialization error from `serde_json`.
 pub fn to_json(record: &[Case]) -> serde_json::Result<String> {
-    let mut cases = Vec::new();
-    for case in record {
-        let head = serde_json::to_string(&Case { runs: Vec::new(), ..case.clone() })?;
-        let runs: Vec<_> = case.runs.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;
-        cases.push(format!("{}\n  {}]}}", head.trim_end_matches("]}"), runs.join(",\n  ")));
-    }
-    Ok(format!("[\n{}\n]\n", cases.join(",\n")))
+    crate::to_json_with_runs(record, |case| (Case { runs: Vec::new(), ..case.clone() }, &case.runs))
 }
 
 /// A phase of the holder’s first renewal. The harness observes the renewal on the wire, so the
@@ -136,7 +165,6 @@ pub enum SpecialCondition {
     DeadHost,
     /// The fault affects only the process that holds the lock, not the child process that does the
     /// work.
-    #[serde(rename = "orphan")]
     OrphanedWorker,
     /// The client is configured with the replica’s address, and the replica lags by 0.3 s.
     KnownReplica,
@@ -144,7 +172,6 @@ pub enum SpecialCondition {
     HangingReplica,
     /// The client is configured with the replica’s address, and the replica has disconnected from
     /// the primary.
-    #[serde(rename = "lost-replica")]
     DisconnectedReplica,
 }
 
@@ -154,7 +181,6 @@ pub struct Measurement {
     /// The date of the run, such as 2026-11-30.
     pub date: String,
     /// The names and versions of the server and the client.
-    #[serde(rename = "programs")]
     pub versions: String,
     /// The [hash](super::sources::ClientSources::hash) of the client’s sources. The oldest runs
     /// have no hash.
@@ -165,13 +191,12 @@ pub struct Measurement {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub messages: Vec<String>,
     /// The longest stall of the test machine during the run, in milliseconds.
-    #[serde(rename = "stall")]
     pub max_stall_ms: u64,
     /// The observed client actions, or the error that prevented the run from completing.
     pub timeline: Result<Timeline, String>,
 }
 
-/// An externally observable client action.
+/// A client action that a [`Timeline`] records.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum ClientAction {
@@ -187,13 +212,10 @@ pub enum ClientAction {
     /// meantime.
     WritesLate,
     /// The client’s write fails.
-    #[serde(rename = "is-refused")]
     WriteRejected,
     /// The client steps down or aborts its work.
-    #[serde(rename = "quits")]
     Stops,
     /// The client stops waiting for the lock.
-    #[serde(rename = "gives-up")]
     StopsWaiting,
 }
 
@@ -229,91 +251,59 @@ const MAX_RACING_WRITES: u32 = 3;
 pub struct Timeline(BTreeMap<char, BTreeMap<ClientAction, u64>>);
 
 impl Timeline {
-    /// Builds a timeline from a chronological log of client actions. The log may come from a real
-    /// run or from the model.
-    pub fn of(workload: WorkloadKind, log: impl IntoIterator<Item = (u64, Milestone)>) -> Timeline {
+    /// Summarizes the history of a real or simulated run.
+    pub fn of(workload: WorkloadKind, history: &History) -> Timeline {
         let (mut timeline, mut holder, is_leader) =
             (Timeline::default(), None, workload.is_leader());
-        let (mut tenures, mut late_writes) = (BTreeMap::new(), 0);
-        for (at, (client, action)) in log {
-            let (times, tenure) =
-                (timeline.0.entry(client).or_default(), tenures.entry(client).or_insert(0));
-            if action == ClientAction::Acquires {
+        let (mut tenures, mut requests, mut late_writes) = (BTreeMap::new(), BTreeMap::new(), 0);
+        for &Entry { mut at_ms, client, action } in &history.entries {
+            let tenure = tenures.entry(client).or_insert(0);
+            if action == Action::Acquires {
                 (holder, *tenure) = (Some(client), *tenure + 1);
             }
             let action = match (action, *tenure) {
-                (ClientAction::Acquires, 2) if is_leader => ClientAction::LeadsAgain,
-                (_, 2..) | (ClientAction::Skips, 1) => continue,
-                (ClientAction::Writes, _) if holder != Some(client) => {
-                    late_writes += 1;
-                    times.extend(
-                        (!is_leader || late_writes > MAX_RACING_WRITES)
-                            .then_some((ClientAction::WritesLate, at)),
-                    );
+                (Action::Acquires, 2) if is_leader => ClientAction::LeadsAgain,
+                (Action::Acquires, 1) => ClientAction::Acquires,
+                (Action::Requests, _) => {
+                    requests.insert(client, at_ms);
                     continue;
                 }
-                // Ignore a leader’s first write, which would only measure the client’s warm-up
-                // time.
-                (ClientAction::Writes, _) if is_leader => continue,
-                (action, _) => action,
+                (Action::Skips, 0) => {
+                    at_ms = requests.get(&client).copied().unwrap_or(at_ms);
+                    ClientAction::Skips
+                }
+                (Action::Writes, 1) if holder != Some(client) => {
+                    late_writes += 1;
+                    if !is_leader || late_writes > MAX_RACING_WRITES {
+                        timeline
+                            .0
+                            .entry(client)
+                            .or_default()
+                            .insert(ClientAction::WritesLate, at_ms);
+                    }
+                    continue;
+                }
+                // A leader’s first write would only measure the client’s warm-up time.
+                (Action::Writes, 1) if !is_leader => ClientAction::Writes,
+                (Action::WriteRejected, 1) => ClientAction::WriteRejected,
+                (Action::Stops, 1) => ClientAction::Stops,
+                (Action::GivesUp, 0 | 1) => ClientAction::StopsWaiting,
+                _ => continue,
             };
-            times.entry(action).or_insert(at);
+            timeline.0.entry(client).or_default().entry(action).or_insert(at_ms);
         }
         timeline
     }
 
-    /// Builds the timeline of a model run that starts `shift` later than usual. The delay changes
-    /// how the run lines up with the service’s periodic tasks.
-    fn from_model(setup: Setup, shift: Duration, seconds: u64) -> Timeline {
-        let shift_fault = |_, fault: Fault| match fault.start {
-            Start::At(at) => Some(fault.with_start(Start::At(at + shift))),
-            Start::After { .. } => Some(fault),
-        };
-        let faults = setup.faults.filter_map(shift_fault);
-        let events = Trace::of(setup.with_start_delay(shift).with_faults(faults)).events;
-        let mut due = [Time::ZERO; ClientId::MAX];
-        let log = events.into_iter().filter_map(|event| {
-            let mut at = event.at;
-            let (client, action) = match event.kind {
-                EventKind::JobDue { .. } => {
-                    due[event.client()?.index()] = at;
-                    return None;
-                }
-                EventKind::JobSkipped {
-                    reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
-                    ..
-                } => {
-                    at = due[event.client()?.index()];
-                    (event.client()?, ClientAction::Skips)
-                }
-                EventKind::Acquired { .. } => (event.client()?, ClientAction::Acquires),
-                EventKind::WriteAccepted { write, .. } => (write.client, ClientAction::Writes),
-                EventKind::WriteRejected { write, .. } => {
-                    (write.client, ClientAction::WriteRejected)
-                }
-                EventKind::Aborted { reason: AbortReason::AttemptsExhausted } => {
-                    (event.client()?, ClientAction::StopsWaiting)
-                }
-                // Real libraries report a waiter’s lost session much later, or not at all.
-                EventKind::Aborted { reason: AbortReason::SessionEnded } => return None,
-                EventKind::Aborted { .. } | EventKind::ShutDown { .. } => {
-                    (event.client()?, ClientAction::Stops)
-                }
-                _ => return None,
-            };
-            Some(((at - shift).as_micros() / 1_000, (client.letter(), action)))
-        });
-        Timeline::of(setup.workload.kind(), log.take_while(|(at, _)| *at < seconds * 1_000))
-    }
-
     /// Returns whether client A held the lock until its write or, if it is a leader, until the end
-    /// of the run.
+    /// of the run, and no client wrote late.
     pub fn holder_kept_lock(&self) -> bool {
         let (b_acquired, a_wrote) = (
             self.time_of(('B', ClientAction::Acquires)),
             self.time_of(('A', ClientAction::Writes)),
         );
         self.time_of(('A', ClientAction::Stops)).is_none()
+            && self.milestones().all(|(_, action)| action != ClientAction::WritesLate)
             && b_acquired.is_none_or(|b_acquired| a_wrote.is_some_and(|it| it <= b_acquired))
     }
 
@@ -345,30 +335,14 @@ pub struct Prediction {
 impl Prediction {
     /// Simulates the first `seconds` of `setup` with up to [`SEED_COUNT`] seeds.
     pub fn of(setup: &Setup, seconds: u64) -> Prediction {
-        Prediction::sample(setup, seconds, SEED_COUNT)
+        Prediction::sample(setup, Some(Duration::from_secs(seconds)), SEED_COUNT)
     }
 
-    /// Simulates `setup` several times with different start times, because it is unknown when a
-    /// real server runs its periodic tasks. Half of the runs use the library’s best-case timing.
-    pub(super) fn sample(setup: &Setup, seconds: u64, seeds: u32) -> Prediction {
-        const PHASES: u32 = 8;
-        let cycle = setup.profile().scan_period;
-        let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 }).map(|seed| {
-            let client_rules = if (seed / PHASES).is_multiple_of(2) {
-                setup.client_rules
-            } else {
-                setup.client_rules.best_case()
-            };
-            let shift = cycle * (seed % PHASES).into() / PHASES.into();
-            Timeline::from_model(Setup { seed, client_rules, ..*setup }, shift, seconds)
-        });
-        // The model assumes the worst-case renewal delay, but a real timer may fire on time.
-        let lateness =
-            if setup.has_renewals() { setup.client_rules.renewal_delay() } else { Duration::ZERO };
-        Prediction {
-            timelines: timelines.collect(),
-            tolerance: tolerance(setup.workload.kind()) + lateness,
-        }
+    /// Simulates the first `window` of `setup`, or all of it, with up to `seeds` seeds.
+    pub(super) fn sample(setup: &Setup, window: Option<Duration>, seeds: u32) -> Prediction {
+        let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 })
+            .map(|seed| Timeline::of(setup.workload.kind(), &sample_history(setup, seed, window)));
+        Prediction { timelines: timelines.collect(), tolerance: timing_tolerance(setup) }
     }
 
     /// Returns every client action that occurs in a model run or in one of the `real` timelines.

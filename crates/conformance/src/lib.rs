@@ -1,9 +1,13 @@
 //! The recorded results of runs against real servers (`results.json`). The harness in
 //! `crates/harness` writes them, and the site publishes them.
 
+pub mod campaign;
 pub mod clients;
+pub mod history;
+pub mod judge;
 pub mod plan;
 pub mod sources;
+pub mod trigger;
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -11,6 +15,21 @@ use std::fmt;
 use locksim_model::{ServiceKind, StorageCheckKind};
 use locksim_params::{Keyword, Scenario};
 use serde::{Deserialize, Serialize};
+
+/// Serializes a list whose items end in a list of runs, with one line per item and one per run.
+/// `split` returns an item with an empty list, and its runs.
+fn to_json_with_runs<Item: Serialize, Run: Serialize>(
+    items: &[Item],
+    split: impl Fn(&Item) -> (Item, &Vec<Run>),
+) -> serde_json::Result<String> {
+    let mut lines = Vec::new();
+    for (head, runs) in items.iter().map(split) {
+        let head = serde_json::to_string(&head)?;
+        let runs: Vec<_> = runs.iter().map(serde_json::to_string).collect::<Result<_, _>>()?;
+        lines.push(format!("{}\n  {}]}}", head.trim_end_matches("]}"), runs.join(",\n  ")));
+    }
+    Ok(format!("[\n{}\n]\n", lines.join(",\n")))
+}
 
 /// The results of the conformance matrix, which tests each combination of service, scenario and
 /// storage check against real servers.

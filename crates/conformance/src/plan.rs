@@ -3,13 +3,14 @@
 use locksim_check::adviser::with_proposed_settings;
 use locksim_model::limits::{Limit, Limits, NoLimit, OutageLimit};
 use locksim_model::{
-    ClientId, Duration, EventKind, Extent, Fault, FaultKind, OutageMode, Setup, Start, Target,
-    Time, Trace,
+    ClientId, Duration, Extent, Fault, FaultKind, OutageMode, Setup, Start, Target, Time,
 };
 use locksim_params::library::{LibrarySpec, Remedy, Variant};
 use locksim_params::{Params, Resolved};
 
 use super::clients::{Case, Prediction, RenewalPhase, Timeline};
+use crate::history::{Action, History};
+use crate::trigger::{Breakpoint, renewals};
 
 const A: ClientId = ClientId::A;
 
@@ -18,9 +19,6 @@ const A: ClientId = ClientId::A;
 const COMMON_QUERY: &str = "latency=5&scenario=custom&starts=0,0.7";
 const PERIOD: Duration = Duration::from_secs(3);
 const SHORT_WORK: Duration = Duration::from_millis(1_400);
-
-/// An observation window, in seconds, that is longer than any run.
-const UNLIMITED_SECONDS: u64 = u64::MAX / 1_000;
 
 /// The granularity of fault durations. Rounding to it means that a small change to the model does
 /// not require new real runs.
@@ -97,7 +95,7 @@ fn worst_renewal_phase(holder: &Setup, limit: Limit) -> RenewalPhase {
     let pause = Fault::pause(A, limit.duration.unwrap_or_default() + DURATION_STEP);
     let run =
         holder.with_faults([pause.with_start(Start::At(renewal_time(holder, RenewalPhase::Sent)))]);
-    let model = Prediction::sample(&run, UNLIMITED_SECONDS, 1);
+    let model = Prediction::sample(&run, None, 1);
     if model.timelines.iter().all(Timeline::holder_kept_lock) {
         RenewalPhase::Due
     } else {
@@ -125,10 +123,7 @@ fn probe_durations(limit: Limit, lease: Duration) -> Vec<(Duration, &'static str
 
 /// Returns the time at which client A’s first renewal reaches `phase` in the model.
 fn renewal_time(run: &Setup, phase: RenewalPhase) -> Time {
-    let events = Trace::of(*run).events;
-    let reply = events.iter().find(|it| matches!(it.kind, EventKind::Renewed { .. }));
-    let sent = reply.map_or(Time::ZERO, |it| it.at - run.latency * 2);
-    let sent = Time::ZERO + Duration::from_millis(sent.since(Time::ZERO).as_millis());
+    let sent = renewals(run).first().map_or(Time::ZERO, |it| it.sent);
     let offset = Duration::from_millis(1);
     match phase {
         RenewalPhase::Due => sent - offset,
@@ -168,7 +163,7 @@ pub fn advice_cases(library: &LibrarySpec) -> Option<[Case; 2]> {
 
 impl Case {
     /// Creates a case that runs the code snippet shown on the page for these settings.
-    fn from_snippet(group: &str, title: &str, run: Resolved) -> Case {
+    pub fn from_snippet(group: &str, title: &str, run: Resolved) -> Case {
         // The page shows no code for a lock that never expires, so look up the variant with a
         // finite lease. That variant also works without expiry.
         let printable = Params { lease: run.setup().profile().finite_lease(), ..*run.params() };
@@ -177,22 +172,33 @@ impl Case {
 
     /// Creates a case and chooses how long to observe it: until the last client action in the
     /// model, and until any lock affected by a fault would have expired.
-    fn new(group: &str, title: &str, variant_name: &str, run: Resolved) -> Case {
+    pub(crate) fn new(group: &str, title: &str, variant_name: &str, run: Resolved) -> Case {
         let lease = run.setup().profile().finite_lease().min(Duration::from_secs(30));
         let faults = run.setup().faults;
-        let starts_later = |fault: &&Fault| fault.start != Start::At(Time::ZERO);
-        let fault_ends = faults.iter().filter(starts_later).filter_map(|fault| match fault.start {
-            Start::At(at) => Some((at + fault.duration()).max(at + lease).since(Time::ZERO)),
-            Start::After { .. } => None,
+        let starts_later =
+            |fault: &&Fault| fault.start != Start::At(Time::ZERO) || !fault.duration().is_zero();
+        let history = History::simulate(run.setup(), Duration::ZERO, None);
+        let fault_ends = faults.iter().filter(starts_later).filter_map(|fault| {
+            let start = match fault.start {
+                Start::At(at) => at.since(Time::ZERO),
+                Start::After { client, anchor, offset } => {
+                    let acquired = history.first_time_of(client, Action::Acquires)?;
+                    let is_after_work = Breakpoint::of(anchor) != Breakpoint::Work;
+                    Duration::from_millis(acquired)
+                        + offset
+                        + run.setup().clients[client].work * is_after_work.into()
+                }
+            };
+            Some(start + fault.duration().max(lease))
         });
-        let model = Prediction::sample(run.setup(), UNLIMITED_SECONDS, 16);
+        let model = Prediction::sample(run.setup(), None, 16);
         let last = model.timelines.iter().filter_map(Timeline::end_time).max().unwrap_or_default();
         let end = fault_ends.fold(Duration::from_millis(last), Duration::max);
         Case {
             group: group.into(),
             title: title.into(),
             query: run.print(),
-            variant_name: Some(variant_name.into()),
+            variant: Some(variant_name.into()),
             condition: None,
             renewal_phase: None,
             seconds: end.as_millis().div_ceil(1_000) + 3,

@@ -59,7 +59,19 @@ enum Command {
         text: String,
     },
     /// Run the example clients of real libraries, and add the results to clients.json.
-    Clients(black_box::CaseSelection),
+    Clients(black_box::cases::CaseSelection),
+    /// Run real libraries with random settings and faults, and report where the model is wrong.
+    Fuzz(black_box::campaign::CampaignOptions),
+    /// Run the link of a miss again with its real library, and print both histories.
+    Replay {
+        /// A simulator URL or its query string. It must select a library.
+        link: String,
+    },
+    /// Judge the saved histories of a campaign again, with the current model.
+    Judge {
+        /// A file that `fuzz` has written.
+        file: PathBuf,
+    },
     /// Run one simulator query on real servers, and compare the result with the model.
     Run {
         /// The query string of a simulator URL (the part after the question mark).
@@ -81,7 +93,10 @@ fn main() -> ExitCode {
     let result = match Arguments::parse().command.unwrap_or(Command::Sample) {
         Command::Sample => block_on(run_sample()),
         Command::Claims { text } => block_on(run_claims(&text)),
-        Command::Clients(selection) => block_on(black_box::run(selection)),
+        Command::Clients(selection) => block_on(black_box::cases::run(selection)),
+        Command::Fuzz(options) => block_on(black_box::campaign::fuzz(options)),
+        Command::Replay { link } => block_on(black_box::campaign::replay(&link)),
+        Command::Judge { file } => black_box::campaign::judge(file),
         Command::All => block_on(run_full_matrix()),
         Command::Run { query, repeat: None } => block_on(run_query(&query)),
         Command::Run { query, repeat: Some(times) } => block_on(run_repeatedly(&query, times)),

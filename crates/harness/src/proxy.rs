@@ -28,11 +28,28 @@ pub struct Proxy {
     accept_task: JoinHandle<()>,
 }
 
+/// The direction of the data on a connection.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Direction {
+    /// From the client to the server.
+    Request,
+    /// From the server to the client.
+    Reply,
+}
+
+/// What happens to a chunk of data.
+#[derive(Clone, Copy, Default)]
+struct ChunkFault {
+    delay: Duration,
+    /// Whether the chunk is lost, and its connection goes silent in both directions.
+    is_lost: bool,
+}
+
 struct ProxyState {
     latency: Duration,
     upstream: Mutex<SocketAddr>,
-    /// Additional latency for the next chunk from the client.
-    extra_delay: Mutex<Duration>,
+    /// The fault that awaits the next chunk in each [`Direction`].
+    next_faults: [Mutex<ChunkFault>; 2],
     /// The number of active partitions.
     partitions: watch::Sender<u32>,
     /// A counter that is incremented to drop all connections.
@@ -64,7 +81,7 @@ impl Proxy {
         let state = Arc::new(ProxyState {
             latency,
             upstream: Mutex::new(upstream),
-            extra_delay: Mutex::default(),
+            next_faults: Default::default(),
             partitions: watch::Sender::new(0),
             generation: watch::Sender::new(0),
             refusing: watch::Sender::new(false),
@@ -111,9 +128,16 @@ impl Proxy {
         self.state.requests.notified().await;
     }
 
-    /// Adds latency to the next chunk that the client sends.
-    pub fn delay_next(&self, by: Duration) {
-        *lock(&self.state.extra_delay) += by;
+    /// Adds latency to the next chunk in one direction. Later chunks on the same connection queue
+    /// behind it.
+    pub fn delay_next(&self, direction: Direction, by: Duration) {
+        lock(&self.state.next_faults[direction as usize]).delay += by;
+    }
+
+    /// Drops the next chunk in one direction. TCP cannot skip data, so its connection goes silent
+    /// for good, as it does when a NAT gateway forgets it. Other connections are unaffected.
+    pub fn lose_next(&self, direction: Direction) {
+        lock(&self.state.next_faults[direction as usize]).is_lost = true;
     }
 
     /// Switches to another upstream server, and drops all open connections.
@@ -172,8 +196,9 @@ async fn proxy_connection(mut client: TcpStream, state: Arc<ProxyState>) {
         }
         let (from_client, to_client) = client.split();
         let (from_server, to_server) = server.split();
-        let requests = forward(from_client, to_server, &state, true);
-        let replies = forward(from_server, to_client, &state, false);
+        let is_silent = &AtomicBool::new(false);
+        let requests = forward(from_client, to_server, &state, Direction::Request, is_silent);
+        let replies = forward(from_server, to_client, &state, Direction::Reply, is_silent);
         tokio::join!(requests, replies);
     };
     tokio::select! {
@@ -198,8 +223,10 @@ async fn forward(
     mut from: impl AsyncRead + Unpin,
     mut to: impl AsyncWrite + Unpin,
     state: &ProxyState,
-    from_client: bool,
+    direction: Direction,
+    is_silent: &AtomicBool,
 ) {
+    let from_client = direction == Direction::Request;
     let (queue, mut arriving) = mpsc::channel::<(Instant, Vec<u8>)>(MAX_CHUNKS_IN_FLIGHT);
     let closed_during_partition = &AtomicBool::new(false);
     let read = async move {
@@ -208,12 +235,15 @@ async fn forward(
             if from_client {
                 state.requests.notify_waiters();
             }
-            let extra = if from_client {
-                std::mem::take(&mut *lock(&state.extra_delay))
-            } else {
-                Duration::ZERO
-            };
-            let due = Instant::now() + state.latency + extra;
+            if is_silent.load(Relaxed) {
+                continue;
+            }
+            let fault = std::mem::take(&mut *lock(&state.next_faults[direction as usize]));
+            if fault.is_lost {
+                is_silent.store(true, Relaxed);
+                continue;
+            }
+            let due = Instant::now() + state.latency + fault.delay;
             if queue.send((due, buffer[..length].to_vec())).await.is_err() {
                 break;
             }
@@ -234,8 +264,10 @@ async fn forward(
             }
         }
         wait_until_healed(state).await;
-        // The peer may have closed the connection already.
-        let _ = to.shutdown().await;
+        if !is_silent.load(Relaxed) {
+            // The peer may have closed the connection already.
+            let _ = to.shutdown().await;
+        }
     };
     tokio::join!(read, write);
 }
@@ -287,7 +319,7 @@ mod tests {
     async fn extra_delay_affects_only_next_chunk() {
         let (proxy, mut stream) = echo().await;
         let extra = Duration::from_secs(1);
-        proxy.delay_next(extra);
+        proxy.delay_next(Direction::Reply, extra);
         assert!(round_trip(&mut stream).await >= extra);
         assert!(round_trip(&mut stream).await < extra);
     }
@@ -330,6 +362,17 @@ mod tests {
         round_trip(&mut TcpStream::connect(proxy.address()).await.expect("connect should succeed"))
             .await;
         assert!(tokio::time::timeout(LATENCY * 20, round_trip(&mut stream)).await.is_err());
+    }
+
+    #[tokio::test]
+    async fn lost_reply_silences_only_its_connection() {
+        let (proxy, mut stream) = echo().await;
+        proxy.lose_next(Direction::Reply);
+        for _ in 0..2 {
+            assert!(tokio::time::timeout(LATENCY * 50, round_trip(&mut stream)).await.is_err());
+        }
+        round_trip(&mut TcpStream::connect(proxy.address()).await.expect("connect should succeed"))
+            .await;
     }
 
     #[tokio::test]

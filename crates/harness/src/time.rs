@@ -11,11 +11,6 @@ use serde::{Deserialize, Serialize};
 pub struct Timestamp(u64);
 
 impl Timestamp {
-    /// Returns the timestamp `duration` before this one.
-    pub fn before(self, duration: Duration) -> Timestamp {
-        Timestamp(self.0.saturating_sub(duration.as_micros() as u64))
-    }
-
     /// Returns the current time.
     pub fn now() -> Timestamp {
         let now = clock_gettime(ClockId::Monotonic);

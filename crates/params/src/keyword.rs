@@ -143,7 +143,7 @@ impl_keyword!(WorkloadKind {
     Leader = "leader",
 });
 
-impl_keyword!(JobTrigger { Cron = "cron", FixedRate = "fixed-rate", FixedDelay = "fixed-delay" });
+impl_keyword!(JobTrigger { Cron = "cron", FixedRate = "fixed-rate", FixedDelay = "fixed-delay", });
 
 impl_keyword!(ReleaseTiming {
     AfterWriteConfirmed = "confirmed",

@@ -3,19 +3,21 @@
 use std::net::SocketAddr;
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail};
+use anyhow::{Result, bail};
 use locksim_conformance::clients::SpecialCondition;
-use locksim_model::{FaultKind, ServiceKind};
+use locksim_model::{ClientId, ClockDirection, FaultKind, ServerId, ServiceKind};
 use locksim_params::Resolved;
+use locksim_params::library::LibraryId;
 use tokio::sync::OnceCell;
 
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 use crate::servers::kubernetes::{self, Kubernetes};
 use crate::servers::postgres::Postgres;
-use crate::servers::{ServerProcess, ServerSpec, Servers, consul};
+use crate::servers::{ProcessClock, ServerProcess, ServerSpec, Servers, consul};
+use crate::time::to_std;
 
-/// The replication lag of a Redis replica.
+/// The replication lag of a Redis replica that the client knows about.
 const REPLICATION_LAG: Duration = Duration::from_millis(300);
 
 /// The servers that all runs share, currently only the Kubernetes API server. It is slow to start,
@@ -41,7 +43,11 @@ impl Backend {
         resolved: &Resolved,
         condition: Option<SpecialCondition>,
     ) -> Result<Backend> {
-        let fails_over = resolved.setup().faults.iter().any(|it| it.kind == FaultKind::Failover);
+        let fails_over = resolved
+            .setup()
+            .faults
+            .iter()
+            .any(|it| matches!(it.kind, FaultKind::Failover | FaultKind::SplitBrain));
         Ok(match resolved.setup().service.kind() {
             ServiceKind::Kubernetes => {
                 Backend::Kubernetes(shared.0.get_or_try_init(|| kubernetes::start(parent)).await?.1)
@@ -65,9 +71,10 @@ impl Backend {
             | ServiceKind::Redis
             | ServiceKind::Redlock
             | ServiceKind::Chubby => {
-                let has_replica = fails_over || condition == Some(SpecialCondition::HangingReplica);
-                let spec =
-                    ServerSpec::without_cluster(resolved, has_replica.then_some(REPLICATION_LAG));
+                let has_replica = resolved.setup().service.kind() == ServiceKind::Redis
+                    && (fails_over || condition == Some(SpecialCondition::HangingReplica));
+                let lag = condition.map_or(to_std(resolved.params().lag), |_| REPLICATION_LAG);
+                let spec = ServerSpec::for_example_clients(resolved, has_replica.then_some(lag));
                 Backend::Other(Servers::start(child, spec).await?.into())
             }
         })
@@ -88,20 +95,56 @@ impl Backend {
         if let Servers::Redis(redis) = &**servers { redis.replica() } else { None }
     }
 
-    /// Returns the server processes, so that they can be killed and restarted.
-    pub fn processes(&mut self) -> Result<Vec<&mut ServerProcess>> {
-        let Backend::Other(servers) = self else { bail!("this service does not support restarts") };
-        Ok(servers.processes())
+    /// Returns the etcd, ZooKeeper or Redis servers.
+    pub fn servers(&mut self) -> Result<&mut Servers> {
+        let Backend::Other(servers) = self else {
+            bail!("this service does not support the fault")
+        };
+        Ok(servers)
     }
 
-    /// Kills the primary, promotes its replica, and returns the new primary's address.
-    pub async fn fail_over(&mut self, sandbox: &Sandbox) -> Result<SocketAddr> {
+    /// Kills the leader or primary so that another server takes over. Returns the new address if
+    /// clients have to be redirected.
+    pub async fn fail_over(&mut self, sandbox: &Sandbox) -> Result<Option<SocketAddr>> {
+        let Backend::Postgres(postgres) = self else { return self.servers()?.fail_over().await };
+        postgres.fail_over(sandbox).await?;
+        Ok(Some(postgres.address()))
+    }
+
+    /// Makes the Redis replica a second primary, and returns its address.
+    pub async fn split(&mut self) -> Result<SocketAddr> {
+        let Servers::Redis(redis) = self.servers()? else {
+            bail!("only Redis can have two primaries")
+        };
+        redis.detach_replica().await
+    }
+
+    /// Sets a server's wall clock forward.
+    pub async fn jump_clock(&mut self, server: ServerId, by: Duration) -> Result<()> {
         match self {
             Backend::Postgres(postgres) => {
-                postgres.fail_over(sandbox).await.map(|()| postgres.address())
+                ProcessClock::attach(postgres.pid()).await?.jump(ClockDirection::Forward, by)
             }
-            Backend::Other(servers) => servers.fail_over().await?.context("there is no replica"),
-            Backend::Kubernetes(_) | Backend::Consul { .. } => bail!("there is no replica"),
+            _ => self.servers()?.jump_clock(server, by),
+        }
+    }
+
+    /// Takes the lock away from `holder` without notifying it.
+    pub async fn revoke(
+        &mut self,
+        sandbox: &Sandbox,
+        run: &Resolved,
+        holder: ClientId,
+    ) -> Result<()> {
+        match (self, run.params().library) {
+            (Backend::Postgres(postgres), None) => {
+                postgres.terminate_session(sandbox, holder).await
+            }
+            (Backend::Postgres(postgres), Some(_)) => postgres.expire_shedlock(sandbox).await,
+            (backend, Some(LibraryId::Patroni)) => {
+                backend.servers()?.revoke("/service/report/leader").await
+            }
+            (backend, _) => backend.servers()?.revoke("report").await,
         }
     }
 }

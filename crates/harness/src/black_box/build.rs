@@ -36,8 +36,6 @@ const JVM_OPTIONS: [&str; 6] = [
 /// A built example client.
 #[derive(Clone)]
 pub struct Build {
-    /// The hash of the client's sources.
-    pub hash: String,
     language: Language,
     folder: PathBuf,
     dependencies: PathBuf,
@@ -70,7 +68,7 @@ impl BuildCache {
             dependencies = self.copy_to_sandbox(sandbox, dependencies).await?;
             folder = self.copy_to_sandbox(sandbox, folder).await?;
         }
-        let build = Build { hash: hash.clone(), language, folder, dependencies };
+        let build = Build { language, folder, dependencies };
         Ok(self.built.entry(hash).or_insert(build).clone())
     }
 

@@ -1,203 +1,71 @@
-//! Runs the example clients as black boxes, observing them only from outside. `clients.json`
-//! records the cases and all of their runs.
+//! Runs the example clients as black boxes, observing them only from outside.
 
 mod backend;
 mod build;
+pub mod campaign;
+pub mod cases;
 mod process;
+mod recorder;
 mod run;
 mod schedule;
 
+use std::cmp::Reverse;
 use std::path::Path;
-use std::sync::mpsc;
-use std::{fs, thread};
+use std::time::{Duration, Instant};
 
-use anyhow::{Context as _, Result, anyhow, ensure};
+use anyhow::Result;
 use backend::SharedServers;
-use build::{Build, BuildCache};
+use build::BuildCache;
 use futures::stream::{self, StreamExt as _};
-use locksim_conformance::clients::{self, Case, Measurement, Prediction, RUNS_PER_CASE};
-use locksim_conformance::plan;
+use locksim_conformance::clients::Case;
 use locksim_conformance::sources::ClientSources;
-use locksim_params::Keyword;
-use locksim_params::library::LibrarySpec;
-use run::PreparedRun;
+use run::{Observation, PreparedRun};
 use tokio::sync::Semaphore;
 
 use crate::sandbox::Sandbox;
 
 const PROJECT_ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
-const RECORD_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/clients.json");
 
 /// The maximum number of runs in progress at the same time. Runs spend most of their time waiting.
-const MAX_CONCURRENT_RUNS: usize = 24;
+const MAX_CONCURRENT_RUNS: usize = 32;
 
 /// The number of runs that may be starting up at the same time. More would disturb the timing of
 /// the runs in progress.
 const MAX_CONCURRENT_STARTS: usize = 2;
 
-/// The options that select which cases to run.
-#[derive(clap::Args)]
-pub struct CaseSelection {
-    /// The libraries to run (default: all). `consul` and `postgres` select the test clients that
-    /// use no lock library.
-    clients: Vec<String>,
-    /// Run only the cases that have too few recorded runs since their example client last changed.
-    #[arg(long)]
-    missing: bool,
-    /// Run the first case of each client once, without recording the results.
-    #[arg(long)]
-    sample: bool,
-    /// Run each case whose title, group or query contains TEXT once, without recording the results.
-    #[arg(long, value_name = "TEXT", conflicts_with = "sample")]
-    only: Option<String>,
+fn sources(case: &Case) -> Result<ClientSources> {
+    Ok(ClientSources::of(Path::new(PROJECT_ROOT), &crate::claims::parse_query(&case.query)?)?)
 }
 
-/// Runs the selected cases, and records each run as soon as it finishes.
-///
-/// # Errors
-///
-/// Fails if a run cannot start, or if it differs from the model and its case has no explanation.
-pub async fn run(selection: CaseSelection) -> Result<()> {
-    let (record, sandbox) = (load_record()?, &Sandbox::new()?);
-    let should_record = !selection.sample && selection.only.is_none();
-    let (mut builds, mut chosen) = (BuildCache::default(), Vec::new());
-    for (index, case) in selection.select(&record)? {
-        let sources =
-            ClientSources::of(Path::new(PROJECT_ROOT), &crate::claims::parse_query(&case.query)?)?;
-        if !selection.missing || !case.has_enough_runs(&sources.hash()) {
-            chosen.push((index, case.clone(), builds.get_or_build(sandbox, &sources).await?));
-        }
+/// Builds the clients of all cases, and then runs each case once. Calls `on_finished` with the index
+/// of a case and its observation, or the reason why it could not start. Returns how long the runs
+/// took, excluding the builds.
+async fn run_all(
+    cases: &[Case],
+    mut on_finished: impl FnMut(usize, Result<Observation>) -> Result<()>,
+) -> Result<Duration> {
+    let (sandbox, mut builds, mut queue) = (&Sandbox::new()?, BuildCache::default(), Vec::new());
+    for (index, case) in cases.iter().enumerate() {
+        queue.push((index, case, builds.get_or_build(sandbox, &sources(case)?).await?));
     }
-    // Compare runs with the model on a separate thread, because that is slow enough to disturb the
-    // runs in progress.
-    let (results, received) = mpsc::channel();
-    let evaluator = thread::spawn(move || evaluate_runs(record, &received, should_record));
+    // End with the shortest runs to minimize the total time. The others keep their order, so that
+    // clients that are expensive to start alternate with cheap ones.
+    let last = queue.len().saturating_sub(MAX_CONCURRENT_RUNS * 4);
+    queue[last..].sort_by_key(|(_, case, _)| Reverse(case.seconds));
     let (start_permits, shared) =
         (&Semaphore::new(MAX_CONCURRENT_STARTS), &SharedServers::default());
-    let measure = |(index, case, build): &(usize, Case, Build)| {
-        let (index, case, build) = (*index, case.clone(), build.clone());
-        async move {
-            let permit = start_permits.acquire().await?;
-            let prepared = PreparedRun::prepare(sandbox, shared, &case, &build).await;
-            drop(permit);
-            anyhow::Ok((index, prepared.context(case.query.clone())?.measure().await))
-        }
+    let observe = async |case, build| {
+        let permit = start_permits.acquire().await?;
+        let prepared = PreparedRun::prepare(sandbox, shared, case, build).await;
+        drop(permit);
+        Ok(prepared?.observe().await)
     };
-    let rounds = 0..if should_record { RUNS_PER_CASE } else { 1 };
-    let mut runs = stream::iter(rounds.flat_map(|_| &chosen).map(measure))
-        .buffer_unordered(MAX_CONCURRENT_RUNS);
-    let mut unstarted = 0;
-    while let Some(run) = runs.next().await {
-        match run {
-            Ok(run) => results.send(run).context("failed to write clients.json")?,
-            Err(error) => {
-                eprintln!("NOT STARTED {error:#}");
-                unstarted += 1;
-            }
-        }
+    let began = Instant::now();
+    let runs =
+        queue.iter().map(|(index, case, build)| async { (*index, observe(case, build).await) });
+    let mut runs = stream::iter(runs).buffer_unordered(MAX_CONCURRENT_RUNS);
+    while let Some((index, observation)) = runs.next().await {
+        on_finished(index, observation)?;
     }
-    drop(results);
-    let unexplained = evaluator.join().map_err(|_| anyhow!("the evaluation thread panicked"))??;
-    ensure!(unstarted == 0, "{unstarted} runs failed to start; retry them with --missing");
-    ensure!(
-        unexplained == 0,
-        "{unexplained} runs differ from the model with no explanation in clients.json"
-    );
-    Ok(())
-}
-
-/// Loads the test cases from `clients.json`, and adds any that `plan::cases` generates but the file
-/// lacks. For each library, generated cases come before cases that were added by hand.
-fn load_record() -> Result<Vec<Case>> {
-    let mut recorded: Vec<Case> =
-        serde_json::from_slice(&fs::read(RECORD_PATH)?).context("failed to parse clients.json")?;
-    let mut record = Vec::new();
-    for library in LibrarySpec::all() {
-        for case in plan::cases(library) {
-            let old = recorded
-                .iter()
-                .position(|it| it.has_same_inputs(&case))
-                .map(|index| recorded.remove(index));
-            record.push(match old {
-                Some(old) => Case { group: case.group, title: case.title, ..old },
-                None => case,
-            });
-        }
-        record.extend(
-            recorded.extract_if(.., |it| it.resolved().params().library() == Some(library)),
-        );
-    }
-    record.append(&mut recorded);
-    Ok(record)
-}
-
-fn client_name(case: &Case) -> &'static str {
-    let resolved = case.resolved();
-    resolved
-        .params()
-        .library
-        .map_or(resolved.setup().service.kind().keyword(), |library| library.keyword())
-}
-
-impl CaseSelection {
-    /// Returns the cases to run, each with its index in `record`.
-    fn select<'a>(&self, record: &'a [Case]) -> Result<Vec<(usize, &'a Case)>> {
-        let mut known: Vec<_> = record.iter().map(client_name).collect();
-        known.sort_unstable();
-        known.dedup();
-        for client in &self.clients {
-            ensure!(
-                known.contains(&client.as_str()),
-                "unknown client “{client}”; expected one of {}",
-                known.join(", ")
-            );
-        }
-        let mut chosen: Vec<(usize, &Case)> = Vec::new();
-        for (index, case) in record.iter().enumerate() {
-            let client = client_name(case);
-            let mentions = |text: &String| {
-                [&case.title, &case.group, &case.query].iter().any(|it| it.contains(text))
-            };
-            let is_selected = (self.clients.is_empty()
-                || self.clients.iter().any(|it| it == client))
-                && self.only.iter().all(mentions)
-                && !(self.sample && chosen.iter().any(|(_, it)| client_name(it) == client));
-            chosen.extend(is_selected.then_some((index, case)));
-        }
-        // Start the longest runs first to minimize the total time.
-        chosen.sort_by_key(|(_, case)| std::cmp::Reverse(case.seconds));
-        Ok(chosen)
-    }
-}
-
-/// Compares each run with the model, and saves it if `should_record` is set. Returns the number of
-/// runs with unexplained mismatches.
-fn evaluate_runs(
-    mut record: Vec<Case>,
-    runs: &mpsc::Receiver<(usize, Measurement)>,
-    should_record: bool,
-) -> Result<usize> {
-    let save = |record: &[Case]| {
-        if should_record { fs::write(RECORD_PATH, clients::to_json(record)?) } else { Ok(()) }
-    };
-    save(&record)?;
-    let mut unexplained = 0;
-    for (index, run) in runs {
-        let case = &mut record[index];
-        let model = Prediction::of(case.resolved().setup(), case.seconds);
-        let agrees = model.agrees_with(&run);
-        println!("{} {}", if agrees { "matches" } else { "DIFFERS" }, case.query);
-        if !agrees {
-            println!("    {}, {}", case.group, case.title);
-            model.comparison_lines(&run).iter().for_each(|line| println!("    {line}"));
-        }
-        run.messages.iter().for_each(|line| println!("    > {line}"));
-        // Accept the case's explanation only if its recent runs also differed from the model.
-        // Otherwise, an outdated explanation could hide a new mismatch.
-        let is_known = case.runs.iter().rev().take(RUNS_PER_CASE).any(|it| !model.agrees_with(it));
-        unexplained += usize::from(!(agrees || is_known && case.explanation.is_some()));
-        case.runs.push(run);
-        save(&record)?;
-    }
-    Ok(unexplained)
+    Ok(began.elapsed())
 }

@@ -8,34 +8,37 @@ use std::process::{ExitStatus, Stdio};
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, ensure};
-use locksim_conformance::clients::{Case, ClientAction, Milestone, SpecialCondition};
-use locksim_model::{self, ClientId, Extent, FaultKind, Protocol, Target};
+use locksim_conformance::clients::{Case, SpecialCondition};
+use locksim_conformance::history::Action;
+use locksim_conformance::trigger::Breakpoint;
+use locksim_model::{ClientId, Period, Protocol};
 use locksim_params::Resolved;
+use rustix::io::Errno;
 use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
 use tokio::process::{Child, ChildStdin, ChildStdout};
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
+use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
 use super::backend::Backend;
 use super::build::Build;
+use super::recorder::Recorder;
 use crate::proxy::Proxy;
 use crate::sandbox::{Sandbox, processes_in};
 use crate::servers::STARTUP_TIMEOUT;
-use crate::time::{Timestamp, to_std};
-
-/// The sending end of the channel on which clients report their actions, such as acquiring the
-/// lock.
-pub type ActionSender = UnboundedSender<(Timestamp, Milestone)>;
+use crate::time::to_std;
 
 /// A running example client. Dropping this value kills all of its processes.
 pub struct ExampleProcess {
     child: Child,
     group: Pid,
     folder: PathBuf,
-    /// A channel that tells the client to request the lock. Messages are ignored while the client
-    /// is still handling an earlier request.
-    pub acquire_trigger: UnboundedSender<()>,
+    /// A channel that tells the client to request the lock for a job period. Messages are
+    /// ignored while the client is still handling an earlier request.
+    pub acquire_trigger: UnboundedSender<Period>,
+    /// The names of the breakpoints that the client has reached.
+    breakpoints: watch::Receiver<Vec<String>>,
     /// The client's proxy to each server.
     pub proxies: Vec<Proxy>,
     /// The server and client library versions, as reported by the client.
@@ -51,7 +54,7 @@ impl ExampleProcess {
         backend: &Backend,
         client: ClientId,
         lock: &str,
-        log: ActionSender,
+        recorder: Recorder,
     ) -> Result<ExampleProcess> {
         let (resolved, folder) = (case.resolved(), sandbox.create_dir("client")?);
         let mut proxies = Vec::new();
@@ -77,7 +80,9 @@ impl ExampleProcess {
         let mut lines = BufReader::new(output).lines();
         let first = timeout(STARTUP_TIMEOUT, lines.next_line()).await.unwrap_or(Ok(None))?;
         let (acquire_trigger, triggers) = mpsc::unbounded_channel();
+        let (reached, breakpoints) = watch::channel(Vec::new());
         let mut process = ExampleProcess {
+            breakpoints,
             child,
             group,
             folder,
@@ -91,7 +96,10 @@ impl ExampleProcess {
             })?
             .into();
         let on_not_acquired = NotAcquiredPolicy::of(&resolved, case.condition);
-        tokio::spawn(ClientDriver { client, input, lines, triggers, on_not_acquired, log }.run());
+        tokio::spawn(
+            ClientDriver { client, input, lines, triggers, on_not_acquired, recorder, reached }
+                .run(),
+        );
         Ok(process)
     }
 
@@ -108,7 +116,36 @@ impl ExampleProcess {
                 let _ = kill_process(process, signal);
             }
         }
-        result.context("the client exited before its fault was injected")
+        // Another fault may have ended the process. `ensure_not_failed` detects other reasons.
+        result.or_else(|error| if error == Errno::SRCH { Ok(()) } else { Err(error.into()) })
+    }
+
+    /// Returns the ID of the client's main process.
+    pub fn pid(&self) -> Pid {
+        self.group
+    }
+
+    /// Creates or removes one of the files through which the harness controls the simulated work.
+    pub fn set_control_file(&self, name: &str, exists: bool) -> Result<()> {
+        let path = self.folder.join(name);
+        if exists {
+            File::create(path)?;
+        } else if path.exists() {
+            fs::remove_file(path)?;
+        }
+        Ok(())
+    }
+
+    /// Waits until the client is blocked at a breakpoint. Never returns if it exits first.
+    pub async fn wait_for(&self, point: Breakpoint) {
+        let mut breakpoints = self.breakpoints.clone();
+        if breakpoints
+            .wait_for(|reached| reached.iter().any(|it| it == point.name()))
+            .await
+            .is_err()
+        {
+            std::future::pending().await
+        }
     }
 
     /// Sends a signal only to the process that holds the lock.
@@ -162,25 +199,18 @@ fn environment(
     let servers = list(proxies.iter().map(Proxy::address).collect());
     let condition =
         case.condition.and_then(|it| Some(serde_json::to_value(it).ok()?.as_str()?.into()));
-    let skew = resolved.setup().faults.iter().find_map(|fault| match (fault.kind, fault.extent) {
-        (FaultKind::ClockJump, Extent::By(by)) if fault.target == Target::Client(client) => {
-            Some(seconds(by))
-        }
-        _ => None,
-    });
     let replica = backend.replica().filter(|_| case.condition.is_some());
     let all = [
-        ("LOCK_USAGE", case.variant_name.clone()),
+        ("LOCK_VARIANT", case.variant.clone()),
         ("LOCK_CLIENT", Some(client.to_string())),
         ("LOCK_SERVERS", Some(servers)),
         ("LOCK_WORK", Some(seconds(resolved.setup().max_work_duration()))),
-        ("LOCK_LEADS", Some(resolved.setup().workload.kind().is_leader().to_string())),
-        ("LOCK_SKEW", skew),
+        ("LOCK_IS_LEADER", Some(resolved.setup().workload.kind().is_leader().to_string())),
         ("LOCK_REPLICA", replica.map(|(address, _)| address.to_string())),
         // The example clients for real libraries do not use the remaining variables.
         ("LOCK_DIRECT", Some(list(backend.addresses()))),
-        ("LOCK_VARIANT", condition),
-        ("LOCK_LINK", Some(case.query.clone())),
+        ("LOCK_CONDITION", condition),
+        ("LOCK_QUERY", Some(case.query.clone())),
     ];
     all.into_iter().filter_map(|(name, value)| Some((name, value?))).collect()
 }
@@ -188,27 +218,26 @@ fn environment(
 /// What the harness does when a client's call to its library returns without acquiring the lock.
 #[derive(Clone, Copy)]
 enum NotAcquiredPolicy {
-    Report(ClientAction),
+    Report(Action),
     /// Calls the library again. This is for libraries that normally wait forever, but return an
     /// error during an outage.
     Retry,
-    Ignore,
 }
 
 impl NotAcquiredPolicy {
     fn of(resolved: &Resolved, condition: Option<SpecialCondition>) -> NotAcquiredPolicy {
         if resolved.setup().workload.kind().is_scheduled() {
-            NotAcquiredPolicy::Report(ClientAction::Skips)
-        } else if resolved.setup().profile().max_attempts().is_some()
+            NotAcquiredPolicy::Report(Action::Skips)
+        } else if resolved.setup().profile().has_bounded_wait()
             || condition == Some(SpecialCondition::HangingReplica)
         {
-            NotAcquiredPolicy::Report(ClientAction::StopsWaiting)
+            NotAcquiredPolicy::Report(Action::GivesUp)
         } else if resolved.setup().workload.kind().is_leader()
             || matches!(resolved.setup().profile().protocol, Protocol::Keys(_))
         {
             NotAcquiredPolicy::Retry
         } else {
-            NotAcquiredPolicy::Ignore
+            NotAcquiredPolicy::Report(Action::Fails)
         }
     }
 }
@@ -218,53 +247,62 @@ struct ClientDriver {
     client: ClientId,
     input: ChildStdin,
     lines: Lines<BufReader<ChildStdout>>,
-    triggers: UnboundedReceiver<()>,
+    triggers: UnboundedReceiver<Period>,
     on_not_acquired: NotAcquiredPolicy,
-    log: ActionSender,
+    recorder: Recorder,
+    reached: watch::Sender<Vec<String>>,
 }
 
 impl ClientDriver {
     /// Runs until the client exits or the run ends.
-    async fn run(mut self) -> Option<()> {
+    async fn run(mut self) {
+        let (mut is_busy, mut has_acquired) = (false, false);
         loop {
-            self.triggers.recv().await?;
-            let due = Timestamp::now();
-            while !self.run_attempt().await? {
-                match self.on_not_acquired {
-                    NotAcquiredPolicy::Retry => sleep(Duration::from_millis(100)).await,
-                    NotAcquiredPolicy::Report(action) => {
-                        self.report(
-                            if action == ClientAction::Skips { due } else { Timestamp::now() },
-                            action,
-                        )?;
-                        break;
+            let line = tokio::select! {
+                line = self.lines.next_line() => line,
+                Some(period) = self.triggers.recv() => {
+                    if !std::mem::replace(&mut is_busy, true) {
+                        self.call_library(period).await;
                     }
-                    NotAcquiredPolicy::Ignore => break,
+                    continue;
                 }
-            }
-            // Discard triggers that fired during the job, so that they do not start another job.
-            while self.triggers.try_recv().is_ok() {}
-        }
-    }
-
-    /// Tells the client to call its library once, and returns whether it acquired the lock.
-    async fn run_attempt(&mut self) -> Option<bool> {
-        self.input.write_all(b"\n").await.ok()?;
-        let mut acquired = false;
-        loop {
-            let line = self.lines.next_line().await.ok()??;
-            if line == "done" {
-                return Some(acquired);
-            }
-            // Skip other output, such as the lines that `consul lock` prints itself.
-            if let Ok(action) = serde_json::from_value::<ClientAction>(line.into()) {
-                acquired |= action == ClientAction::Acquires;
-                self.report(Timestamp::now(), action)?;
+            };
+            let Ok(Some(line)) = line else { break };
+            if let Some(point) = line.strip_prefix("reaches ") {
+                self.reached.send_modify(|all| all.push(point.into()));
+            } else if line == "done" {
+                is_busy = !std::mem::take(&mut has_acquired) && self.handle_failed_attempt().await;
+            } else if let Ok(action) = serde_json::from_value::<Action>(line.into()) {
+                // Other output is skipped, such as the lines that `consul lock` prints itself.
+                has_acquired |= action == Action::Acquires;
+                self.recorder.record(self.client, action);
             }
         }
+        self.recorder.record(self.client, Action::Exits);
     }
 
-    fn report(&self, at: Timestamp, action: ClientAction) -> Option<()> {
-        self.log.send((at, (self.client.letter(), action))).ok()
+    /// Handles a call that returned without the lock. Returns whether the client tries again.
+    async fn handle_failed_attempt(&mut self) -> bool {
+        if let NotAcquiredPolicy::Report(action) = self.on_not_acquired {
+            self.recorder.record(self.client, action);
+            return false;
+        }
+        sleep(Duration::from_millis(100)).await;
+        self.call_library(Period::FIRST).await;
+        true
+    }
+
+    async fn call_library(&mut self, period: Period) {
+        // If the client has exited, its output ends too.
+        let _ = self
+            .input
+            .write_all(
+                format!(
+                    "{period}
+"
+                )
+                .as_bytes(),
+            )
+            .await;
     }
 }

@@ -2,39 +2,56 @@
 
 use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail};
-use locksim_conformance::clients::{
-    Case, ClientAction, Measurement, Milestone, SpecialCondition, Timeline,
-};
-use locksim_model::{ClientId, Time};
+use anyhow::{Context as _, Result};
+use futures::future::{join_all, select_all, try_join_all};
+use locksim_conformance::clients::{Case, SpecialCondition, timing_tolerance, tolerance};
+use locksim_conformance::history::{Action, History};
+use locksim_conformance::trigger::Trigger;
+use locksim_model::{ClientId, JobTrigger, Period, Time};
 use locksim_params::Resolved;
 use rustix::process::Signal;
-use tokio::sync::mpsc;
+use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 
 use super::backend::{Backend, SharedServers};
 use super::build::Build;
 use super::process::ExampleProcess;
-use super::schedule::{self, Operation};
+use super::recorder::Recorder;
+use super::schedule::{self, Edge, Injection, Link, Operation};
+use crate::proxy::Proxy;
 use crate::run::StallDetector;
 use crate::sandbox::Sandbox;
-use crate::servers::STARTUP_TIMEOUT;
+use crate::servers::{ProcessClock, STARTUP_TIMEOUT};
 use crate::time::{Timestamp, sleep_until, to_std};
-
-const A: ClientId = ClientId::A;
 
 /// The length to which recorded library messages are truncated.
 const MAX_MESSAGE_CHARS: usize = 100;
 
+/// Everything that was observed in a run.
+pub struct Observation {
+    /// The names and versions of the server and the client.
+    pub versions: String,
+    /// The lines of the clients' logs that contain a message listed in the library spec.
+    pub messages: Vec<String>,
+    /// Everything that the clients logged.
+    pub output: String,
+    /// The longest stall of the test machine, in milliseconds.
+    pub max_stall_ms: u64,
+    /// The history, or the error that prevented the run from completing.
+    pub history: Result<History, String>,
+}
+
 /// A run whose servers and clients are ready.
 pub struct PreparedRun<'a> {
     case: &'a Case,
-    build: &'a Build,
     resolved: Resolved,
+    injections: Vec<Injection>,
     clients: Vec<ExampleProcess>,
-    backend: Backend,
+    /// The clock of each client that a fault adjusts.
+    clocks: Vec<(ClientId, Mutex<ProcessClock>)>,
+    backend: Mutex<Backend>,
     sandbox: Sandbox,
-    log: mpsc::UnboundedReceiver<(Timestamp, Milestone)>,
+    recorder: Recorder,
 }
 
 impl<'a> PreparedRun<'a> {
@@ -43,110 +60,91 @@ impl<'a> PreparedRun<'a> {
         parent: &Sandbox,
         shared: &SharedServers,
         case: &'a Case,
-        build: &'a Build,
+        build: &Build,
     ) -> Result<PreparedRun<'a>> {
         let (resolved, sandbox) = (case.resolved(), parent.create_child()?);
+        let injections = schedule::for_case(case)?;
         let starting = Backend::start([parent, &sandbox], shared, &resolved, case.condition);
         let backend = timeout(STARTUP_TIMEOUT, starting)
             .await
             .context("timed out waiting for the server to start")??;
-        let lock = format!("lock-{:x}", fastrand::u64(..));
-        let (sender, log) = mpsc::unbounded_channel();
-        let mut clients = Vec::new();
-        for client in resolved.setup().client_ids() {
-            clients.push(
-                ExampleProcess::start(
-                    &sandbox,
-                    case,
-                    build,
-                    &backend,
-                    client,
-                    &lock,
-                    sender.clone(),
-                )
-                .await?,
-            );
+        let (lock, recorder) = (format!("lock-{:x}", fastrand::u64(..)), Recorder::default());
+        let (mut clients, mut clocks) = (Vec::new(), Vec::new());
+        for id in resolved.setup().client_ids() {
+            let client =
+                ExampleProcess::start(&sandbox, case, build, &backend, id, &lock, recorder.clone())
+                    .await?;
+            let mut steps = injections.iter().flat_map(|it| &it.steps);
+            if steps
+                .any(|(_, it)| matches!(it, Operation::SetClientClock(target, ..) if *target == id))
+            {
+                clocks.push((id, ProcessClock::attach(client.pid()).await?.into()));
+            }
+            clients.push(client);
         }
-        Ok(PreparedRun { case, build, resolved, clients, backend, sandbox, log })
+        for injection in &injections {
+            if let Trigger::Breakpoint { client, point, .. } = injection.trigger {
+                clients[client.index()].set_control_file(point.name(), true)?;
+            }
+        }
+        let backend = backend.into();
+        Ok(PreparedRun { case, resolved, injections, clients, clocks, backend, sandbox, recorder })
     }
 
-    /// Executes the run and returns its measurements. A failure is recorded in the result instead
-    /// of being retried.
-    pub async fn measure(mut self) -> Measurement {
+    /// Executes the run. A failure is recorded in the result instead of being retried.
+    pub async fn observe(mut self) -> Observation {
         let stalls = StallDetector::start();
-        let mut timeline = self.record_timeline().await;
-        let (max_stall_ms, messages) = (stalls.longest_stall().as_millis() as u64, self.messages());
-        let versions = self.clients[A.index()].versions.clone();
+        let mut history = self.record_history().await;
+        let max_stall_ms = stalls.longest_stall().as_millis() as u64;
+        let output: String = self.clients.iter().map(ExampleProcess::output).collect();
+        let versions = self.clients[ClientId::A.index()].versions.clone();
         drop(self.clients);
-        if let Backend::Postgres(postgres) = self.backend {
-            timeline = postgres.stop().await.and(timeline);
+        if let Backend::Postgres(postgres) = self.backend.into_inner() {
+            history = postgres.stop().await.and(history);
         }
         // Give daemons time to exit on their own.
         sleep(Duration::from_millis(300)).await;
-        Measurement {
-            date: jiff::Zoned::now().date().to_string(),
-            versions,
-            hash: Some(self.build.hash.clone()),
-            messages,
-            max_stall_ms,
-            timeline: self.sandbox.clean_up().await.and(timeline).map_err(|it| format!("{it:#}")),
-        }
-    }
-
-    /// Returns the log messages that the clients printed and that the library spec lists as known
-    /// messages.
-    fn messages(&self) -> Vec<String> {
-        let output: String = self.clients.iter().map(ExampleProcess::output).collect();
         let known =
             self.resolved.params().library().into_iter().flat_map(|library| library.messages);
         let lines = known.filter_map(|message| output[output.find(message.text)?..].lines().next());
-        lines.map(|line| line.chars().take(MAX_MESSAGE_CHARS).collect()).collect()
+        Observation {
+            versions,
+            messages: lines.map(|line| line.chars().take(MAX_MESSAGE_CHARS).collect()).collect(),
+            output,
+            max_stall_ms,
+            history: self.sandbox.clean_up().await.and(history).map_err(|it| format!("{it:#}")),
+        }
     }
 
-    async fn record_timeline(&mut self) -> Result<Timeline> {
+    async fn record_history(&mut self) -> Result<History> {
         self.break_replication().await;
-        let requested_at = Timestamp::now();
-        self.clients[A.index()].acquire_trigger.send(())?;
-        // Clients take a while to start, so time is measured from when A acquires the lock.
-        let first = timeout(STARTUP_TIMEOUT, self.log.recv()).await.ok().flatten();
-        let (received_at, first) = first.context("client A did not acquire the lock")?;
-        let mut start = if first.1 == ClientAction::Acquires { received_at } else { requested_at };
-        let mut log = vec![(received_at.since(start), first)];
-        self.start_timers(start);
-
-        let operations = schedule::for_case(self.case)?;
-        let mut faults_start = start;
-        if let Some(((first, _), phase)) = operations.first().zip(self.case.renewal_phase) {
-            let due = to_std(first.since(Time::ZERO).saturating_sub(phase.delay()));
-            faults_start = self.wait_for_renewal(start.after(due)).await?.before(due);
+        // Patroni is already the leader, so the run starts with one of its renewals instead.
+        if self.resolved.params().library().is_some_and(|it| it.manages_storage) {
+            timeout(STARTUP_TIMEOUT, self.next_request(ClientId::A))
+                .await
+                .context("client A does not renew its lease")?;
         }
-        for &(at, operation) in &operations {
-            let at = faults_start.after(to_std(at.since(Time::ZERO)));
-            // Do not sleep if the operation is already due. Even a zero-length sleep could let a
-            // renewal through that the fault should block.
-            if at > Timestamp::now() {
-                sleep_until(at).await;
-            }
-            self.apply(operation).await?;
+        let start = Timestamp::now();
+        let end = start.after(Duration::from_secs(self.case.seconds));
+        let faults = try_join_all(self.injections.iter().map(|it| self.inject(it, start)));
+        let requests = join_all(self.resolved.setup().client_ids().map(|id| self.drive(id, start)));
+        // As in the model, a fault precedes a request that is due at the same time.
+        tokio::select! {
+            biased;
+            Err(error) = faults => return Err(error),
+            _ = async { (requests.await, std::future::pending::<()>().await) } => {}
+            () = sleep_until(end) => {}
         }
-        // For leader election, measure time relative to the renewals, because they alone determine
-        // the timing. Patroni starts renewing long before it reports that it is the leader.
-        if self.resolved.setup().workload.kind().is_leader() {
-            start = faults_start;
-        }
-        sleep_until(start.after(Duration::from_secs(self.case.seconds))).await;
         for (id, client) in self.resolved.setup().client_ids().zip(&mut self.clients) {
             let kills = [Signal::KILL, Signal::TERM].map(|signal| Operation::Signal(id, signal));
-            client.ensure_not_failed(operations.iter().any(|(_, it)| kills.contains(it)))?;
+            let mut steps = self.injections.iter().flat_map(|it| &it.steps);
+            client.ensure_not_failed(steps.any(|(_, it)| kills.contains(it)))?;
         }
-        let rest = std::iter::from_fn(|| self.log.try_recv().ok());
-        log.extend(rest.map(|(at, action)| (at.since(start), action)));
-        let log = log.into_iter().map(|(at, action)| (at.as_millis() as u64, action));
-        Ok(Timeline::of(self.resolved.setup().workload.kind(), log))
+        Ok(self.recorder.history(start, end))
     }
 
-    async fn break_replication(&self) {
-        match (self.case.condition, self.backend.replica()) {
+    async fn break_replication(&mut self) {
+        match (self.case.condition, self.backend.get_mut().replica()) {
             (Some(SpecialCondition::HangingReplica), Some((_, proxy))) => proxy.partition(),
             (Some(SpecialCondition::DisconnectedReplica), Some((_, proxy))) => {
                 proxy.set_refusing(true);
@@ -157,76 +155,181 @@ impl<'a> PreparedRun<'a> {
         }
     }
 
-    /// Schedules the first lock request of every client except A, which has already made its
-    /// request. For a scheduled job, also schedules each client's request in every later job
-    /// period.
-    fn start_timers(&self, start: Timestamp) {
-        let setup = *self.resolved.setup();
-        for client in setup.client_ids() {
-            let first = start.after(to_std(setup.clients[client].start.since(Time::ZERO)));
-            let times = std::iter::successors(Some(first), move |at| {
-                Some(at.after(to_std(setup.workload.period()?)))
-            });
-            let trigger = self.clients[client.index()].acquire_trigger.clone();
-            tokio::spawn(async move {
-                for at in times.skip((client == A).into()) {
-                    sleep_until(at).await;
-                    if trigger.send(()).is_err() {
-                        break;
-                    }
-                }
-            });
+    /// Tells a client to request the lock at its start time and, for a cron job, in every later
+    /// period. With any other trigger, the client's own scheduler takes over.
+    async fn drive(&self, client: ClientId, start: Timestamp) {
+        let setup = self.resolved.setup();
+        let every =
+            setup.workload.period().filter(|_| setup.workload.trigger() == Some(JobTrigger::Cron));
+        let (mut due, mut period) = (setup.clients[client].start, Period::FIRST);
+        loop {
+            sleep_until(at(start, due)).await;
+            // The client may have exited.
+            let _ = self.clients[client.index()].acquire_trigger.send(period);
+            let Some(every) = every else { return };
+            (due, period) = (due + every, period.next());
         }
     }
 
-    /// Waits for client A to send the renewal that the model expects at about `due`, and returns
-    /// the time at which A sent it.
-    async fn wait_for_renewal(&self, due: Timestamp) -> Result<Timestamp> {
-        let interval = to_std(self.resolved.setup().renewal_interval());
-        sleep_until(due.before(interval / 2)).await;
-        let proxies = self.clients[A.index()].proxies.iter();
-        let request = futures::future::select_all(proxies.map(|it| Box::pin(it.next_request())));
-        timeout(interval * 2, request).await.context("client A did not renew its lease")?;
-        Ok(Timestamp::now())
+    /// Waits for a fault's trigger, and performs its operations.
+    async fn inject(&self, injection: &Injection, start: Timestamp) -> Result<()> {
+        let fault_start = self.wait_for(injection.trigger, start).await;
+        let (immediate, later): (Vec<_>, _) = injection
+            .steps
+            .iter()
+            .partition(|(offset, _)| fault_start.after(to_std(*offset)) <= Timestamp::now());
+        // Do not sleep first. Even a zero-length sleep could let a request through that the fault
+        // should block.
+        for &(_, operation) in immediate {
+            self.apply(operation, start).await?;
+        }
+        if let Trigger::Breakpoint { client, point, .. } = injection.trigger {
+            self.clients[client.index()].set_control_file(point.name(), false)?;
+        }
+        for &(offset, operation) in later {
+            sleep_until(fault_start.after(to_std(offset))).await;
+            self.apply(operation, start).await?;
+        }
+        Ok(())
     }
 
-    async fn apply(&mut self, operation: Operation) -> Result<()> {
-        let PreparedRun { sandbox, clients, backend, case, .. } = self;
-        let proxies = |client: ClientId| clients[client.index()].proxies.iter();
+    /// Waits for a trigger, and returns when its fault starts. If an expected request does not
+    /// appear within the tolerance, the fault starts anyway.
+    async fn wait_for(&self, trigger: Trigger, start: Timestamp) -> Timestamp {
+        let setup = self.resolved.setup();
+        let tolerance = tolerance(setup.workload.kind());
+        let request_between = async |client, earliest: Time, latest: Time| {
+            sleep_until(at(start, earliest)).await;
+            tokio::select! {
+                () = self.next_request(client) => {}
+                () = sleep_until(at(start, latest)) => {}
+            }
+        };
+        let offset = match trigger {
+            Trigger::Clock(time) => return at(start, time),
+            Trigger::Acquire(client) => {
+                let due = setup.clients[client].start;
+                request_between(client, due, due + tolerance).await;
+                return Timestamp::now();
+            }
+            Trigger::Renewal { client, expected, offset } => {
+                let early = (setup.renewal_interval() / 2).min(timing_tolerance(setup));
+                request_between(client, expected - early, expected + tolerance).await;
+                offset
+            }
+            Trigger::Breakpoint { client, point, offset } => {
+                self.clients[client.index()].wait_for(point).await;
+                offset
+            }
+        };
+        Timestamp::now().after(to_std(offset))
+    }
+
+    /// Waits until a client sends data to any server.
+    async fn next_request(&self, client: ClientId) {
+        select_all(
+            self.clients[client.index()].proxies.iter().map(|it| Box::pin(it.next_request())),
+        )
+        .await;
+    }
+
+    fn proxies(&self, link: Link) -> impl Iterator<Item = &Proxy> {
+        let all = self.clients[link.client.index()].proxies.iter().enumerate();
+        all.filter(move |(index, _)| link.server.is_none_or(|it| it.index() == *index))
+            .map(|(_, it)| it)
+    }
+
+    async fn apply(&self, operation: Operation, start: Timestamp) -> Result<()> {
+        let client = |id: ClientId| &self.clients[id.index()];
         match operation {
-            Operation::Signal(client, signal)
-                if case.condition == Some(SpecialCondition::OrphanedWorker) =>
+            Operation::Signal(id, signal)
+                if self.case.condition == Some(SpecialCondition::OrphanedWorker) =>
             {
-                clients[client.index()].signal_holder(signal)?
+                client(id).signal_holder(signal)?
             }
-            Operation::Signal(client, signal) => clients[client.index()].signal(signal)?,
-            Operation::Partition(client, true) => proxies(client).for_each(|it| it.partition()),
-            Operation::Partition(client, false) => proxies(client).for_each(|it| it.heal()),
-            Operation::Blackhole(client, begins) => {
-                proxies(client).for_each(|it| it.set_blackholing(begins))
-            }
-            Operation::Refuse(client, begins) => {
-                proxies(client).for_each(|it| it.set_refusing(begins))
-            }
-            Operation::KillServers => {
-                backend.processes()?.into_iter().try_for_each(|it| it.kill())?
-            }
-            Operation::StartServers => {
-                for process in backend.processes()? {
-                    process.restart().await?;
+            Operation::Signal(id, signal) => {
+                client(id).signal(signal)?;
+                match signal {
+                    Signal::STOP => self.recorder.record(id, Action::Pauses),
+                    Signal::CONT => self.recorder.record(id, Action::Resumes),
+                    _ => {}
                 }
             }
-            Operation::TerminateSession(client) => {
-                let Backend::Postgres(postgres) = backend else {
-                    bail!("only PostgreSQL supports terminating a session");
-                };
-                postgres.terminate_session(sandbox, client).await?
+            Operation::Hang(id, edge) => {
+                client(id).set_control_file("hang", edge == Edge::Begin)?;
+                self.recorder
+                    .record(id, if edge == Edge::Begin { Action::Hangs } else { Action::Recovers });
+            }
+            Operation::LeakLock(id) => client(id).set_control_file("leak", true)?,
+            Operation::SetClientClock(id, direction, by) => {
+                let history = self.recorder.history(start, Timestamp::now());
+                let is_alive = history.first_time_of(id, Action::Exits).is_none();
+                for (_, clock) in self.clocks.iter().filter(|(owner, _)| *owner == id && is_alive) {
+                    clock.lock().await.jump(direction, to_std(by))?;
+                }
+            }
+            Operation::Partition(link, Edge::Begin) => {
+                self.proxies(link).for_each(Proxy::partition)
+            }
+            Operation::Partition(link, Edge::End) => self.proxies(link).for_each(Proxy::heal),
+            Operation::Blackhole(link, edge) => {
+                self.proxies(link).for_each(|it| it.set_blackholing(edge == Edge::Begin))
+            }
+            Operation::Refuse(link, edge) => {
+                self.proxies(link).for_each(|it| it.set_refusing(edge == Edge::Begin))
+            }
+            Operation::DelayNext(link, direction, by) => {
+                self.proxies(link).for_each(|it| it.delay_next(direction, to_std(by)))
+            }
+            Operation::LoseNext(link, direction) => {
+                self.proxies(link).for_each(|it| it.lose_next(direction))
+            }
+            Operation::ServerDown(server, edge) => {
+                let mut backend = self.backend.lock().await;
+                let all = backend.servers()?.processes().into_iter().enumerate();
+                for (_, process) in
+                    all.filter(|(index, _)| server.is_none_or(|it| it.index() == *index))
+                {
+                    match edge {
+                        Edge::Begin => process.kill()?,
+                        Edge::End => process.restart().await?,
+                    }
+                }
+            }
+            Operation::SetServerClock(server, by) => {
+                self.backend.lock().await.jump_clock(server, to_std(by)).await?
+            }
+            Operation::Revoke(id) => {
+                if self.recorder.history(start, Timestamp::now()).last_holder() == Some(id.letter())
+                {
+                    self.backend.lock().await.revoke(&self.sandbox, &self.resolved, id).await?;
+                }
             }
             Operation::Failover => {
-                let primary = backend.fail_over(sandbox).await?;
-                clients.iter().flat_map(|it| &it.proxies).for_each(|it| it.redirect(primary));
+                if let Some(primary) = self.backend.lock().await.fail_over(&self.sandbox).await? {
+                    self.clients
+                        .iter()
+                        .flat_map(|it| &it.proxies)
+                        .for_each(|it| it.redirect(primary));
+                }
+            }
+            Operation::SplitBrain(isolated, edge) => {
+                let primary = self.backend.lock().await.split().await?;
+                let moves = |id: &ClientId| (*id == isolated) == (edge == Edge::End);
+                let proxies = self
+                    .resolved
+                    .setup()
+                    .client_ids()
+                    .filter(moves)
+                    .flat_map(|id| &client(id).proxies);
+                proxies.for_each(|it| it.redirect(primary));
             }
         }
         Ok(())
     }
+}
+
+/// Converts a time in the model to a time in a run that began at `start`.
+fn at(start: Timestamp, time: Time) -> Timestamp {
+    start.after(to_std(time.since(Time::ZERO)))
 }

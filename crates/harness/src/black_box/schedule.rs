@@ -1,105 +1,172 @@
-//! Converts the faults in a query into a schedule of operations for the harness to perform.
+//! Converts the faults in a query into operations for the harness to perform.
 
 use anyhow::{Result, bail};
 use locksim_conformance::clients::{Case, RenewalPhase};
-use locksim_model::{ClientId, Duration, Fault, FaultKind, ServiceKind, Start, Target, Time};
+use locksim_conformance::trigger::Trigger;
+use locksim_model::{
+    ClientId, ClockDirection, Duration, Fault, FaultKind, Route, ServerId, ServiceKind, Target,
+};
 use rustix::process::Signal;
+
+use crate::proxy::Direction;
 
 /// How much longer a client stays paused when the proxy has held back its renewal. The delay lets
 /// the reply arrive before the client resumes. Otherwise, the request would time out, which could
 /// not happen in the case being tested: a pause that begins just before the renewal is sent.
 const RENEWAL_REPLY_DELAY: Duration = Duration::from_millis(50);
 
-/// An action on a client or the servers. A `bool` field is true when the fault begins and false
-/// when it ends.
+/// Whether an operation begins or ends a fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Edge {
+    Begin,
+    End,
+}
+
+/// A client's connections to one server, or to all of them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Link {
+    pub client: ClientId,
+    pub server: Option<ServerId>,
+}
+
+/// An action on a client, its connections or the servers.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Operation {
     Signal(ClientId, Signal),
+    Hang(ClientId, Edge),
+    /// Makes the client's work block forever instead of returning, so that it never releases.
+    LeakLock(ClientId),
+    SetClientClock(ClientId, ClockDirection, Duration),
     /// Holds traffic back and delivers it when the partition heals.
-    Partition(ClientId, bool),
+    Partition(Link, Edge),
     /// Drops requests, so that they never get a reply.
-    Blackhole(ClientId, bool),
-    Refuse(ClientId, bool),
-    KillServers,
-    StartServers,
-    TerminateSession(ClientId),
+    Blackhole(Link, Edge),
+    Refuse(Link, Edge),
+    DelayNext(Link, Direction, Duration),
+    LoseNext(Link, Direction),
+    /// Kills one server or all of them, and restarts them when the fault ends.
+    ServerDown(Option<ServerId>, Edge),
+    SetServerClock(ServerId, Duration),
+    Revoke(ClientId),
     Failover,
+    /// Promotes the replica, but leaves one client connected to the old primary.
+    SplitBrain(ClientId, Edge),
 }
 
-/// Returns all operations of a case in chronological order.
-pub fn for_case(case: &Case) -> Result<Vec<(Time, Operation)>> {
-    let mut all = Vec::new();
-    for fault in case.resolved().setup().faults.iter() {
-        let Start::At(at) = fault.start else {
-            bail!("faults for black-box clients must start at a fixed time");
-        };
-        all.extend(
-            fault_operations(case, fault, at)?
-                .into_iter()
-                .map(|(offset, operation)| (at + offset, operation)),
-        );
-    }
-    all.sort_by_key(|(at, _)| *at);
-    Ok(all)
+/// An operation, and its offset from the start of its fault.
+pub type Step = (Duration, Operation);
+
+/// One fault, as the harness injects it.
+pub struct Injection {
+    pub trigger: Trigger,
+    /// The operations, in chronological order.
+    pub steps: Vec<Step>,
 }
 
-/// Returns the operations for one fault, each with its offset from the start of the fault.
-fn fault_operations(case: &Case, fault: &Fault, at: Time) -> Result<Vec<(Duration, Operation)>> {
-    use Operation::{Blackhole, Partition, Refuse};
-    let (resolved, now, duration) = (case.resolved(), Duration::ZERO, fault.duration());
-    let during = |operation: fn(ClientId, bool) -> Operation, client| {
-        let end = fault.extent.duration().map(|duration| (duration, operation(client, false)));
-        [(now, operation(client, true))].into_iter().chain(end)
+/// Returns an injection for each fault of a case.
+pub fn for_case(case: &Case) -> Result<Vec<Injection>> {
+    let faults = case.resolved().setup().faults;
+    let injection = |(fault, trigger)| {
+        let mut steps = fault_steps(case, fault)?;
+        steps.sort_by_key(|(offset, _)| *offset);
+        Ok(Injection { trigger, steps })
     };
-    let signal = |client, signal| vec![(now, Operation::Signal(client, signal))];
+    faults.iter().zip(case.triggers()).map(injection).collect()
+}
+
+fn fault_steps(case: &Case, fault: &Fault) -> Result<Vec<Step>> {
+    let amount = fault.extent.amount().unwrap_or_default();
+    let now = |operation| vec![(Duration::ZERO, operation)];
     Ok(match (fault.kind, fault.target) {
         (FaultKind::Pause, Target::Client(client)) => {
-            let holds_renewal = case.renewal_phase == Some(RenewalPhase::Due);
-            let resume_after =
-                if holds_renewal { duration + RENEWAL_REPLY_DELAY } else { duration };
-            let mut all: Vec<_> = during(Partition, client).filter(|_| holds_renewal).collect();
-            all.extend(signal(client, Signal::STOP));
-            all.push((resume_after, Operation::Signal(client, Signal::CONT)));
-            all
+            let link = Link { client, server: None };
+            let (mut steps, resume_after) = match case.renewal_phase {
+                Some(RenewalPhase::Due) => (
+                    during(fault, |it| Operation::Partition(link, it)),
+                    amount + RENEWAL_REPLY_DELAY,
+                ),
+                Some(RenewalPhase::Sent | RenewalPhase::Done) | None => (Vec::new(), amount),
+            };
+            steps.extend(now(Operation::Signal(client, Signal::STOP)));
+            steps.push((resume_after, Operation::Signal(client, Signal::CONT)));
+            steps
         }
-        (FaultKind::Crash, Target::Client(client)) => signal(client, Signal::KILL),
-        (FaultKind::Shutdown, Target::Client(client)) => signal(client, Signal::TERM),
-        (FaultKind::Partition, Target::Connection(client, None)) => {
-            during(Partition, client).collect()
+        (FaultKind::Crash, Target::Client(client)) => now(Operation::Signal(client, Signal::KILL)),
+        (FaultKind::Shutdown, Target::Client(client)) => {
+            now(Operation::Signal(client, Signal::TERM))
+        }
+        (FaultKind::Hang, Target::Client(client)) => {
+            during(fault, |it| Operation::Hang(client, it))
+        }
+        (FaultKind::ReleaseFailure, Target::Client(client)) => now(Operation::LeakLock(client)),
+        (FaultKind::ClockJump, Target::Client(client)) => {
+            now(Operation::SetClientClock(client, ClockDirection::Forward, amount))
+        }
+        (FaultKind::ClockRollback, Target::Client(client)) => {
+            now(Operation::SetClientClock(client, ClockDirection::Backward, amount))
+        }
+        (FaultKind::ClockJump, Target::Server(server)) => {
+            now(Operation::SetServerClock(server, amount))
+        }
+        (FaultKind::Partition, Target::Connection(client, server)) => {
+            during(fault, |it| Operation::Partition(Link { client, server }, it))
+        }
+        (FaultKind::Delay | FaultKind::MessageLoss, Target::Message(client, route)) => {
+            let direction = match route {
+                Route::ToService(_) => Direction::Request,
+                Route::FromService(_) => Direction::Reply,
+                Route::ToStorage | Route::FromStorage => bail!("example clients have no storage"),
+            };
+            let link = Link { client, server: route.server() };
+            now(fault.extent.duration().map_or(Operation::LoseNext(link, direction), |delay| {
+                Operation::DelayNext(link, direction, delay)
+            }))
         }
         (FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::StateLossOutage, _) => {
-            // Blackholing works only with HTTP, where each request gets its own connection.
-            let hang = if resolved.setup().service.kind() == ServiceKind::Kubernetes {
-                Blackhole
-            } else {
-                Partition
-            };
-            let operation = if fault.kind == FaultKind::Outage { hang } else { Refuse };
-            let mut all: Vec<_> =
-                resolved.setup().client_ids().flat_map(|it| during(operation, it)).collect();
-            // A server that hangs keeps its connections open. If the outage is too short for a
-            // session to expire, leave the server running to preserve that behavior.
-            let silence = duration + resolved.setup().renewal_interval();
-            let is_brief = fault.kind == FaultKind::Outage
-                && silence < resolved.setup().profile().granted_lease;
-            if let Some(lead_time) =
-                restart_lead_time(resolved.setup().service.kind(), fault.kind).filter(|_| !is_brief)
-            {
-                all.extend([
-                    (now, Operation::KillServers),
-                    (duration.saturating_sub(lead_time), Operation::StartServers),
-                ]);
-            }
-            all
+            outage_steps(case, fault)
         }
-        (FaultKind::Revoke, Target::Client(client)) => {
-            vec![(now, Operation::TerminateSession(client))]
+        (FaultKind::Restart, Target::Server(server)) => {
+            during(fault, |it| Operation::ServerDown(Some(server), it))
         }
-        (FaultKind::Failover, _) => vec![(now, Operation::Failover)],
-        // No operation is needed, because the client starts with its clock already skewed.
-        (FaultKind::ClockJump, Target::Client(_)) if at == Time::ZERO => Vec::new(),
-        _ => bail!("unsupported fault for black-box clients: {:?}", fault.kind),
+        (FaultKind::Revoke, Target::Client(client)) => now(Operation::Revoke(client)),
+        (FaultKind::Failover, _) => now(Operation::Failover),
+        (FaultKind::SplitBrain, Target::Client(client)) => {
+            during(fault, |it| Operation::SplitBrain(client, it))
+        }
+        (kind, target) => bail!("the fault table does not allow {kind:?} on {target:?}"),
     })
+}
+
+/// Returns the step that begins a fault and, unless it is permanent, the step that ends it.
+fn during(fault: &Fault, operation: impl Fn(Edge) -> Operation) -> Vec<Step> {
+    let end = fault.extent.duration().map(|duration| (duration, operation(Edge::End)));
+    [(Duration::ZERO, operation(Edge::Begin))].into_iter().chain(end).collect()
+}
+
+fn outage_steps(case: &Case, fault: &Fault) -> Vec<Step> {
+    let (setup, duration) = (*case.resolved().setup(), fault.duration());
+    let operation = match (fault.kind, setup.service.kind()) {
+        // Blackholing works only with HTTP, where each request gets its own connection.
+        (FaultKind::Outage, ServiceKind::Kubernetes) => Operation::Blackhole,
+        (FaultKind::Outage, _) => Operation::Partition,
+        _ => Operation::Refuse,
+    };
+    let links = setup.client_ids().map(|client| Link { client, server: None });
+    let mut steps: Vec<_> =
+        links.flat_map(|link| during(fault, |it| operation(link, it))).collect();
+    // A server that hangs keeps its connections open. If the outage is too short for a session to
+    // expire, leave the server running to preserve that behavior.
+    let is_brief = fault.kind == FaultKind::Outage
+        && duration + setup.renewal_interval() < setup.granted_lease();
+    if let Some(lead_time) =
+        restart_lead_time(setup.service.kind(), fault.kind).filter(|_| !is_brief)
+    {
+        steps.extend([
+            (Duration::ZERO, Operation::ServerDown(None, Edge::Begin)),
+            (duration.saturating_sub(lead_time), Operation::ServerDown(None, Edge::End)),
+        ]);
+    }
+    steps
 }
 
 /// Returns how long before the end of an outage the servers must be restarted, or `None` if they

@@ -28,7 +28,7 @@ use tokio::sync::mpsc;
 use tokio::time::timeout;
 
 use crate::protocol::{ClientConfig, ClientEvent, ClientEventKind, ClientKind};
-use crate::proxy::Proxy;
+use crate::proxy::{Direction, Proxy};
 use crate::sandbox::Sandbox;
 use crate::servers::Servers;
 use crate::storage::Storage;
@@ -386,9 +386,10 @@ impl Runner {
                     && !participant.is_hung
                 {
                     if kind == ClientEventKind::AboutToWrite {
-                        participant
-                            .storage_proxy
-                            .delay_next(std::mem::take(&mut participant.next_write_delay));
+                        participant.storage_proxy.delay_next(
+                            Direction::Request,
+                            std::mem::take(&mut participant.next_write_delay),
+                        );
                     }
                     participant.process.send_go_ahead().await;
                 }

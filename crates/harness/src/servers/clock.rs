@@ -12,6 +12,7 @@ use std::os::unix::fs::FileExt as _;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
+use locksim_model::ClockDirection;
 use object::{Object as _, ObjectSymbol as _};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;
@@ -70,8 +71,8 @@ const VDSO_PATCHES: [VdsoPatch; 3] = [
 pub struct ProcessClock {
     memory: File,
     offset_addresses: Vec<u64>,
-    /// The amount by which the clock is ahead of the system clock.
-    offset: Duration,
+    /// The number of seconds by which the clock is ahead of the system clock.
+    offset_seconds: i64,
 }
 
 impl ProcessClock {
@@ -99,25 +100,28 @@ impl ProcessClock {
         let written = patch_vdso(&memory, begin, &functions);
         kill_process(process, Signal::CONT)?;
         let offset_addresses = written.context("this kernel does not allow patching the vDSO")?;
-        Ok(ProcessClock { memory, offset_addresses, offset: Duration::ZERO })
+        Ok(ProcessClock { memory, offset_addresses, offset_seconds: 0 })
     }
 
-    /// Returns how far the clock has been set ahead of the system clock.
-    pub fn offset(&self) -> Duration {
-        self.offset
+    /// Returns how many seconds the clock has been set ahead of the system clock.
+    pub fn offset_seconds(&self) -> i64 {
+        self.offset_seconds
     }
 
-    /// Moves the clock forward.
+    /// Sets the clock forward or back.
     ///
     /// # Errors
     ///
     /// Fails if `by` is not a whole number of seconds, or if the process has exited.
-    pub fn jump(&mut self, by: Duration) -> Result<()> {
+    pub fn jump(&mut self, direction: ClockDirection, by: Duration) -> Result<()> {
         ensure!(by.subsec_nanos() == 0, "a clock jump must be a whole number of seconds");
-        self.offset += by;
+        self.offset_seconds += match direction {
+            ClockDirection::Forward => by.as_secs() as i64,
+            ClockDirection::Backward => -(by.as_secs() as i64),
+        };
         for &address in &self.offset_addresses {
             self.memory
-                .write_all_at(&self.offset.as_secs().to_le_bytes(), address)
+                .write_all_at(&self.offset_seconds.to_le_bytes(), address)
                 .context("the process exited before its clock could be set")?;
         }
         Ok(())

@@ -107,6 +107,17 @@ impl Etcd {
         Ok(jiff::fmt::rfc2822::parse(&date.replace("GMT", "+0000"))?.timestamp().into())
     }
 
+    /// Revokes the lease of the oldest key that starts with `prefix`, if there is one.
+    pub async fn revoke_holder(&self, prefix: &str) -> Result<()> {
+        let mut client =
+            Client::connect([self.members[self.leader].address.to_string()], None).await?;
+        let found = client.get(prefix, Some(GetOptions::new().with_prefix())).await?;
+        if let Some(holder) = found.kvs().iter().min_by_key(|it| it.create_revision()) {
+            client.lease_revoke(holder.lease()).await?;
+        }
+        Ok(())
+    }
+
     /// Returns a probe for the lock.
     pub async fn probe(&self, lock: &str) -> Result<EtcdProbe> {
         let addresses = self.addresses();

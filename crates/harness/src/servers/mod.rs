@@ -13,8 +13,8 @@ use std::net::SocketAddr;
 use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
-use clock::ProcessClock;
-use locksim_model::{ClientId, Fault, FaultKind, Protocol, ServerId, ServiceKind};
+pub use clock::ProcessClock;
+use locksim_model::{ClientId, ClockDirection, Fault, FaultKind, Protocol, ServerId, ServiceKind};
 use locksim_params::{Keyword, Resolved, Scenario};
 use process::Package;
 pub use process::ServerProcess;
@@ -116,11 +116,21 @@ impl ServerSpec {
         }
     }
 
-    /// Returns the server configuration for a query, without an etcd or ZooKeeper cluster. If
-    /// `replication_lag` is set, Redis gets a replica that lags by that amount.
-    pub fn without_cluster(resolved: &Resolved, replication_lag: Option<Duration>) -> ServerSpec {
-        let server_count = if replication_lag.is_some() { 2 } else { resolved.setup().servers() };
-        ServerSpec { server_count, replication_lag, ..ServerSpec::of(resolved) }
+    /// Returns the server configuration for a run of example clients, in which an outage needs no
+    /// cluster. If `replication_lag` is set, Redis gets a replica that lags by that amount.
+    pub fn for_example_clients(
+        resolved: &Resolved,
+        replication_lag: Option<Duration>,
+    ) -> ServerSpec {
+        let (setup, spec) = (resolved.setup(), ServerSpec::of(resolved));
+        let server_count = match replication_lag {
+            Some(_) => 2,
+            None if setup.faults.iter().any(|it| it.kind == FaultKind::Failover) => {
+                spec.server_count
+            }
+            None => setup.servers(),
+        };
+        ServerSpec { server_count, replication_lag, ..spec }
     }
 
     /// Returns whether concurrent runs can share these servers.
@@ -221,6 +231,19 @@ impl Servers {
         }
     }
 
+    /// Revokes the holder's etcd lease, or deletes the lock key on every Redis server.
+    ///
+    /// # Errors
+    ///
+    /// Fails for ZooKeeper, where only the owner of a session can close it.
+    pub async fn revoke(&self, lock: &str) -> Result<()> {
+        match self {
+            Servers::Etcd(etcd) => etcd.revoke_holder(lock).await,
+            Servers::Redis(redis) => redis.delete(lock).await,
+            Servers::ZooKeeper(_) => bail!("a ZooKeeper session cannot be revoked"),
+        }
+    }
+
     /// Kills a Redis server.
     ///
     /// # Errors
@@ -256,7 +279,9 @@ impl Servers {
     /// Fails if the clock cannot be adjusted, or if the jump is too small to verify.
     pub fn jump_clock(&mut self, server: ServerId, by: Duration) -> Result<()> {
         ensure!(by >= MIN_CLOCK_JUMP, "clock jumps under {MIN_CLOCK_JUMP:?} cannot be verified");
-        self.clock(server).context("the server's clock is not adjustable")?.jump(by)
+        self.clock(server)
+            .context("the server's clock is not adjustable")?
+            .jump(ClockDirection::Forward, by)
     }
 
     /// Verifies that a server's clock has jumped by asking the server for the time.
@@ -265,8 +290,7 @@ impl Servers {
     ///
     /// Fails if the reported time does not reflect the jump.
     pub async fn verify_clock_jump(&mut self, server: ServerId) -> Result<()> {
-        let expected =
-            self.clock(server).map(|clock| clock.offset()).unwrap_or_default().as_secs_f64();
+        let expected = self.clock(server).map_or(0, |clock| clock.offset_seconds()) as f64;
         let measured = self.measure_clock_offset(server).await?;
         // etcd reports the time only in whole seconds.
         ensure!(

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result};
 use locksim_model::ClientId;
-use rustix::process::{Signal, kill_process};
+use rustix::process::{Pid, Signal, kill_process};
 
 use super::{Package, ServerProcess, retry_until_ready, run_to_completion, wait_until_listening};
 use crate::sandbox::Sandbox;
@@ -82,6 +82,17 @@ impl Postgres {
             "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = '{client}'"
         );
         execute(sandbox, self.primary.address, &statement).await
+    }
+
+    /// Expires ShedLock's row, as an administrator would.
+    pub async fn expire_shedlock(&self, sandbox: &Sandbox) -> Result<()> {
+        let statement = "UPDATE jobs.shedlock SET lock_until = locked_at - INTERVAL '1 day'";
+        execute(sandbox, self.primary.address, statement).await
+    }
+
+    /// Returns the primary's main process, from which each new connection inherits its clock.
+    pub fn pid(&self) -> Pid {
+        self.primary.process.pid()
     }
 
     /// Stops the primary, and promotes the standby.

@@ -111,20 +111,32 @@ impl Redis {
 
     /// Kills the primary, promotes its replica, and returns the new primary's address.
     pub async fn promote_replica(&mut self) -> Result<SocketAddr> {
-        let Some(Replica { server, replication }) = self.replica.take() else {
+        let address = self.detach_replica().await?;
+        let promoted = self.replica.take().map(|it| it.server);
+        // Dropping the old primary kills it.
+        self.servers = promoted.into_iter().collect();
+        Ok(address)
+    }
+
+    /// Makes the replica a second primary, and returns its address. Replication data that is still
+    /// in flight is lost.
+    pub async fn detach_replica(&self) -> Result<SocketAddr> {
+        let Some(Replica { server, replication }) = &self.replica else {
             bail!("there is no replica to take over");
         };
-        // Replication data that is still in flight is lost.
         replication.partition();
-        for primary in &mut self.servers {
-            primary.process.kill()?;
-        }
         let mut connection = connect(server.address).await?;
         let () = redis::cmd("REPLICAOF").arg("NO").arg("ONE").query_async(&mut connection).await?;
-        drop(replication);
-        let address = server.address;
-        self.servers = vec![server];
-        Ok(address)
+        Ok(server.address)
+    }
+
+    /// Deletes a key on every server.
+    pub async fn delete(&self, key: &str) -> Result<()> {
+        for server in &self.servers {
+            let _: u32 =
+                redis::cmd("DEL").arg(key).query_async(&mut connect(server.address).await?).await?;
+        }
+        Ok(())
     }
 
     /// Kills a server.

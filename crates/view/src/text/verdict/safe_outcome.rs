@@ -179,7 +179,7 @@ fn describe_abort(
                 remaining.unwrap_or_default()
             )
         }
-        AbortReason::AttemptsExhausted => "ran out of attempts".into(),
+        AbortReason::AttemptsExhausted => "gave up waiting for the lock".into(),
         AbortReason::SessionEnded => "lost its place in the queue".into(),
         AbortReason::LeaseCheckFailed | AbortReason::LockLost if remaining.is_none() => {
             "saw that its lease had expired".into()

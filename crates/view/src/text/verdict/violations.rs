@@ -12,7 +12,7 @@ use locksim_model::{LockEndReason, OutcomeClass, Setup, StorageCheckKind, Worklo
 use super::causes::{describe_causes_capitalized, sentence_case, unchecked_renewal_clause};
 use super::{clients_subject, writes_subject};
 use crate::text::facts::property_clause;
-use crate::text::names::{capitalize, join_clients, service_name};
+use crate::text::names::{capitalize, format_exact, join_clients, service_name};
 use crate::text::phrases::{
     format_approx, format_duration, format_times, join_possessives, never_acquires_clause,
     spell_number,
@@ -128,6 +128,9 @@ pub fn reason(run: &Run, report: &ViolationReport) -> String {
         }
         Evidence::Stuck(reason) => match run.trace.outcome.dropped.first() {
             Some(client) => match run.setup().profile().max_attempts() {
+                _ if let Some(max_wait) = run.setup().profile().max_wait() => {
+                    format!(" Client {client} stopped waiting after {}.", format_exact(max_wait))
+                }
                 Some(attempts) => {
                     format!(" Client {client} stopped waiting after {}.", format_attempts(attempts))
                 }

@@ -1,0 +1,116 @@
+//! The rule that decides whether a real run agrees with the model. It was fixed before the first
+//! campaign, and a change to it makes campaigns incomparable.
+
+use std::collections::BTreeMap;
+use std::fmt;
+
+use locksim_model::{Duration, Fault, Setup, Start, Time};
+use serde::{Deserialize, Serialize};
+
+use crate::clients::{SEED_COUNT, sample_history, timing_tolerance, tolerance};
+use crate::judge::Findings;
+use crate::trigger::Trigger;
+
+/// The fault shifts to try, in fifths of the tolerance. The most likely come first.
+const SHIFTS: [i64; 11] = [0, -1, 1, -2, 2, -3, 3, -4, 4, -5, 5];
+
+/// How a real run compares with the outcomes that the model allows.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Verdict {
+    /// The model allows the outcome.
+    Agrees,
+    /// The outcome is better than the model allows.
+    ConservativeMiss,
+    /// No outcome of the model is at least as bad in overlap, late writes and downtime.
+    UnsafeMiss,
+}
+
+impl fmt::Display for Verdict {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.write_str(match self {
+            Verdict::Agrees => "agrees",
+            Verdict::ConservativeMiss => "conservative miss",
+            Verdict::UnsafeMiss => "unsafe miss",
+        })
+    }
+}
+
+/// The outcomes that the model allows for a run.
+#[derive(Clone, Debug)]
+pub struct AllowedOutcomes {
+    outcomes: Vec<Findings>,
+    downtime_tolerance_ms: u64,
+}
+
+impl AllowedOutcomes {
+    /// Simulates the first `duration_ms` of `setup` with [`SEED_COUNT`] seeds, once as it is and
+    /// once with its faults shifted by up to the [`tolerance`]. A fault whose trigger
+    /// [is exact](Trigger::is_exact) is never shifted.
+    pub fn of(setup: &Setup, duration_ms: u64) -> AllowedOutcomes {
+        let step = tolerance(setup.workload.kind()) / 5;
+        let is_exact: Vec<_> =
+            setup.faults.iter().map(|it| Trigger::of(setup, it).is_exact()).collect();
+        let shifted = |seed: u32| {
+            setup.with_faults(setup.faults.filter_map(|index, fault| {
+                // Each fault takes one digit of the seed, so two faults get every combination.
+                let digit = seed as usize / SHIFTS.len().pow(index as u32 % 2) % SHIFTS.len();
+                Some(if is_exact[index] { fault } else { shift(fault, step, SHIFTS[digit]) })
+            }))
+        };
+        let window = Some(Duration::from_millis(duration_ms));
+        let outcomes = (0..SEED_COUNT).flat_map(|seed| {
+            [*setup, shifted(seed)].map(|run| Findings::of(&sample_history(&run, seed, window)))
+        });
+        AllowedOutcomes {
+            outcomes: outcomes.collect(),
+            downtime_tolerance_ms: timing_tolerance(setup).as_millis(),
+        }
+    }
+
+    /// Compares a real outcome with the model.
+    ///
+    /// It agrees if some simulated runs have the same safety violations, and its downtime is within
+    /// their range, give or take the tolerance.
+    pub fn verdict(&self, real: &Findings) -> Verdict {
+        let slack = self.downtime_tolerance_ms;
+        let is_as_long = |model: &Findings| real.downtime_ms <= model.downtime_ms + slack;
+        let is_as_short = |model: &Findings| model.downtime_ms <= real.downtime_ms + slack;
+        let similar = || self.outcomes.iter().filter(|it| real.is_equally_safe(it));
+        if similar().any(is_as_long) && similar().any(is_as_short) {
+            Verdict::Agrees
+        } else if self.outcomes.iter().any(|it| real.is_at_least_as_safe(it) && is_as_long(it)) {
+            Verdict::ConservativeMiss
+        } else {
+            Verdict::UnsafeMiss
+        }
+    }
+}
+
+impl fmt::Display for AllowedOutcomes {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let mut downtimes = BTreeMap::<_, Vec<u64>>::new();
+        for outcome in &self.outcomes {
+            downtimes.entry(outcome.describe_safety()).or_default().push(outcome.downtime_ms);
+        }
+        let descriptions = downtimes.iter().map(|(safety, all)| {
+            let range = [all.iter().min(), all.iter().max()].into_iter().flatten();
+            let mut range: Vec<_> = range.map(|&it| format!("{:.1}", it as f64 / 1e3)).collect();
+            range.dedup();
+            format!("{safety}, {} s of downtime", range.join(" to "))
+        });
+        out.write_str(&descriptions.collect::<Vec<_>>().join("; or "))
+    }
+}
+
+/// Moves the start of a fault by `count` steps, but not before the point that it is relative to.
+fn shift(fault: Fault, step: Duration, count: i64) -> Fault {
+    let by = step * count.unsigned_abs();
+    let moved = |it: Duration| if count < 0 { it.saturating_sub(by) } else { it + by };
+    fault.with_start(match fault.start {
+        Start::At(at) => Start::At(Time::ZERO + moved(at.since(Time::ZERO))),
+        Start::After { client, anchor, offset } => {
+            Start::After { client, anchor, offset: moved(offset) }
+        }
+    })
+}

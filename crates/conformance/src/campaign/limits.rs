@@ -1,0 +1,86 @@
+//! Checks a real run with a single fault against the limits that the site states.
+
+use std::collections::BTreeMap;
+
+use locksim_model::limits::{
+    Limit, covers, failover_time, leader_overlap, outage_tolerance, pause_tolerance,
+};
+use locksim_model::{ClientId, Duration, FaultKind, OutageMode, Setup};
+
+use crate::clients::tolerance;
+use crate::history::{Action, History};
+use crate::judge::Findings;
+
+/// Describes the limit of `setup` that a real history exceeds. Returns `None` if the history stays
+/// within the limits, or if they do not apply because the run has several faults.
+pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
+    let [fault] = &setup.faults[..] else { return None };
+    let findings = Findings::of(history);
+    let has_stopped = history.entries.iter().any(|it| it.action == Action::Stops);
+    let kept_lock = !(has_stopped || findings.has_overlap() || findings.has_late_write);
+    let check_tolerance = |name: &str, limit: Limit| {
+        (!kept_lock && covers(limit.duration, fault.duration()))
+            .then(|| format!("a holder lost the lock within the {name} tolerance"))
+    };
+    let check_maximum = |name: &str, limit: Limit, real_ms: u64| {
+        let real = Duration::from_millis(real_ms);
+        let max = limit.duration.ok()?;
+        (real > max + tolerance(setup.workload.kind()))
+            .then(|| format!("the {name} was {real} s, and the limit is {max} s"))
+    };
+    match fault.kind {
+        FaultKind::Pause => check_tolerance("pause", pause_tolerance(setup)),
+        FaultKind::Outage | FaultKind::RefusingOutage => {
+            check_tolerance("outage", outage_tolerance(setup, OutageMode::from_kind(fault.kind)?))
+        }
+        FaultKind::Crash | FaultKind::Shutdown => {
+            let real_ms = time_to_take_over(history, fault.target.client()?)?;
+            check_maximum("failover time", failover_time(setup), real_ms)
+        }
+        FaultKind::Partition if setup.workload.kind().is_leader() => {
+            check_maximum("overlap of leaders", leader_overlap(setup), findings.overlap_ms)
+        }
+        // The site states no tolerance for these faults.
+        FaultKind::Partition
+        | FaultKind::Delay
+        | FaultKind::MessageLoss
+        | FaultKind::ClockJump
+        | FaultKind::ClockRollback
+        | FaultKind::Restart
+        | FaultKind::Failover
+        | FaultKind::SplitBrain
+        | FaultKind::Hang
+        | FaultKind::Revoke
+        | FaultKind::StateLossOutage
+        | FaultKind::ReleaseFailure => None,
+    }
+}
+
+/// Returns how long after the exit of `client` no other client held the lock although one wanted
+/// it, in milliseconds. If no client took over, that time lasts until the end of the history.
+/// Returns `None` if `client` never exited.
+fn time_to_take_over(history: &History, client: ClientId) -> Option<u64> {
+    let exit_ms = history.first_time_of(client, Action::Exits)?;
+    let mut last_actions = BTreeMap::new();
+    let mut waiting_since = None;
+    for entry in history.entries.iter().filter(|it| it.client != client.letter()) {
+        last_actions.insert(entry.client, entry.action);
+        match entry.action {
+            Action::Acquires | Action::Writes if entry.at_ms >= exit_ms => {
+                let since = waiting_since.unwrap_or(entry.at_ms).max(exit_ms);
+                return Some(if entry.action == Action::Acquires {
+                    entry.at_ms - since
+                } else {
+                    0
+                });
+            }
+            Action::Requests => waiting_since = waiting_since.or(Some(entry.at_ms)),
+            _ => {}
+        }
+        // A job that was skipped is still wanted.
+        if !last_actions.values().any(|it| matches!(it, Action::Requests | Action::Skips)) {
+            waiting_since = None;
+        }
+    }
+    Some(waiting_since.map_or(0, |since| history.duration_ms.saturating_sub(since.max(exit_ms))))
+}

@@ -1,0 +1,172 @@
+//! The history of a run: everything that its clients did, as seen from outside.
+//!
+//! Real runs and simulated runs have the same kind of history, so the same code can examine both.
+
+use locksim_model::{
+    AbortReason, ClientId, Duration, EventKind, Fault, Setup, SkipReason, Start, Time, Trace,
+};
+use serde::{Deserialize, Serialize};
+
+/// Something that a client does, or that a fault does to its process. Example clients report their
+/// actions under the serialized names.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Action {
+    /// The client calls its library to acquire the lock.
+    Requests,
+    /// The client has acquired the lock, and starts its work.
+    Acquires,
+    /// The client writes.
+    Writes,
+    /// Storage rejects the client’s write.
+    WriteRejected,
+    /// The client has completed its work.
+    Finishes,
+    /// The client aborts its work or steps down.
+    Stops,
+    /// The client skips a run of its scheduled job.
+    Skips,
+    /// The client has run out of attempts or time to acquire the lock.
+    GivesUp,
+    /// The client’s wait ends with another error, such as an expired session.
+    Fails,
+    /// The client’s process is paused.
+    Pauses,
+    /// The client’s process resumes.
+    Resumes,
+    /// The client’s work hangs.
+    Hangs,
+    /// The client’s work no longer hangs.
+    Recovers,
+    /// The client’s process has exited.
+    Exits,
+}
+
+/// One action in a [`History`]. It is serialized as `[at_ms, client, action]`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+#[serde(from = "(u64, char, Action)", into = "(u64, char, Action)")]
+pub struct Entry {
+    /// The time since the start of the run, in milliseconds.
+    pub at_ms: u64,
+    /// The client’s letter.
+    pub client: char,
+    /// What the client did.
+    pub action: Action,
+}
+
+impl From<(u64, char, Action)> for Entry {
+    fn from((at_ms, client, action): (u64, char, Action)) -> Entry {
+        Entry { at_ms, client, action }
+    }
+}
+
+impl From<Entry> for (u64, char, Action) {
+    fn from(entry: Entry) -> (u64, char, Action) {
+        (entry.at_ms, entry.client, entry.action)
+    }
+}
+
+/// All actions of all clients while a run was observed.
+#[derive(Clone, Default, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct History {
+    /// How long the run was observed, in milliseconds.
+    pub duration_ms: u64,
+    /// The actions, in chronological order.
+    pub entries: Vec<Entry>,
+}
+
+impl History {
+    /// Simulates `setup`, and returns the history of its first `window`, or of the whole run if
+    /// that is `None`.
+    ///
+    /// The clients and faults start `phase` later than usual, which changes how they line up with
+    /// the service’s periodic tasks. Times in the history do not include that delay.
+    pub fn simulate(setup: &Setup, phase: Duration, window: Option<Duration>) -> History {
+        // A simulation ends early once it is in a steady state, unless a fault is still to come.
+        let end_marker =
+            window.map(|it| Fault::outage(Duration::ZERO).with_start(Start::At(Time::ZERO + it)));
+        let faults = end_marker.and_then(|it| setup.faults.with(it)).unwrap_or(setup.faults);
+        let faults = faults.filter_map(|_, fault| match fault.start {
+            Start::At(at) => Some(fault.with_start(Start::At(at + phase))),
+            Start::After { .. } => Some(fault),
+        });
+        let trace = Trace::of(setup.with_start_delay(phase).with_faults(faults));
+        let elapsed_ms = |at: Time| at.since(Time::ZERO + phase).as_millis();
+        let duration_ms = window.map_or(elapsed_ms(trace.end) + 1, Duration::as_millis);
+        let mut clients = [Activity::Idle; ClientId::MAX];
+        let mut entries = Vec::new();
+        for event in trace.events.iter().take_while(|it| elapsed_ms(it.at) < duration_ms) {
+            let client = match event.kind {
+                EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } => {
+                    Some(write.client)
+                }
+                _ => event.client(),
+            };
+            let Some(client) = client else { continue };
+            let at_ms = elapsed_ms(event.at);
+            let actions = clients[client.index()].observe(event.kind);
+            entries.extend(actions.iter().map(|&action| Entry {
+                at_ms,
+                client: client.letter(),
+                action,
+            }));
+        }
+        History { duration_ms, entries }
+    }
+
+    /// Returns when a client first performed `action`, in milliseconds.
+    pub fn first_time_of(&self, client: ClientId, action: Action) -> Option<u64> {
+        let is_match = |it: &&Entry| (it.client, it.action) == (client.letter(), action);
+        self.entries.iter().find(is_match).map(|it| it.at_ms)
+    }
+
+    /// Returns the client that acquired the lock most recently.
+    pub fn last_holder(&self) -> Option<char> {
+        self.entries.iter().rfind(|it| it.action == Action::Acquires).map(|it| it.client)
+    }
+}
+
+/// What a simulated client is doing, as far as its application knows.
+#[derive(Clone, Copy, PartialEq)]
+enum Activity {
+    Idle,
+    Waiting,
+    Working,
+}
+
+impl Activity {
+    /// Updates the activity, and returns the actions that a real client would report for `event`.
+    fn observe(&mut self, event: EventKind) -> &'static [Action] {
+        use Activity::{Idle, Waiting, Working};
+        let actions: &[Action];
+        (*self, actions) = match (*self, event) {
+            (Idle, EventKind::LockRequested) => (Waiting, &[Action::Requests][..]),
+            (_, EventKind::Acquired { .. }) => (Working, &[Action::Acquires][..]),
+            (
+                Waiting,
+                EventKind::JobSkipped {
+                    reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,
+                    ..
+                },
+            ) => (Idle, &[Action::Skips][..]),
+            (Waiting, EventKind::Aborted { reason: AbortReason::AttemptsExhausted }) => {
+                (Idle, &[Action::GivesUp][..])
+            }
+            (Waiting, EventKind::Aborted { .. }) => (Idle, &[Action::Fails][..]),
+            (Working, EventKind::Aborted { .. }) => (Idle, &[Action::Stops][..]),
+            (Working, EventKind::Releasing | EventKind::ReleaseDeferred { .. }) => {
+                (Idle, &[Action::Finishes][..])
+            }
+            (Working, EventKind::ShutDown { .. }) => (Idle, &[Action::Stops, Action::Exits][..]),
+            (_, EventKind::ShutDown { .. } | EventKind::Crashed) => (Idle, &[Action::Exits][..]),
+            (_, EventKind::WriteAccepted { .. }) => return &[Action::Writes],
+            (_, EventKind::WriteRejected { .. }) => return &[Action::WriteRejected],
+            (_, EventKind::Paused { .. }) => return &[Action::Pauses],
+            (_, EventKind::Resumed) => return &[Action::Resumes],
+            (_, EventKind::Hung) => return &[Action::Hangs],
+            (_, EventKind::HangEnded) => return &[Action::Recovers],
+            _ => return &[],
+        };
+        actions
+    }
+}
