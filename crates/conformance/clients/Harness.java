@@ -106,8 +106,11 @@ final class Harness {
         report("acquires");
         breakpoint("work");
         String ending = "stops";
-        while (spendWork()) {
+        while (spendWork(WORK)) {
             breakpoint("write");
+            if (new File("hang").exists() && !spendWork(0.001)) {
+                break;
+            }
             report("writes");
             if (!IS_LEADER) {
                 ending = "finishes";
@@ -120,8 +123,8 @@ final class Harness {
     }
 
     /** Makes no progress while the process is paused. Returns whether it completed. */
-    private static boolean spendWork() {
-        for (long left = (long) (WORK * 1e9); left > 0; ) {
+    private static boolean spendWork(double seconds) {
+        for (long left = (long) (seconds * 1e9); left > 0; ) {
             long before = System.nanoTime();
             LockSupport.parkNanos(Math.min(left, SLICE));
             long spent = System.nanoTime() - before;

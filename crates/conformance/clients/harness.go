@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/signal"
 	"runtime/debug"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -141,12 +140,8 @@ func breakpoint(name string) {
 }
 
 // spendWork makes no progress while the process is paused. It fails if ctx is canceled.
-func spendWork(ctx context.Context) error {
-	seconds, err := strconv.ParseFloat(env("LOCK_WORK"), 64)
-	if err != nil {
-		log.Fatalf("LOCK_WORK: %v", err)
-	}
-	for left := time.Duration(seconds * float64(time.Second)); left > 0; {
+func spendWork(ctx context.Context, duration time.Duration) error {
+	for left := duration; left > 0; {
 		before := time.Now()
 		time.Sleep(min(workSlice, left))
 		if spent := time.Since(before); spent < longestSlice {
@@ -161,15 +156,24 @@ func spendWork(ctx context.Context) error {
 }
 
 // simulatedWork works and writes, forever if the client is a leader, until ctx is canceled.
-func simulatedWork(ctx context.Context) (err error) {
+func simulatedWork(ctx context.Context) error {
+	work, err := time.ParseDuration(env("LOCK_WORK") + "s")
+	if err != nil {
+		log.Fatalf("LOCK_WORK: %v", err)
+	}
 	fmt.Println("acquires")
 	breakpoint("work")
 	for {
-		if err = spendWork(ctx); err != nil {
+		if err = spendWork(ctx, work); err == nil {
+			breakpoint("write")
+			if isSet("hang") {
+				err = spendWork(ctx, time.Millisecond)
+			}
+		}
+		if err != nil {
 			fmt.Println("stops")
 			break
 		}
-		breakpoint("write")
 		fmt.Println("writes")
 		if env("LOCK_IS_LEADER") != "true" {
 			fmt.Println("finishes")

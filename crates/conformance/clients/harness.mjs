@@ -44,8 +44,8 @@ async function breakpoint(name) {
 }
 
 /** Makes no progress while the process is paused. Returns whether it completed. */
-async function spendWork(signal) {
-  for (let left = settings.workMs; left > 0; ) {
+async function spendWork(signal, workMs = settings.workMs) {
+  for (let left = workMs; left > 0; ) {
     const before = performance.now();
     await sleep(Math.min(left, 20));
     const spent = performance.now() - before;
@@ -66,6 +66,7 @@ export async function work(signal) {
   let ending = "stops";
   while (await spendWork(signal)) {
     await breakpoint("write");
+    if (existsSync("hang") && !(await spendWork(signal, 1))) break;
     report("writes");
     if (!settings.isLeader) {
       ending = "finishes";

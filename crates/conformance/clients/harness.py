@@ -56,9 +56,8 @@ def _breakpoint(name):
         time.sleep(0.002)
 
 
-def spend_work(held=lambda: True):
+def spend_work(held=lambda: True, left=settings.work):
     """Makes no progress while the process is paused. Returns whether it completed."""
-    left = settings.work
     while left > 0:
         before = time.monotonic()
         time.sleep(min(left, 0.02))
@@ -78,6 +77,8 @@ def work(held=lambda: True):
         _breakpoint("work")
         while spend_work(held):
             _breakpoint("write")
+            if os.path.exists("hang") and not spend_work(held, 0.001):
+                break
             report("writes")
             if not settings.is_leader:
                 ending = "finishes"

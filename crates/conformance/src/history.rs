@@ -4,6 +4,7 @@
 
 use locksim_model::{
     AbortReason, ClientId, Duration, EventKind, Fault, Setup, SkipReason, Start, Time, Trace,
+    WorkloadKind,
 };
 use serde::{Deserialize, Serialize};
 
@@ -104,7 +105,7 @@ impl History {
             };
             let Some(client) = client else { continue };
             let at_ms = elapsed_ms(event.at);
-            let actions = clients[client.index()].observe(event.kind);
+            let actions = clients[client.index()].observe(event.kind, setup.workload.kind());
             entries.extend(actions.iter().map(|&action| Entry {
                 at_ms,
                 client: client.letter(),
@@ -136,7 +137,7 @@ enum Activity {
 
 impl Activity {
     /// Updates the activity, and returns the actions that a real client would report for `event`.
-    fn observe(&mut self, event: EventKind) -> &'static [Action] {
+    fn observe(&mut self, event: EventKind, workload: WorkloadKind) -> &'static [Action] {
         use Activity::{Idle, Waiting, Working};
         let actions: &[Action];
         (*self, actions) = match (*self, event) {
@@ -154,8 +155,11 @@ impl Activity {
             }
             (Waiting, EventKind::Aborted { .. }) => (Idle, &[Action::Fails][..]),
             (Working, EventKind::Aborted { .. }) => (Idle, &[Action::Stops][..]),
-            (Working, EventKind::Releasing | EventKind::ReleaseDeferred { .. }) => {
-                (Idle, &[Action::Finishes][..])
+            (Working, EventKind::WriteAccepted { .. }) if !workload.is_leader() => {
+                (Idle, &[Action::Writes, Action::Finishes][..])
+            }
+            (Working, EventKind::WriteRejected { .. }) if !workload.is_leader() => {
+                (Idle, &[Action::WriteRejected, Action::Finishes][..])
             }
             (Working, EventKind::ShutDown { .. }) => (Idle, &[Action::Stops, Action::Exits][..]),
             (_, EventKind::ShutDown { .. } | EventKind::Crashed) => (Idle, &[Action::Exits][..]),

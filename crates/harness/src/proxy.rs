@@ -14,7 +14,7 @@ use anyhow::{Context as _, Result};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use tokio::io::{AsyncRead, AsyncReadExt as _, AsyncWrite, AsyncWriteExt as _};
 use tokio::net::{TcpListener, TcpStream};
-use tokio::sync::{Notify, mpsc, watch};
+use tokio::sync::{broadcast, mpsc, watch};
 use tokio::task::JoinHandle;
 use tokio::time::{Instant, sleep_until};
 
@@ -59,8 +59,8 @@ struct ProxyState {
     /// Whether requests are silently dropped. Once a connection has lost a request, it loses all
     /// later requests too.
     blackholing: AtomicBool,
-    /// A notification that fires when data arrives from the client, before the data is forwarded.
-    requests: Notify,
+    /// A channel that receives the data from the client before it is forwarded.
+    requests: broadcast::Sender<Vec<u8>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -86,7 +86,7 @@ impl Proxy {
             generation: watch::Sender::new(0),
             refusing: watch::Sender::new(false),
             blackholing: AtomicBool::new(false),
-            requests: Notify::new(),
+            requests: broadcast::Sender::new(MAX_CHUNKS_IN_FLIGHT / 16),
         });
         let accept_task = tokio::spawn(listen(listener, address, state.clone()));
         Ok(Proxy { address, state, accept_task })
@@ -122,10 +122,12 @@ impl Proxy {
         self.state.blackholing.store(blackholing, Relaxed);
     }
 
-    /// Waits until the client sends data. The proxy holds the data for the configured latency, so a
-    /// fault that is injected right away still affects it.
-    pub async fn next_request(&self) {
-        self.state.requests.notified().await;
+    /// Waits until the client sends data that contains `marker`, which may be empty. The proxy holds
+    /// the data for the configured latency, so a fault that is injected right away still affects it.
+    pub async fn next_request(&self, marker: &str) {
+        let mut requests = self.state.requests.subscribe();
+        while !requests.recv().await.is_ok_and(|it| String::from_utf8_lossy(&it).contains(marker)) {
+        }
     }
 
     /// Adds latency to the next chunk in one direction. Later chunks on the same connection queue
@@ -233,7 +235,8 @@ async fn forward(
         let mut buffer = vec![0; 64 * 1_024];
         while let Ok(length @ 1..) = from.read(&mut buffer).await {
             if from_client {
-                state.requests.notify_waiters();
+                // Usually nobody is waiting for a request.
+                let _ = state.requests.send(buffer[..length].to_vec());
             }
             if is_silent.load(Relaxed) {
                 continue;
@@ -355,7 +358,7 @@ mod tests {
     async fn blackholed_connection_stays_silent_but_new_connection_works() {
         let (proxy, mut stream) = echo().await;
         proxy.set_blackholing(true);
-        let (_, sent) = tokio::join!(proxy.next_request(), stream.write_all(b"x"));
+        let (_, sent) = tokio::join!(proxy.next_request("x"), stream.write_all(b"x"));
         sent.expect("write should succeed");
         tokio::time::sleep(LATENCY * 20).await;
         proxy.set_blackholing(false);

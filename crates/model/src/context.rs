@@ -7,8 +7,8 @@ use std::sync::Arc;
 use super::event::{Event, EventKind, Observer};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fault::{Anchor, Fault, Route, Start};
-use super::message::{Envelope, Message};
-use super::network::{MessageFault, Network};
+use super::message::{Envelope, Message, Reply};
+use super::network::{MessageFault, Network, Transport};
 use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
@@ -154,9 +154,28 @@ impl Context<'_> {
             true => self.apply_message_fault(&envelope),
             false => Some(Duration::ZERO),
         };
-        let Some(delay) = delay else {
+        if let Some(delay) = delay {
+            self.transmit(envelope, delay);
+        }
+    }
+
+    /// Drops the messages that are in flight between clients and lock servers, because the
+    /// connections have broken. An [ideal](Transport::Ideal) connection never breaks.
+    pub fn break_connections(&mut self) {
+        if self.network.transport() == Transport::Ideal {
             return;
-        };
+        }
+        let network = &mut *self.network;
+        self.event_queue.cancel(|event| match event {
+            ScheduledEvent::MessageArrives(it) if ![it.from, it.to].contains(&Node::Storage) => {
+                network.deliver(it);
+                true
+            }
+            _ => false,
+        });
+    }
+
+    fn transmit(&mut self, envelope: Envelope, delay: Duration) {
         if let Some(arrival) = self.network.send(self.now, &envelope, delay, self.random) {
             self.event_queue.schedule(arrival, ScheduledEvent::MessageArrives(envelope));
         }
@@ -178,6 +197,30 @@ impl Context<'_> {
         if !is_reported {
             let topic = envelope.message.topic();
             self.emit(Node::Client(client), EventKind::MessageDelayed { route, topic, by: delay });
+        }
+        match (envelope.message, self.network.transport()) {
+            (
+                Message::Read { .. }
+                | Message::ReadReply { .. }
+                | Message::Write(_)
+                | Message::WriteReply { .. },
+                _,
+            )
+            | (_, Transport::Ideal) => {}
+            (_, Transport::LongLived) if delay.is_none() => self.network.silence(client),
+            (
+                Message::Request { sent_at, .. } | Message::Reply { request_sent_at: sent_at, .. },
+                Transport::ReplacedOnTimeout,
+            ) => {
+                let server =
+                    if envelope.from == Node::Client(client) { envelope.to } else { envelope.from };
+                let stalled = Message::Reply { reply: Reply::Stalled, request_sent_at: sent_at };
+                self.transmit(
+                    Envelope { from: server, to: Node::Client(client), message: stalled },
+                    Duration::ZERO,
+                );
+            }
+            (_, Transport::LongLived | Transport::ReplacedOnTimeout) => {}
         }
         // Clients retry lock requests on their own, but they send each storage request once and
         // wait indefinitely for the reply. The timeout is therefore set only if no reply will

@@ -100,8 +100,21 @@ pub enum Timer {
     MinHoldElapsed,
     /// Retry an unanswered release.
     RetryRelease,
+    /// Pass a notification from the library on to the application.
+    Notify(Notification),
     /// Handle a storage connection that broke before the reply arrived.
     StorageTimeout,
+}
+
+/// What a library tells the application about a lock that may be lost.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Notification {
+    /// The local lease deadline may have passed.
+    LocalExpiry,
+    /// The library has lost contact with the service.
+    InDoubt,
+    /// The lock is lost, or the library has `assumed` so.
+    Lost { assumed: bool },
 }
 
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -192,7 +205,7 @@ impl EventQueue {
     }
 
     /// Cancels all events that match `predicate`.
-    pub fn cancel(&mut self, predicate: impl Fn(&ScheduledEvent) -> bool) {
+    pub fn cancel(&mut self, mut predicate: impl FnMut(&ScheduledEvent) -> bool) {
         self.entries.retain(|entry| !predicate(&entry.event));
     }
 

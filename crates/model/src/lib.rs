@@ -40,14 +40,15 @@ pub use fault::{
     Anchor, ClockDirection, Extent, Fault, FaultKind, FaultList, OutageMode, Route, Start, Target,
 };
 pub use monitor::{MonitorStatus, PropertyMonitor};
+pub use network::Transport;
 pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
 pub use outcome::{Outcome, RunEnd, RunEndReason, StorageGuarantee};
 pub use outcome_tracker::OutcomeTracker;
 pub use property::{Amount, OutcomeClass, Proof, Property};
 pub use protocol::{
-    ClientRules, ConnectionPolicy, ConnectionRules, KeyClientRules, KeyRules, PollingPolicy,
-    Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, SessionClientRules, SessionRules,
-    SilenceTimeout, TimeoutOrigin,
+    AcquireErrorPolicy, ClientRules, ConnectionPolicy, ConnectionRules, KeyClientRules, KeyRules,
+    PollingPolicy, Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, SessionClientRules,
+    SessionRules, SilenceTimeout, TimeoutOrigin,
 };
 pub use random::WORST_BACKOFF_SEED;
 pub use service::{

@@ -2,7 +2,7 @@
 
 use super::event::{MessageTopic, Write};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
-use super::time::Time;
+use super::time::{Duration, Time};
 
 /// A message in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -32,7 +32,8 @@ pub enum Message {
         /// The send time of the request.
         request_sent_at: Time,
     },
-    /// A notification to a waiter that the client ahead of it has left the wait queue.
+    /// A notification to a waiter that the client ahead of it has left the wait queue, or has
+    /// released the key that the waiter has subscribed to.
     PredecessorGone,
     /// A notification that a lock server has closed the client's connection because the service
     /// lost its leader.
@@ -81,7 +82,10 @@ impl Message {
             },
             Message::Reply { reply, .. } => match reply {
                 Reply::Granted(_) | Reply::Swapped { is_renewal: false, .. } => MessageTopic::Grant,
-                Reply::Queued(_) | Reply::Denied | Reply::Record { .. } => MessageTopic::Request,
+                Reply::Queued(_)
+                | Reply::Denied
+                | Reply::Subscribed { .. }
+                | Reply::Record { .. } => MessageTopic::Request,
                 Reply::Renewed { .. } | Reply::Swapped { is_renewal: true, .. } => {
                     MessageTopic::Renewal
                 }
@@ -133,6 +137,11 @@ pub enum Reply {
     Queued(Option<Token>),
     /// Another client holds the lock, and there is no wait queue.
     Denied,
+    /// Another client holds the lock, and the server notifies this client if it is released.
+    Subscribed {
+        /// The remaining TTL of the lock key.
+        expires_in: Duration,
+    },
     /// The session or lock key was renewed.
     Renewed {
         /// Whether the client holds the lock, which it may not know yet.
@@ -144,7 +153,8 @@ pub enum Reply {
     Released,
     /// The service cannot serve the request now.
     Unavailable,
-    /// TCP has delivered the request, so it is not retransmitted, but the service will never reply.
+    /// The request will get no timely reply, and TCP does not retransmit it. No real server sends
+    /// this. It tells a client to wait for its library's timeout instead of resending.
     Stalled,
     /// The current lock record.
     Record {

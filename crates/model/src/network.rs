@@ -6,14 +6,34 @@ use super::node::{ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
 
+/// How a client library uses its connections to the lock service, which decides what a delayed or
+/// lost message does to later messages.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
+pub enum Transport {
+    /// One idealized connection that never breaks. Later messages queue behind a delayed message,
+    /// and are unaffected by a lost one.
+    #[default]
+    Ideal,
+    /// The library replaces a connection when a request on it times out. A delay or loss affects
+    /// only that request, and the library waits for its full timeout.
+    ReplacedOnTimeout,
+    /// The library sends everything on one long-lived connection. Later messages queue behind a
+    /// delayed message. TCP cannot skip a lost one, so the connection stays silent until the
+    /// library reconnects, if it ever does.
+    LongLived,
+}
+
 /// The links from clients to lock servers and to storage.
 ///
-/// Each link delivers messages in order, like a TCP connection, so a delayed message also blocks
-/// the messages behind it.
+/// Each link delivers messages in order, like a TCP connection, unless the [`Transport`] says
+/// otherwise.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Network {
     latency: Duration,
     jitter: Duration,
+    transport: Transport,
+    /// The clients whose long-lived connection has gone silent.
+    silent_clients: Vec<ClientId>,
     /// Faults that are waiting for a matching message.
     message_faults: Vec<MessageFault>,
     /// The active partitions. A server of `None` means that the client cannot reach any server.
@@ -26,15 +46,32 @@ pub struct Network {
 
 impl Network {
     /// Creates an idle network.
-    pub fn new(latency: Duration, jitter: Duration) -> Network {
+    pub fn new(latency: Duration, jitter: Duration, transport: Transport) -> Network {
         Network {
             latency,
             jitter,
+            transport,
+            silent_clients: Vec::new(),
             message_faults: Vec::new(),
             partitions: Vec::new(),
             last_arrivals: Vec::new(),
             in_flight: 0,
         }
+    }
+
+    /// Returns how the clients use their connections.
+    pub fn transport(&self) -> Transport {
+        self.transport
+    }
+
+    /// Makes a client's connection silent in both directions, until it [reconnects](Self::reconnect).
+    pub fn silence(&mut self, client: ClientId) {
+        self.silent_clients.push(client);
+    }
+
+    /// Gives a client a new connection, which is not silent.
+    pub fn reconnect(&mut self, client: ClientId) {
+        self.silent_clients.retain(|it| *it != client);
     }
 
     /// Returns whether no message is in flight.
@@ -128,11 +165,13 @@ impl Network {
         self.is_partitioned(client, server)
     }
 
-    /// Returns whether `client` is partitioned from `server`.
+    /// Returns whether `client` is partitioned from `server`, or its connection is silent.
     pub fn is_partitioned(&self, client: ClientId, server: ServerId) -> bool {
-        self.partitions
-            .iter()
-            .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))
+        self.silent_clients.contains(&client)
+            || self
+                .partitions
+                .iter()
+                .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))
     }
 
     /// Sends a message at `now` with an extra `delay`. Returns its arrival time, or `None` if a
@@ -153,7 +192,10 @@ impl Network {
         // storage until it receives the reply.
         let is_delayed_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
         let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last_arrivals.is_empty();
-        if is_delayed_write || is_in_order {
+        let has_own_connection = self.transport == Transport::ReplacedOnTimeout
+            && !delay.is_zero()
+            && ![envelope.from, envelope.to].contains(&Node::Storage);
+        if is_delayed_write || has_own_connection || is_in_order {
             return Some(arrival);
         }
         let link = self

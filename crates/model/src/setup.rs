@@ -7,6 +7,7 @@ use std::ops::Index;
 use super::clock::Ppm;
 use super::fault::table::FaultEnvironment;
 use super::fault::{Fault, FaultKind, FaultList, Target};
+use super::network::Transport;
 use super::node::ClientId;
 use super::outcome::StorageGuarantee;
 use super::protocol::{
@@ -33,6 +34,8 @@ pub struct Setup {
     pub clients: Clients,
     /// The ways in which the client library differs from the service's standard client.
     pub client_rules: ClientRules,
+    /// How the client library uses its connections to the lock service.
+    pub transport: Transport,
     /// The renewal interval, or `None` for the default of the service's standard client.
     pub interval: Option<Duration>,
     /// The renewal deadline: how long a holder keeps retrying, measured from the start of the first

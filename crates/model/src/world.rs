@@ -96,7 +96,7 @@ impl World {
                 profile.finite_lease() + cycle_time,
                 setup.last_start(),
             ),
-            network: Network::new(setup.latency, setup.jitter),
+            network: Network::new(setup.latency, setup.jitter, setup.transport),
             random: Random::new(setup.seed),
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
             storage: Storage::new(setup.check),

@@ -5,7 +5,7 @@ use locksim_model::{
     AbortPolicy, Anchor, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
     FailoverMode, Fault, FaultKind, FaultList, JobTrigger, Protocol, ReleasePolicy, RenewalPolicy,
     Route, ServerId, ServiceProfile, Setup, Start, StorageCheck, StorageCheckKind, Target, Time,
-    Workload, WorkloadKind,
+    Transport, Workload, WorkloadKind,
 };
 
 use super::choices::{
@@ -128,6 +128,7 @@ impl Params {
             check: self.storage_check(),
             clients: Clients::new(self.clients, |id| self.client_setup(id)),
             client_rules: ClientRules::Standard,
+            transport: Transport::Ideal,
             interval,
             deadline,
             renewal_abort: deadline.map_or(AbortPolicy::Never, |_| AbortPolicy::OnLockLost),

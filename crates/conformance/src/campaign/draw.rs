@@ -21,8 +21,11 @@ const SETTINGS_PER_LIBRARY: usize = 5;
 
 const MILLISECOND: Duration = Duration::from_millis(1);
 const SECOND: Duration = Duration::from_secs(1);
-/// The granularity of start times and durations.
-const STEP: Duration = Duration::from_millis(100);
+const TENTH: Duration = Duration::from_millis(100);
+
+/// The granularity of durations. A coarser one would make unrelated timers coincide, so that chance
+/// decides their order.
+const STEP: Duration = Duration::from_millis(10);
 
 /// The time that the harness needs to restart a server.
 const MIN_SERVER_DOWNTIME: Duration = Duration::from_secs(3);
@@ -85,7 +88,7 @@ fn draw_settings(library: &LibrarySpec, random: &mut Rng) -> Settings {
             LibraryId::ClientGo => vec![
                 (&LEASE, duration(SECOND, 4..=9)),
                 (&DEADLINE, duration(SECOND, 2..=7)),
-                (&INTERVAL, duration(STEP * 5, 1..=4)),
+                (&INTERVAL, duration(TENTH * 5, 1..=4)),
             ],
             LibraryId::Patroni => vec![
                 (&LEASE, duration(SECOND, 20..=22)),
@@ -103,9 +106,9 @@ fn draw_settings(library: &LibrarySpec, random: &mut Rng) -> Settings {
             | LibraryId::Redsync
             | LibraryId::Laravel => vec![
                 (&LEASE, duration(SECOND, 3..=7)),
-                (&RETRY, duration(STEP, 1..=3)),
+                (&RETRY, duration(TENTH, 1..=3)),
                 (&MAX_WAIT, duration(SECOND, 1..=8)),
-                (&RENEW_THRESHOLD, duration(STEP * 5, 1..=5)),
+                (&RENEW_THRESHOLD, duration(TENTH * 5, 1..=5)),
             ],
         };
         settings.push((&TRIES, Value::Number(random.u32(10..=150))));
@@ -138,20 +141,22 @@ fn draw_run(mut params: Params, random: &mut Rng) -> Resolved {
     if !params.workload.is_leader() {
         let renews = params.resolve().setup().has_renewals();
         params.work =
-            draw_duration(random, STEP * 5..=if renews { lease * 3 / 2 } else { lease * 11 / 10 });
+            draw_duration(random, TENTH * 5..=if renews { lease * 3 / 2 } else { lease * 11 / 10 });
     }
     if params.workload.is_scheduled() {
         params.every = draw_duration(random, SECOND * 2..=lease * 3 / 2);
     }
     if is_bootstrapped(&params) {
-        params.starts = params.starts.with(ClientId::B, STEP * 7);
+        params.starts = params.starts.with(ClientId::B, TENTH * 7);
     } else {
         params.clients = if random.u8(..5) == 0 { 3 } else { 2 };
         // Simultaneous requests would leave the first holder to chance.
         let mut starts: Vec<u64> = (1..=10).collect();
         random.shuffle(&mut starts);
         for (id, slot) in ClientId::first(params.clients.into()).zip(starts) {
-            params.starts = params.starts.with(id, STEP * 3 * slot);
+            params.starts = params
+                .starts
+                .with(id, TENTH * 3 * slot + draw_duration(random, Duration::ZERO..=TENTH));
         }
     }
     let mut run = params.resolve();
@@ -205,7 +210,7 @@ fn draw_fault(run: &Resolved, random: &mut Rng) -> Option<Fault> {
     });
     let target = random.choice(targets)?;
     let lease = setup.granted_lease();
-    let shortest = if target.client().is_none() { MIN_SERVER_DOWNTIME } else { STEP * 2 };
+    let shortest = if target.client().is_none() { MIN_SERVER_DOWNTIME } else { TENTH * 2 };
     let amount = draw_duration(random, shortest..=(lease * 2).min(lease + SECOND * 10));
     let extents = kind.rules().extents;
     let extent = match *if random.u8(..5) == 0 { extents.last() } else { extents.first() }? {

@@ -17,6 +17,9 @@ use crate::servers::postgres::Postgres;
 use crate::servers::{ProcessClock, ServerProcess, ServerSpec, Servers, consul};
 use crate::time::to_std;
 
+/// The name that the example clients give their lock.
+pub const LOCK_NAME: &str = "report";
+
 /// The replication lag of a Redis replica that the client knows about.
 const REPLICATION_LAG: Duration = Duration::from_millis(300);
 
@@ -144,7 +147,7 @@ impl Backend {
             (backend, Some(LibraryId::Patroni)) => {
                 backend.servers()?.revoke("/service/report/leader").await
             }
-            (backend, _) => backend.servers()?.revoke("report").await,
+            (backend, _) => backend.servers()?.revoke(LOCK_NAME).await,
         }
     }
 }

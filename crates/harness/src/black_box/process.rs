@@ -268,7 +268,9 @@ impl ClientDriver {
                 }
             };
             let Ok(Some(line)) = line else { break };
-            if let Some(point) = line.strip_prefix("reaches ") {
+            if line == "reaches hang" {
+                self.recorder.record(self.client, Action::Hangs);
+            } else if let Some(point) = line.strip_prefix("reaches ") {
                 self.reached.send_modify(|all| all.push(point.into()));
             } else if line == "done" {
                 is_busy = !std::mem::take(&mut has_acquired) && self.handle_failed_attempt().await;

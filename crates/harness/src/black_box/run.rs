@@ -7,13 +7,13 @@ use futures::future::{join_all, select_all, try_join_all};
 use locksim_conformance::clients::{Case, SpecialCondition, timing_tolerance, tolerance};
 use locksim_conformance::history::{Action, History};
 use locksim_conformance::trigger::Trigger;
-use locksim_model::{ClientId, JobTrigger, Period, Time};
+use locksim_model::{ClientId, JobTrigger, Period, ServiceKind, Time};
 use locksim_params::Resolved;
 use rustix::process::Signal;
 use tokio::sync::Mutex;
 use tokio::time::{sleep, timeout};
 
-use super::backend::{Backend, SharedServers};
+use super::backend::{Backend, LOCK_NAME, SharedServers};
 use super::build::Build;
 use super::process::ExampleProcess;
 use super::recorder::Recorder;
@@ -120,7 +120,7 @@ impl<'a> PreparedRun<'a> {
         self.break_replication().await;
         // Patroni is already the leader, so the run starts with one of its renewals instead.
         if self.resolved.params().library().is_some_and(|it| it.manages_storage) {
-            timeout(STARTUP_TIMEOUT, self.next_request(ClientId::A))
+            timeout(STARTUP_TIMEOUT, self.next_request(ClientId::A, ""))
                 .await
                 .context("client A does not renew its lease")?;
         }
@@ -198,10 +198,10 @@ impl<'a> PreparedRun<'a> {
     async fn wait_for(&self, trigger: Trigger, start: Timestamp) -> Timestamp {
         let setup = self.resolved.setup();
         let tolerance = tolerance(setup.workload.kind());
-        let request_between = async |client, earliest: Time, latest: Time| {
+        let request_between = async |client, marker, earliest: Time, latest: Time| {
             sleep_until(at(start, earliest)).await;
             tokio::select! {
-                () = self.next_request(client) => {}
+                () = self.next_request(client, marker) => {}
                 () = sleep_until(at(start, latest)) => {}
             }
         };
@@ -209,12 +209,13 @@ impl<'a> PreparedRun<'a> {
             Trigger::Clock(time) => return at(start, time),
             Trigger::Acquire(client) => {
                 let due = setup.clients[client].start;
-                request_between(client, due, due + tolerance).await;
+                request_between(client, acquire_marker(setup.service.kind()), due, due + tolerance)
+                    .await;
                 return Timestamp::now();
             }
             Trigger::Renewal { client, expected, offset } => {
                 let early = (setup.renewal_interval() / 2).min(timing_tolerance(setup));
-                request_between(client, expected - early, expected + tolerance).await;
+                request_between(client, "", expected - early, expected + tolerance).await;
                 offset
             }
             Trigger::Breakpoint { client, point, offset } => {
@@ -225,10 +226,10 @@ impl<'a> PreparedRun<'a> {
         Timestamp::now().after(to_std(offset))
     }
 
-    /// Waits until a client sends data to any server.
-    async fn next_request(&self, client: ClientId) {
+    /// Waits until a client sends data that contains `marker` to any server.
+    async fn next_request(&self, client: ClientId, marker: &str) {
         select_all(
-            self.clients[client.index()].proxies.iter().map(|it| Box::pin(it.next_request())),
+            self.clients[client.index()].proxies.iter().map(|it| Box::pin(it.next_request(marker))),
         )
         .await;
     }
@@ -257,8 +258,10 @@ impl<'a> PreparedRun<'a> {
             }
             Operation::Hang(id, edge) => {
                 client(id).set_control_file("hang", edge == Edge::Begin)?;
-                self.recorder
-                    .record(id, if edge == Edge::Begin { Action::Hangs } else { Action::Recovers });
+                // The client itself reports when its work begins to hang.
+                if edge == Edge::End {
+                    self.recorder.record(id, Action::Recovers);
+                }
             }
             Operation::LeakLock(id) => client(id).set_control_file("leak", true)?,
             Operation::SetClientClock(id, direction, by) => {
@@ -326,6 +329,22 @@ impl<'a> PreparedRun<'a> {
             }
         }
         Ok(())
+    }
+}
+
+/// Returns text that identifies the request that acquires the lock. The model has only that request,
+/// while a real client may first open a connection, a session or a transaction.
+fn acquire_marker(service: ServiceKind) -> &'static str {
+    match service {
+        ServiceKind::Etcd | ServiceKind::ZooKeeper | ServiceKind::Redis | ServiceKind::Redlock => {
+            LOCK_NAME
+        }
+        ServiceKind::ShedLock => "COMMIT",
+        // Kubernetes encrypts its requests, and the other services have no example client.
+        ServiceKind::Kubernetes
+        | ServiceKind::Chubby
+        | ServiceKind::Postgres
+        | ServiceKind::Consul => "",
     }
 }
 

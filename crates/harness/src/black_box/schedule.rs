@@ -15,6 +15,9 @@ use crate::proxy::Direction;
 /// not happen in the case being tested: a pause that begins just before the renewal is sent.
 const RENEWAL_REPLY_DELAY: Duration = Duration::from_millis(50);
 
+/// The time that Redis is given to start.
+const REDIS_START_TIME: Duration = Duration::from_secs(1);
+
 /// Whether an operation begins or ends a fault.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Edge {
@@ -125,9 +128,7 @@ fn fault_steps(case: &Case, fault: &Fault) -> Result<Vec<Step>> {
         (FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::StateLossOutage, _) => {
             outage_steps(case, fault)
         }
-        (FaultKind::Restart, Target::Server(server)) => {
-            during(fault, |it| Operation::ServerDown(Some(server), it))
-        }
+        (FaultKind::Restart, Target::Server(server)) => restart_steps(case, fault, server),
         (FaultKind::Revoke, Target::Client(client)) => now(Operation::Revoke(client)),
         (FaultKind::Failover, _) => now(Operation::Failover),
         (FaultKind::SplitBrain, Target::Client(client)) => {
@@ -141,6 +142,20 @@ fn fault_steps(case: &Case, fault: &Fault) -> Result<Vec<Step>> {
 fn during(fault: &Fault, operation: impl Fn(Edge) -> Operation) -> Vec<Step> {
     let end = fault.extent.duration().map(|duration| (duration, operation(Edge::End)));
     [(Duration::ZERO, operation(Edge::Begin))].into_iter().chain(end).collect()
+}
+
+/// Returns the steps of a server whose host is down. As in the model, requests get no reply, and are
+/// not refused either.
+fn restart_steps(case: &Case, fault: &Fault, server: ServerId) -> Vec<Step> {
+    let server = Some(server);
+    let links = case.resolved().setup().client_ids().map(|client| Link { client, server });
+    let mut steps: Vec<_> =
+        links.flat_map(|link| during(fault, |it| Operation::Partition(link, it))).collect();
+    let down = during(fault, |it| Operation::ServerDown(server, it)).into_iter();
+    steps.extend(
+        down.map(|(offset, operation)| (offset.saturating_sub(REDIS_START_TIME), operation)),
+    );
+    steps
 }
 
 fn outage_steps(case: &Case, fault: &Fault) -> Vec<Step> {
@@ -173,17 +188,18 @@ fn outage_steps(case: &Case, fault: &Fault) -> Vec<Step> {
 /// keep running during the outage. etcd and ZooKeeper have to be killed, because they would
 /// otherwise expire sessions during the outage.
 fn restart_lead_time(service: ServiceKind, outage: FaultKind) -> Option<Duration> {
-    let millis = match service {
-        ServiceKind::Etcd => 1_500,
-        ServiceKind::ZooKeeper => 2_500,
-        ServiceKind::Redis | ServiceKind::Redlock if outage == FaultKind::StateLossOutage => 1_000,
+    match service {
+        ServiceKind::Etcd => Some(Duration::from_millis(1_500)),
+        ServiceKind::ZooKeeper => Some(Duration::from_millis(2_500)),
+        ServiceKind::Redis | ServiceKind::Redlock if outage == FaultKind::StateLossOutage => {
+            Some(REDIS_START_TIME)
+        }
         ServiceKind::Redis
         | ServiceKind::Redlock
         | ServiceKind::Chubby
         | ServiceKind::Kubernetes
         | ServiceKind::Postgres
         | ServiceKind::ShedLock
-        | ServiceKind::Consul => return None,
-    };
-    Some(Duration::from_millis(millis))
+        | ServiceKind::Consul => None,
+    }
 }

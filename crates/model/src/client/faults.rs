@@ -7,7 +7,7 @@ use crate::event::EventKind;
 use crate::fault::{ClockDirection, FaultKind};
 use crate::node::Node;
 use crate::service::LeaseClock;
-use crate::time::Duration;
+use crate::time::{Duration, Time};
 
 /// The fault-related state of a client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
@@ -16,6 +16,8 @@ pub struct FaultState {
     pub active_pauses: u32,
     /// Inputs that arrived while the client was paused.
     pub(super) deferred: Vec<Input>,
+    /// The time from which the library reports a lost lock again after a pause.
+    pub notifies_from: Time,
     /// The number of overlapping hangs in effect.
     pub active_hangs: u8,
     /// Whether the client leaks the lock, because every release that it attempts fails.
@@ -98,6 +100,10 @@ impl Client {
             return;
         }
         context.emit(Node::Client(self.id), EventKind::Resumed);
+        let delay = self.protocol.options().client_rules.sessions().notification_delay;
+        if !delay.is_zero() {
+            self.fault_state.notifies_from = context.now + delay;
+        }
         if let Phase::Suspended { remaining } = self.phase {
             self.work_for(remaining, context);
         }

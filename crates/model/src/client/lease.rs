@@ -3,7 +3,7 @@
 use super::{Client, HeldLock, Phase};
 use crate::context::Context;
 use crate::event::{AbortReason, EventKind, SkipReason};
-use crate::event_queue::Timer;
+use crate::event_queue::{Notification, Timer};
 use crate::fault::Anchor;
 use crate::node::Node;
 use crate::protocol::{LockEvent, LockOptions};
@@ -15,6 +15,9 @@ impl Client {
         let node = Node::Client(self.id);
         match lock_event {
             None => {}
+            Some(LockEvent::InDoubt) if self.postpones(Notification::InDoubt, context) => {}
+            Some(LockEvent::Lost { assumed })
+                if self.postpones(Notification::Lost { assumed }, context) => {}
             Some(LockEvent::Acquired { token, value, until: local_deadline }) => {
                 let clock_deadline = self.clock.lease_deadline(context.now, local_deadline);
                 let (local_lease_expired, clock_check_at, lost) = (false, None, false);
@@ -102,13 +105,35 @@ impl Client {
             }
             Some(LockEvent::WaitFailed(reason)) => {
                 context.emit(node, EventKind::Aborted { reason });
-                if self.protocol.options().client_rules.sessions().requeues_on_expiry {
+                if self.protocol.options().client_rules.sessions().keeps_session {
                     self.schedule_retry(context)
                 } else {
                     self.phase = Phase::Done
                 }
             }
             Some(LockEvent::Released) => self.on_released(context),
+        }
+    }
+
+    /// Postpones a notification if the library is still catching up after a pause. Returns whether
+    /// it did.
+    fn postpones(&self, notification: Notification, context: &mut Context) -> bool {
+        let is_early = context.now < self.fault_state.notifies_from;
+        if is_early {
+            context.set_timer(self.id, self.fault_state.notifies_from, Timer::Notify(notification));
+        }
+        is_early
+    }
+
+    /// Handles a notification that was postponed, unless the client no longer holds the lock.
+    pub(super) fn on_notification(&mut self, notification: Notification, context: &mut Context) {
+        match notification {
+            _ if self.held_lock.is_none() || self.phase == Phase::Releasing => {}
+            Notification::LocalExpiry => self.abort_if_lease_expired(context),
+            Notification::InDoubt => self.on_lock_event(Some(LockEvent::InDoubt), context),
+            Notification::Lost { assumed } => {
+                self.on_lock_event(Some(LockEvent::Lost { assumed }), context)
+            }
         }
     }
 
@@ -141,10 +166,10 @@ impl Client {
                 true => self.considers_lease_expired(context.now),
                 false => self.held_lock.is_some_and(|lock| lock.lost),
             };
-            if is_expired {
-                self.abort(AbortReason::LockLost, context);
-            } else {
+            if !is_expired {
                 self.schedule_clock_check(context);
+            } else if !self.postpones(Notification::LocalExpiry, context) {
+                self.abort(AbortReason::LockLost, context);
             }
         }
     }

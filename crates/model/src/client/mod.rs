@@ -251,6 +251,9 @@ impl Client {
                 }
             }
             Input::Timer(Timer::LocalLeaseExpiry) => self.abort_if_lease_expired(context),
+            Input::Timer(Timer::Notify(notification)) => {
+                self.on_notification(notification, context)
+            }
             Input::Timer(Timer::AdjustedLeaseExpiry) => {
                 let lock = self.held_lock.as_mut();
                 let is_due =

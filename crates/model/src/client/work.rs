@@ -245,7 +245,7 @@ impl Client {
     pub(super) fn schedule_retry(&mut self, context: &mut Context) {
         context.emit(Node::Client(self.id), EventKind::Retrying);
         self.begin_attempt(context);
-        let at = context.now + RETRY_DELAY;
+        let at = context.now + RETRY_DELAY + self.protocol.new_session_delay(context);
         context.set_timer(self.id, at, Timer::Acquire);
         self.phase = Phase::AwaitingRetry { at };
     }

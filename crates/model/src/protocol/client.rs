@@ -11,7 +11,7 @@ use crate::context::Context;
 use crate::event_queue::Timer;
 use crate::message::Message;
 use crate::node::{ClientId, Period, ServerId};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 /// The client side of a lock protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
@@ -60,9 +60,20 @@ impl LockClient {
         }
     }
 
+    /// Returns how long the library takes to connect before it can start another attempt.
+    pub fn new_session_delay(&self, context: &mut Context) -> Duration {
+        match self {
+            LockClient::Sessions(lock) if lock.options.client_rules.sessions().keeps_session => {
+                context.network.reconnect(lock.id);
+                lock.reconnect_delay(context)
+            }
+            _ => Duration::ZERO,
+        }
+    }
+
     /// Returns whether a waiter keeps polling for the lock with no limit on attempts.
     pub fn polls_forever(&self) -> bool {
-        matches!(self, LockClient::Keys(lock) if !lock.rules.polling.is_bounded())
+        matches!(self, LockClient::Keys(lock) if !lock.rules.polling.is_bounded() && !lock.options.client_rules.keys().subscribes_to_release)
     }
 
     /// Returns whether the server enforces the minimum hold time, so that the client does not have

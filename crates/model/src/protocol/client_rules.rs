@@ -33,8 +33,18 @@ pub struct SessionClientRules {
     /// Whether the client measures the session timeout from when it noticed the disconnection,
     /// rather than from its last contact with the service.
     pub times_expiry_from_disconnect: bool,
-    /// Whether a waiter whose session has expired rejoins the queue automatically.
-    pub requeues_on_expiry: bool,
+    /// Whether the library manages one session for the life of the process. It then also has to
+    /// reconnect before it can acquire or release, and it replaces a waiter's expired session.
+    pub keeps_session: bool,
+    /// The longest time after a pause until the library tells the application that the lock may be
+    /// lost. The application keeps working in the meantime.
+    pub notification_delay: Duration,
+    /// How long a request other than a renewal stalls if it arrives during a leader election. Zero
+    /// if the next leader handles it.
+    pub election_stall: Duration,
+    /// How long the client tries to release the lock before it leaves the session to expire. `None`
+    /// means forever.
+    pub release_timeout: Option<Duration>,
 }
 
 impl SessionClientRules {
@@ -47,7 +57,10 @@ impl SessionClientRules {
         takeover_delay: Duration::ZERO,
         suspends_leadership: false,
         times_expiry_from_disconnect: false,
-        requeues_on_expiry: false,
+        keeps_session: false,
+        notification_delay: Duration::ZERO,
+        election_stall: Duration::ZERO,
+        release_timeout: None,
     };
 }
 
@@ -70,9 +83,22 @@ pub struct KeyClientRules {
     pub retry_jitter: Option<Duration>,
     /// The timeout of a request. `None` means the service's default.
     pub request_timeout: Option<Duration>,
-    /// Whether the client skips the cleanup after a request times out: it neither retries a release
-    /// nor deletes a key that it may have set.
+    /// Whether the client skips the cleanup after a failure: it neither retries a release nor
+    /// deletes a key that a failed attempt may have set.
     pub skips_cleanup: bool,
+    /// Whether the client rejects a grant that arrives after its lease has expired, as the Redlock
+    /// algorithm requires. Otherwise, it works without the lock.
+    pub checks_validity: bool,
+    /// Whether a reply is ignored once the request timeout has passed, for example after a pause.
+    pub ignores_late_replies: bool,
+    /// What the client does when no server replies to an attempt to acquire the lock.
+    pub on_acquire_error: AcquireErrorPolicy,
+    /// The longest time that the client takes to reconnect after the servers have refused an
+    /// attempt to acquire the lock. Attempts fail in the meantime.
+    pub reconnect_delay: Duration,
+    /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
+    /// expired, instead of polling.
+    pub subscribes_to_release: bool,
 }
 
 impl KeyClientRules {
@@ -85,7 +111,27 @@ impl KeyClientRules {
         retry_jitter: None,
         request_timeout: None,
         skips_cleanup: false,
+        checks_validity: true,
+        ignores_late_replies: false,
+        on_acquire_error: AcquireErrorPolicy::LikeDenial,
+        reconnect_delay: Duration::ZERO,
+        subscribes_to_release: false,
     };
+}
+
+/// What a client does when no server replies to its attempt to acquire the lock.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum AcquireErrorPolicy {
+    /// The client continues as if another client held the lock.
+    LikeDenial,
+    /// The library retries for a random time, and then throws an exception. The exception ends a
+    /// scheduled run or a wait with a time limit. Any other waiter calls the library again.
+    Throws {
+        /// The shortest time for which the library retries.
+        min_retry_time: Duration,
+        /// The longest time for which the library retries.
+        max_retry_time: Duration,
+    },
 }
 
 /// When a client retries a renewal that got no reply.
@@ -138,6 +184,8 @@ impl ClientRules {
             ClientRules::Sessions(rules) => {
                 rules.deadline_margin = Duration::ZERO;
                 rules.takeover_delay = Duration::ZERO;
+                rules.notification_delay = Duration::ZERO;
+                rules.election_stall = Duration::ZERO;
             }
             ClientRules::Keys(rules) => {
                 rules.resume_delay = Duration::ZERO;

@@ -11,7 +11,9 @@ mod server;
 mod sessions;
 
 pub use client::LockClient;
-pub use client_rules::{ClientRules, KeyClientRules, RenewalRetry, SessionClientRules};
+pub use client_rules::{
+    AcquireErrorPolicy, ClientRules, KeyClientRules, RenewalRetry, SessionClientRules,
+};
 pub use options::{LockEvent, LockOptions, reply_timeout};
 pub use rules::{
     ConnectionPolicy, ConnectionRules, KeyRules, PollingPolicy, Protocol, RecordRules, ReleaseMode,

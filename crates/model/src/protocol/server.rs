@@ -37,11 +37,9 @@ impl LockService {
         min_hold: Duration,
     ) -> LockService {
         match protocol {
-            Protocol::Sessions(rules) => {
-                LockService::Sessions(SessionService::new(rules, options.lease))
-            }
+            Protocol::Sessions(rules) => LockService::Sessions(SessionService::new(rules, options)),
             Protocol::Keys(rules) => {
-                LockService::Keys(KeyService::new(rules, servers, clients, options.lease, min_hold))
+                LockService::Keys(KeyService::new(rules, servers, clients, options, min_hold))
             }
             Protocol::Record(rules) => LockService::Record(RecordService::new(rules)),
             Protocol::Connection(rules) => {
@@ -113,6 +111,7 @@ impl LockService {
                 Duration::ZERO
             }
             LockService::Keys(keys) => {
+                context.break_connections();
                 keys.promote_replica(context);
                 Duration::ZERO
             }

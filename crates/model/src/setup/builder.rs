@@ -2,6 +2,7 @@
 
 use super::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
 use crate::fault::FaultList;
+use crate::network::Transport;
 use crate::node::ClientId;
 use crate::protocol::ClientRules;
 use crate::service::Service;
@@ -45,6 +46,7 @@ impl Setup {
                 abort: AbortPolicy::Never,
             }),
             client_rules: ClientRules::Standard,
+            transport: Transport::Ideal,
             interval: None,
             deadline: None,
             renewal_abort: AbortPolicy::Never,

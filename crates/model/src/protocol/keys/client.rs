@@ -10,7 +10,7 @@ use crate::event::{AbortReason, EventKind};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
-use crate::protocol::client_rules::RenewalRetry;
+use crate::protocol::client_rules::{AcquireErrorPolicy, RenewalRetry};
 use crate::protocol::options::{
     LockEvent, LockOptions, RenewalDeadline, reply_timeout, timeout_covering_round_trip,
 };
@@ -36,6 +36,8 @@ struct Round {
     failed: u8,
     /// The fencing token that the server issued with the grant.
     token: Option<Token>,
+    /// The remaining TTL of the holder's key, if the client has subscribed to its release.
+    expires_in: Option<Duration>,
 }
 
 /// One client's state in the key protocol.
@@ -56,6 +58,12 @@ pub struct KeyLock {
     attempts_left: Option<u32>,
     /// When the client stops trying to acquire the lock, if its wait has a time limit.
     wait_deadline: Option<Time>,
+    /// When the library stops retrying, if no server has replied to its recent attempts.
+    error_deadline: Option<Time>,
+    /// When the client is connected again after the servers have refused an attempt.
+    reconnect_at: Time,
+    /// When a waiter that has subscribed to the release makes its next attempt at the latest.
+    sleeps_until: Option<Time>,
     /// The scheduled run that the client claims when it acquires the lock. It is set only if the
     /// lock is granted once per scheduled run.
     claimed_period: Option<Period>,
@@ -68,7 +76,6 @@ impl KeyLock {
         let rules = KeyRules {
             request_timeout: library.request_timeout.unwrap_or(rules.request_timeout),
             retries_release: rules.retries_release && !library.skips_cleanup,
-            releases_after_timeout: rules.releases_after_timeout && !library.skips_cleanup,
             ..rules
         };
         KeyLock {
@@ -83,6 +90,9 @@ impl KeyLock {
             renew_at: None,
             attempts_left: rules.polling.max_attempts.filter(|_| options.is_blocking),
             wait_deadline: None,
+            error_deadline: None,
+            reconnect_at: Time::ZERO,
+            sleeps_until: None,
             claimed_period: None,
         }
     }
@@ -99,6 +109,11 @@ impl KeyLock {
 
     /// Requests the lock from all servers.
     pub fn acquire(&mut self, context: &mut Context) {
+        // A notification makes the timer of the sleep that it interrupts obsolete.
+        if self.round.is_some() || self.sleeps_until.is_some_and(|at| at > context.now) {
+            return;
+        }
+        self.sleeps_until = None;
         context.emit(Node::Client(self.id), EventKind::LockRequested);
         if let Some(max_wait) = self.rules.polling.max_wait {
             self.wait_deadline.get_or_insert(context.now + max_wait);
@@ -108,7 +123,7 @@ impl KeyLock {
 
     /// Releases the lock on all servers.
     pub fn release(&mut self, context: &mut Context) {
-        self.renew_at = None;
+        (self.renew_at, self.sleeps_until) = (None, None);
         self.deadline.clear();
         self.start_round(Operation::Release, context);
     }
@@ -169,9 +184,17 @@ impl KeyLock {
         message: Message,
         context: &mut Context,
     ) -> Option<LockEvent> {
+        if message == Message::PredecessorGone && self.sleeps_until.take().is_some() {
+            self.acquire(context);
+        }
         let Message::Reply { reply, request_sent_at } = message else {
             return None;
         };
+        if self.options.client_rules.keys().ignores_late_replies
+            && context.now > request_sent_at + self.request_timeout()
+        {
+            return None;
+        }
         let round = self.round.as_mut().filter(|round| round.sent_at == request_sent_at)?;
         let bit = 1 << from.index();
         match (round.operation, reply) {
@@ -180,6 +203,9 @@ impl KeyLock {
             }
             (Operation::Renew, Reply::Renewed { .. }) | (Operation::Release, Reply::Released) => {
                 round.succeeded |= bit
+            }
+            (Operation::Acquire, Reply::Subscribed { expires_in }) => {
+                round.expires_in = Some(expires_in)
             }
             (Operation::Acquire, Reply::Denied) | (Operation::Renew, Reply::Lost) => {}
             // Errors are ignored during a release, which is retried only after it times out.
@@ -202,22 +228,27 @@ impl KeyLock {
         let until = round.sent_at + self.validity();
         let has_majority = grants > self.servers / 2;
         let is_valid = has_majority && until > context.now;
+        let library = *self.options.client_rules.keys();
         match round.operation {
-            Operation::Acquire if is_valid => {
+            Operation::Acquire if is_valid || has_majority && !library.checks_validity => {
                 self.on_lease_granted(round.sent_at, context);
                 Some(LockEvent::Acquired { token: round.token, value: self.value, until })
             }
             Operation::Acquire => {
                 // Delete the lock key if any server may have stored it: the server either did not
                 // reply, or granted the lock too late. ShedLock does not clean up after a timeout.
-                if self.servers > 1
+                let may_have_key = self.servers > 1
                     || !all_replied && self.rules.releases_after_timeout
-                    || grants > 0
-                {
+                    || grants > 0;
+                if may_have_key && !library.skips_cleanup {
                     self.broadcast(Operation::Release, context);
                 }
+                if replies == 0 && round.failed != 0 && !library.reconnect_delay.is_zero() {
+                    self.reconnect_at =
+                        context.now + context.random.duration_up_to(library.reconnect_delay);
+                }
                 self.attempts_left = self.attempts_left.map(|left| left.saturating_sub(1));
-                let retry_in = self.next_attempt_delay(context);
+                let retry_in = self.next_attempt_delay(round, context);
                 Some(match retry_in {
                     None if self.options.is_blocking => {
                         LockEvent::WaitFailed(AbortReason::AttemptsExhausted)
@@ -258,13 +289,39 @@ impl KeyLock {
 
     /// Returns the delay before the next attempt to acquire the lock, or `None` if the client gives
     /// up.
-    fn next_attempt_delay(&self, context: &mut Context) -> Option<Duration> {
+    fn next_attempt_delay(&mut self, failed: Round, context: &mut Context) -> Option<Duration> {
         if self.attempts_left == Some(0) {
             return None;
         }
-        let delay = self.next_backoff(context);
-        let is_in_time = |deadline| context.now + delay <= deadline;
-        self.wait_deadline.map_or(self.options.is_blocking, is_in_time).then_some(delay)
+        let (now, backoff) = (context.now, self.next_backoff(context));
+        match self.options.client_rules.keys().on_acquire_error {
+            AcquireErrorPolicy::Throws { min_retry_time, max_retry_time }
+                if failed.replied == 0 =>
+            {
+                let spread = max_retry_time.saturating_sub(min_retry_time);
+                let deadline = *self.error_deadline.get_or_insert_with(|| {
+                    failed.sent_at + min_retry_time + context.random.duration_up_to(spread)
+                });
+                let waits_forever = self.options.is_blocking && self.wait_deadline.is_none();
+                return (waits_forever || now + backoff < deadline).then_some(backoff);
+            }
+            AcquireErrorPolicy::Throws { .. } | AcquireErrorPolicy::LikeDenial => {
+                self.error_deadline = None
+            }
+        }
+        let single_attempt = (!self.options.is_blocking).then_some(now);
+        let time_left =
+            self.wait_deadline.or(single_attempt).map_or(Duration::FOREVER, |it| it.since(now));
+        let Some(expires_in) = failed.expires_in.filter(|_| !time_left.is_zero()) else {
+            return (!time_left.is_zero() && backoff <= time_left).then_some(backoff);
+        };
+        let sleep = expires_in.min(time_left);
+        self.sleeps_until = Some(now + sleep);
+        Some(sleep)
+    }
+
+    fn request_timeout(&self) -> Duration {
+        timeout_covering_round_trip(self.rules.request_timeout, self.options.max_latency)
     }
 
     /// Returns the delay before the next attempt, including jitter.
@@ -299,15 +356,21 @@ impl KeyLock {
 
     fn start_round(&mut self, operation: Operation, context: &mut Context) {
         let sent_at = context.now;
-        self.round =
-            Some(Round { operation, sent_at, replied: 0, succeeded: 0, failed: 0, token: None });
-        context.set_timer(
-            self.id,
-            sent_at
-                + timeout_covering_round_trip(self.rules.request_timeout, self.options.max_latency),
-            Timer::RequestTimeout(sent_at),
-        );
-        self.broadcast(operation, context);
+        self.round = Some(Round {
+            operation,
+            sent_at,
+            replied: 0,
+            succeeded: 0,
+            failed: 0,
+            token: None,
+            expires_in: None,
+        });
+        let is_connected = operation != Operation::Acquire || sent_at >= self.reconnect_at;
+        let timeout = if is_connected { self.request_timeout() } else { Duration::ZERO };
+        context.set_timer(self.id, sent_at + timeout, Timer::RequestTimeout(sent_at));
+        if is_connected {
+            self.broadcast(operation, context);
+        }
     }
 
     fn broadcast(&mut self, operation: Operation, context: &mut Context) {

@@ -12,6 +12,7 @@ use crate::event_queue::ScheduledEvent;
 use crate::fault::{FaultKind, Target};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
+use crate::protocol::options::LockOptions;
 use crate::protocol::rules::{KeyRules, ReleaseMode, RenewMode};
 use crate::time::{Duration, Time};
 
@@ -83,6 +84,8 @@ pub struct KeyService {
     /// The clients' clocks. Empty unless they determine when the lock expires.
     client_clocks: Vec<ClientClock>,
     holder: Option<ClientId>,
+    /// The waiters to notify of the next release, or `None` if waiters poll.
+    subscribers: Option<Vec<ClientId>>,
     /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
     release: ReleaseMode,
@@ -99,14 +102,15 @@ impl KeyService {
         rules: KeyRules,
         servers: u8,
         clients: u8,
-        ttl: Duration,
+        options: &LockOptions,
         min_hold: Duration,
     ) -> KeyService {
         let next_token = rules.issues_tokens.then_some(Token::FIRST);
         let applied = Snapshot { key: None, next_token, last_claimed_period: None };
         KeyService {
             servers: vec![Server::default(); usize::from(servers)],
-            ttl,
+            ttl: options.lease,
+            subscribers: options.client_rules.keys().subscribes_to_release.then(Vec::new),
             min_hold: if rules.enforces_min_hold { min_hold } else { Duration::ZERO },
             client_clocks: vec![
                 ClientClock::default();
@@ -170,7 +174,16 @@ impl KeyService {
                 Reply::Granted(token)
             }
             Request::Get | Request::CompareAndSwap { .. } | Request::Close => return,
-            Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => Reply::Denied,
+            Request::Acquire(_) | Request::Claim(..) | Request::Confirm(_) => {
+                let expiry = server.key.map(|key| key.expires_at).filter(|it| *it != Time::NEVER);
+                match (&mut self.subscribers, expiry) {
+                    (Some(subscribers), Some(expiry)) => {
+                        subscribers.extend((!subscribers.contains(&client)).then_some(client));
+                        Reply::Subscribed { expires_in: expiry.since(reading) }
+                    }
+                    _ => Reply::Denied,
+                }
+            }
             Request::Renew(value) if server.key.is_none() && renew_mode == RenewMode::Naive => {
                 self.set_key(to, client, value, None, context);
                 Reply::Renewed { is_holder: true }
@@ -208,6 +221,13 @@ impl KeyService {
                     self.replicate(context);
                 } else if is_own {
                     self.delete_key(to, LockEndReason::Released, context);
+                    for waiter in self.subscribers.iter_mut().flat_map(std::mem::take) {
+                        context.send(
+                            Node::Server(to),
+                            Node::Client(waiter),
+                            Message::PredecessorGone,
+                        );
+                    }
                 } else if stored.is_some() && release == ReleaseMode::Naive {
                     self.delete_key(to, LockEndReason::Deleted { by: client }, context);
                 } else if self.servers.len() == 1 {

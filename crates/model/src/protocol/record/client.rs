@@ -218,6 +218,7 @@ impl RecordLock {
             Reply::Released => Some(LockEvent::Released),
             Reply::Granted(_)
             | Reply::Queued(_)
+            | Reply::Subscribed { .. }
             | Reply::Renewed { .. }
             | Reply::Lost
             | Reply::Stalled => None,

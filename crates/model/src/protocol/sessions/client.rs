@@ -7,7 +7,7 @@ use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Token};
 use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
 use crate::protocol::rules::{ConnectionPolicy, SessionRules};
-use crate::time::Time;
+use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum SessionState {
@@ -58,6 +58,8 @@ pub struct SessionLock {
     reconnect_at: Option<Time>,
     /// When the service started refusing the client's requests, if it still refuses them.
     refused_since: Option<Time>,
+    /// When the client stops trying to release the lock, if its library has a timeout for that.
+    release_deadline: Option<Time>,
 }
 
 impl SessionLock {
@@ -81,6 +83,7 @@ impl SessionLock {
             connected_at: Time::ZERO,
             reconnect_at: None,
             refused_since: None,
+            release_deadline: None,
         }
     }
 
@@ -100,6 +103,11 @@ impl SessionLock {
         };
         if self.state == SessionState::Acquiring && self.retry_at.is_none() {
             context.emit(Node::Client(self.id), EventKind::LockRequested);
+            self.connected_at = context.now;
+        }
+        if self.has_connection_timed_out(context.now) {
+            self.disconnect(context);
+            return;
         }
         self.retry_at = Some(context.now + reply_timeout(self.options.max_latency));
         let timer = if self.options.is_blocking {
@@ -113,8 +121,10 @@ impl SessionLock {
 
     /// Releases the lock and closes the session.
     pub fn release(&mut self, context: &mut Context) {
-        self.state = SessionState::Releasing;
-        self.renew_at = None;
+        if let Some(timeout) = self.options.client_rules.sessions().release_timeout {
+            self.release_deadline.get_or_insert(context.now + timeout);
+        }
+        (self.state, self.renew_at, self.retry_at) = (SessionState::Releasing, None, None);
         if self.reconnect_at.is_none() {
             context.set_timer(
                 self.id,
@@ -158,7 +168,12 @@ impl SessionLock {
                 None
             }
             Timer::RetryRelease if self.state == SessionState::Releasing => {
-                self.release(context);
+                if self.release_deadline.is_some_and(|at| at <= now) {
+                    return Some(LockEvent::Released);
+                }
+                if self.retry_at.is_none_or(|at| at <= now) {
+                    self.release(context);
+                }
                 None
             }
             Timer::SuspendSession if self.renew_at.is_some() && self.in_doubt_since.is_none() => {
@@ -272,9 +287,39 @@ impl SessionLock {
                 Reply::Lost,
                 SessionState::Queued | SessionState::Confirming | SessionState::Holding,
             ) => self.on_session_lost(false, context),
+            (Reply::Stalled, _) => {
+                self.wait_for_stalled_request(sent_at, context);
+                None
+            }
             (Reply::Released, SessionState::Releasing) => Some(LockEvent::Released),
             _ => None,
         }
+    }
+
+    /// Postpones the retry of a request that has stalled until the library gives up on it.
+    fn wait_for_stalled_request(&mut self, sent_at: Time, context: &mut Context) {
+        let until = sent_at + self.options.client_rules.sessions().election_stall;
+        let (timer, at) = match self.state {
+            SessionState::Acquiring | SessionState::Confirming if self.options.is_blocking => {
+                (Timer::Acquire, until)
+            }
+            SessionState::Releasing => {
+                (Timer::RetryRelease, until.min(self.release_deadline.unwrap_or(until)))
+            }
+            _ => return,
+        };
+        if at > context.now {
+            self.retry_at = Some(at);
+            context.set_timer(self.id, at, timer);
+        }
+    }
+
+    /// Returns whether the library has a session that it keeps connected.
+    fn has_session(&self) -> bool {
+        self.renew_at.is_some()
+            || self.options.client_rules.sessions().keeps_session
+                && self.state != SessionState::Lost
+                && (self.state != SessionState::Acquiring || self.retry_at.is_some())
     }
 
     /// Handles a closed connection or an error reply.
@@ -394,7 +439,7 @@ impl SessionLock {
             .disconnect_timeout
             .map(|timeout| timeout.deadline(last_contact, last_contact, self.options.lease));
         closes_connections
-            && self.renew_at.is_some()
+            && self.has_session()
             && self.reconnect_at.is_none()
             && due.is_some_and(|due| due <= now)
     }
@@ -402,22 +447,26 @@ impl SessionLock {
     /// Handles a connection closed by either side. Schedules a reconnection if the library manages
     /// its own connection.
     fn disconnect(&mut self, context: &mut Context) -> Option<LockEvent> {
-        let ConnectionPolicy::Close { max_backoff } = self.rules.on_leader_loss else {
+        if self.rules.on_leader_loss == ConnectionPolicy::KeepOpen || !self.has_session() {
             return None;
-        };
-        self.renew_at?;
-        let at = context.now
-            + self.options.client_rules.sessions().reconnect_delay
-            + context.random.duration_up_to(max_backoff);
+        }
+        let at = context.now + self.reconnect_delay(context);
         self.reconnect_at = Some(at);
         context.set_timer(self.id, at, Timer::Reconnect);
         self.mark_in_doubt(context)
+    }
+
+    /// Returns the backoff before the next reconnection.
+    pub fn reconnect_delay(&self, context: &mut Context) -> Duration {
+        self.options.client_rules.sessions().reconnect_delay
+            + context.random.duration_up_to(self.rules.on_leader_loss.max_reconnect_backoff())
     }
 
     /// Reconnects, and sends the request that the current state requires.
     fn reconnect(&mut self, context: &mut Context) {
         self.reconnect_at = None;
         self.connected_at = context.now;
+        context.network.reconnect(self.id);
         match self.state {
             SessionState::Acquiring | SessionState::Confirming => {
                 self.retry_at = Some(context.now);

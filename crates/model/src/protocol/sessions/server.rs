@@ -8,6 +8,7 @@ use crate::event::{EventKind, LockEndReason};
 use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, Node, ServerId, Token};
+use crate::protocol::options::LockOptions;
 use crate::protocol::rules::{ConnectionPolicy, SessionRules};
 use crate::time::{Duration, Time};
 
@@ -35,6 +36,8 @@ struct Session {
 /// The session queue. The client at its head holds the lock, except during the lock-delay.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SessionService {
+    /// Whether requests other than renewals stall if they arrive during an election.
+    stalls_requests: bool,
     rules: SessionRules,
     lease: Duration,
     /// The monotonic clock that determines when sessions expire.
@@ -55,8 +58,10 @@ pub struct SessionService {
 
 impl SessionService {
     /// Creates a service with an empty queue.
-    pub fn new(rules: SessionRules, lease: Duration) -> SessionService {
+    pub fn new(rules: SessionRules, options: &LockOptions) -> SessionService {
+        let lease = options.lease;
         SessionService {
+            stalls_requests: !options.client_rules.sessions().election_stall.is_zero(),
             rules,
             lease,
             clock: Clock::default(),
@@ -81,6 +86,12 @@ impl SessionService {
     ) {
         if self.active_elections > 0 {
             match self.rules.on_leader_loss {
+                ConnectionPolicy::KeepOpen
+                    if self.stalls_requests && !matches!(request, Request::Renew(_)) =>
+                {
+                    let stalled = Message::Reply { reply: Reply::Stalled, request_sent_at };
+                    context.send(SERVICE_NODE, Node::Client(client), stalled);
+                }
                 ConnectionPolicy::KeepOpen => {
                     self.buffered_requests.push((client, request, request_sent_at))
                 }

@@ -3,7 +3,7 @@
 //! The model's Kubernetes service is based on this library, so the timing is implemented in
 //! `crates/model/src/service/kubernetes.rs`. The validation rules come from `NewLeaderElector`.
 
-use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
+use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup, Transport};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -32,6 +32,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         setup.service = setup.service.with_lease(self.lease_duration);
         setup.deadline = self.renew_deadline;
         setup.interval = self.retry_period;

@@ -4,10 +4,11 @@
 //! (`StaticHostProvider`). A latch gives up leadership when the connection is suspended, but keeps
 //! its znode (`LeaderLatch`, `handleStateChange`). Curator reports LOST only a full session timeout
 //! after SUSPENDED (`ConnectionStateManager`), so a client that keeps working until LOST overlaps
-//! with the next holder.
+//! with the next holder. The client sleeps for 100 ms after it closes a socket
+//! (`ClientCnxnSocketNIO.cleanup`), and in real runs it reports SUSPENDED about 0.2 s after a pause.
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup,
+    AbortPolicy, ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup, Transport,
 };
 
 use super::settings::abort_on;
@@ -36,6 +37,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::LongLived;
         if let Service::ZooKeeper(service) = &mut setup.service {
             service.lease = self.session_timeout;
             service.max_session = self.max_session_timeout;
@@ -46,7 +48,8 @@ impl Settings {
             reconnect_delay: Duration::from_secs(1),
             suspends_leadership: true,
             times_expiry_from_disconnect: true,
-            requeues_on_expiry: true,
+            keeps_session: true,
+            notification_delay: Duration::from_millis(250),
             ..SessionClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);

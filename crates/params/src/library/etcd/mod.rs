@@ -4,9 +4,14 @@
 //! renewals only every 500 ms (`client/v3/lease.go`, `sendKeepAliveLoop`). `Election.Campaign` does
 //! not check that its own lock key still exists after waiting (`concurrency/election.go`), so the
 //! example client makes that check itself.
+//!
+//! `Session.Close` gives up after one TTL (`concurrency/session.go`). A write that a member forwards
+//! to a dead leader waits for the server's 7 s request timeout (`ServerConfig.ReqTimeout`). Without
+//! `DialKeepAliveTime`, gRPC never replaces a connection that has gone silent.
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup,
+    Transport,
 };
 
 use super::settings::abort_on;
@@ -31,9 +36,12 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::LongLived;
         setup.service = Service::Etcd(Etcd { lease: self.ttl, recheck: self.checks_own_key });
         setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(500),
+            election_stall: Duration::from_secs(7),
+            release_timeout: Some(self.ttl),
             ..SessionClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);
@@ -43,7 +51,8 @@ impl Settings {
 const BEHAVIOR: &str = "A session renews its lease every third of the TTL, up to 0.5 s late. \
     Session.Done() can fire a second after the next client has acquired the lock. Mutex.Lock \
     rechecks its own key after waiting, but Election.Campaign does not. By default, gRPC’s \
-    reconnect backoff keeps growing; the model and our example code cap it.";
+    reconnect backoff keeps growing; the model and our example code cap it. Without \
+    DialKeepAliveTime, the client never recovers from a connection that goes silent.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "DialTimeout",

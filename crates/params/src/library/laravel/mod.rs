@@ -5,7 +5,9 @@
 //! `onOneServer` acquires a second lock for each scheduled minute and holds it for an hour
 //! (`CacheSchedulingMutex`).
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup};
+use locksim_model::{
+    ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
+};
 
 use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Remedy, Unit};
 use crate::Params;
@@ -24,12 +26,16 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.expires_at;
             service.is_once_per_period = self.on_one_server;
         }
-        setup.client_rules =
-            ClientRules::Keys(KeyClientRules { skips_cleanup: true, ..KeyClientRules::STANDARD });
+        setup.client_rules = ClientRules::Keys(KeyClientRules {
+            skips_cleanup: true,
+            checks_validity: false,
+            ..KeyClientRules::STANDARD
+        });
     }
 }
 

@@ -18,6 +18,8 @@ function connect(urls) {
   const options = {
     commandTimeout: 500,
     connectTimeout: 500,
+    // Without this, the client keeps using a connection that has gone silent.
+    socketTimeout: 500,
     retryStrategy: () => 100,
     // A queued command could acquire the lock after its caller has timed out.
     maxRetriesPerRequest: 0,

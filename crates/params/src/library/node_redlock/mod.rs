@@ -2,10 +2,12 @@
 //!
 //! `using` extends a lock when only `automaticExtensionThreshold` of its lease remains. It measures
 //! the lease from its first attempt (`src/index.ts`), so the example client makes a separate call
-//! for each attempt.
+//! for each attempt. `acquire` deletes the keys of failed attempts only after the last one, and does
+//! not check how long a grant took. After a pause, Node.js runs the timers of ioredis before it reads
+//! the socket, so a reply that has arrived still times out.
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
+    AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
 };
 
 use super::settings::{Relation, Rule, abort_on};
@@ -42,6 +44,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.duration;
             service.polling.max_attempts =
@@ -53,6 +56,9 @@ impl Settings {
             renewal_threshold: Some(self.automatic_extension_threshold),
             renewal_delay: Duration::from_millis(50),
             retry_jitter: Some(Duration::from_millis(100)),
+            skips_cleanup: !self.calls_using && !setup.workload.kind().is_scheduled(),
+            checks_validity: false,
+            ignores_late_replies: true,
             request_timeout: Some(Duration::from_millis(500)),
             ..KeyClientRules::STANDARD
         });

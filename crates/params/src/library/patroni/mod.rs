@@ -10,7 +10,9 @@
 //! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
 //! `config.py`.
 
-use locksim_model::{AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup};
+use locksim_model::{
+    AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup, Transport,
+};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
@@ -33,6 +35,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         setup.service = setup.service.with_lease(self.ttl);
         setup.interval = self.loop_wait;
         setup.deadline = self.retry_timeout;
@@ -42,6 +45,7 @@ impl Settings {
             ignores_late_replies: true,
             takeover_delay: Duration::from_millis(2_200),
             suspends_leadership: true,
+            release_timeout: self.retry_timeout,
             ..SessionClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLockLost);

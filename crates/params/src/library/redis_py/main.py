@@ -65,7 +65,9 @@ def run_renewing(client, work):
                 due = sent + 0.5
 
     with lock:
+        # The grant may be stale if this process paused while it was in flight.
         expires = time.monotonic() + lease
+        lock.reacquire()
         renewer = threading.Thread(target=renew, daemon=True)
         renewer.start()
         try:

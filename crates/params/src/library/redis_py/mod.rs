@@ -1,10 +1,12 @@
 //! redis-py's `Lock`.
 //!
-//! A waiter retries at a fixed interval, `sleep`, without jitter (`lock.py`, `acquire`). The
-//! example client renews from a separate thread.
+//! A waiter retries at a fixed interval, `sleep`, without jitter (`lock.py`, `acquire`). It does
+//! not check how long a grant took to arrive. The example client renews from a separate thread, and
+//! only that variant confirms the lock before it works.
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
+    AbortPolicy, AcquireErrorPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind,
+    Setup, Transport,
 };
 
 use super::settings::abort_on;
@@ -33,6 +35,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         if let Service::Redis(service) = &mut setup.service {
             service.lease = self.timeout.unwrap_or(Duration::FOREVER);
             service.polling.retry_delay = self.sleep;
@@ -42,6 +45,11 @@ impl Settings {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
             skips_cleanup: true,
+            checks_validity: setup.has_renewals(),
+            on_acquire_error: AcquireErrorPolicy::Throws {
+                min_retry_time: Duration::ZERO,
+                max_retry_time: Duration::ZERO,
+            },
             ..KeyClientRules::STANDARD
         });
         abort_on(setup, AbortPolicy::OnLocalExpiry);

@@ -5,8 +5,14 @@
 //! before it renews again. The model relies only on that next renewal, not on the retries. A real
 //! run shows that after a process pause, a renewal can time out and be retried up to a second
 //! later.
+//!
+//! A waiter subscribes to the release, and otherwise sleeps for the TTL that it last saw
+//! (`RedissonLock.lock`). A command fails after its 3 s timeout, or after its last retry.
 
-use locksim_model::{ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup};
+use locksim_model::{
+    AcquireErrorPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup,
+    Transport,
+};
 
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
@@ -32,12 +38,20 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         let lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
         setup.service = setup.service.with_lease(lease);
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(200),
             resume_delay: Duration::from_millis(1_100),
             renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
+            checks_validity: false,
+            on_acquire_error: AcquireErrorPolicy::Throws {
+                min_retry_time: Duration::from_secs(3),
+                max_retry_time: Duration::from_secs(6),
+            },
+            reconnect_delay: Duration::from_secs(2),
+            subscribes_to_release: true,
             ..KeyClientRules::STANDARD
         });
     }

@@ -6,6 +6,7 @@
 
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup,
+    Transport,
 };
 
 use super::settings::abort_on;
@@ -37,6 +38,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         if let Service::Redlock(service) = &mut setup.service {
             service.lease = self.expiry;
             service.polling.max_attempts = self.tries;
@@ -47,6 +49,7 @@ impl Settings {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::from_millis(100)),
             renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
+            reconnect_delay: Duration::from_secs(1),
             request_timeout: Some(Duration::from_millis(500)),
             ..KeyClientRules::STANDARD
         });

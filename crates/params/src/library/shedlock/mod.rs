@@ -6,7 +6,8 @@
 //! `LockConfiguration`.
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Workload,
+    ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Transport,
+    Workload,
 };
 
 use super::settings::{Relation, Rule};
@@ -37,6 +38,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
+        setup.transport = Transport::ReplacedOnTimeout;
         if let Service::ShedLock(service) = &mut setup.service {
             service.lease = self.lock_at_most_for;
             service.uses_db_time = self.using_db_time;
@@ -49,6 +51,8 @@ impl Settings {
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             renewal_retry: RenewalRetry::Never,
+            request_timeout: Some(Duration::from_secs(1)),
+            checks_validity: false,
             ..KeyClientRules::STANDARD
         });
     }

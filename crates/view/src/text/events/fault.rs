@@ -2,7 +2,9 @@
 
 use locksim_analysis::annotation::{FaultAnnotation, PausePhase, Reachability, ResumeState};
 use locksim_analysis::run::DelayedMessage;
-use locksim_model::{ClientId, ClockDirection, Duration, LeaseClock, Ppm, Route, ServerId, Time};
+use locksim_model::{
+    ClientId, ClockDirection, Duration, LeaseClock, Ppm, Route, ServerId, Time, Transport,
+};
 use locksim_params::Keyword;
 
 use super::Narrator;
@@ -44,6 +46,11 @@ impl Narrator<'_> {
                 match delay {
                     Some(by) => {
                         format!("{message} is delayed by {}.", format_exact(by))
+                    }
+                    None if self.setup.transport == Transport::LongLived
+                        && matches!(route, Route::ToService(_) | Route::FromService(_)) =>
+                    {
+                        format!("{message} is lost, and the connection goes silent.")
                     }
                     None => format!("{message} is lost in transit."),
                 }
