@@ -116,3 +116,23 @@ jobs:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
       - run: cargo xtask test --only snippets,conformance
+
+  # A new seed each week. The model has known differences, so a miss is reported without failing the
+  # workflow. These libraries need neither Go nor conda-forge.
+  campaign:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    continue-on-error: true
+    container:
+      image: rust:1.95-bookworm
+      options: --init --cap-add=SYS_PTRACE --shm-size=2g
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo xtask conformance fuzz --seed "$GITHUB_RUN_ID" --runs 60 redis-py redisson node-redlock shedlock curator
+      - if: failure()
+        uses: actions/upload-artifact@v6
+        with:
+          name: campaign
+          path: target/campaigns

@@ -1,11 +1,14 @@
 //! Renders the recorded test results from real servers. They appear in full on the conformance
 //! page, and as a summary below the service table.
 
+mod campaigns;
 mod clients;
 
 use askama::Template;
+use campaigns::Campaigns;
 use clients::ClientRuns;
 use locksim_analysis::table::{best_storage_check, rows};
+use locksim_conformance::campaign::Campaign;
 use locksim_conformance::clients::Case;
 use locksim_conformance::{CellResult, DurationResult, MatrixResults, Tally};
 use locksim_model::{OutcomeClass, ServiceKind, StorageCheckKind, WorkloadKind};
@@ -22,6 +25,7 @@ struct ConformancePage<'a> {
     sections: Vec<Section<'a>>,
     stalls: u32,
     clients: ClientRuns<'a>,
+    campaigns: Campaigns<'a>,
 }
 
 /// The page section for one service.
@@ -33,13 +37,14 @@ struct Section<'a> {
 }
 
 /// Renders the conformance page, which lists all recorded runs.
-pub fn conformance_page(results: &MatrixResults, cases: &[Case]) -> String {
+pub fn conformance_page(results: &MatrixResults, cases: &[Case], campaigns: &[Campaign]) -> String {
     let stalls = results.cells.iter().flat_map(|cell| &cell.runs).map(|run| run.stalls).sum();
     super::render(&ConformancePage {
         results,
         sections: sections(results),
         stalls,
         clients: ClientRuns::of(cases),
+        campaigns: Campaigns { campaigns },
     })
 }
 

@@ -47,6 +47,8 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let results = serde_json::from_slice(&fs::read(root.join("crates/conformance/results.json"))?)?;
     let cases: Vec<_> =
         serde_json::from_slice(&fs::read(root.join("crates/conformance/clients.json"))?)?;
+    let campaigns: Vec<_> =
+        serde_json::from_slice(&fs::read(root.join("crates/conformance/campaigns.json"))?)?;
     let figures = article::Figures::default();
     let pages = [
         ("article", render(&article::Article { figures: &figures })),
@@ -57,7 +59,7 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         ("check", render(&layout::CheckPage)),
         ("exercises", render(&layout::ExercisesPage)),
         ("404", render(&layout::NotFoundPage)),
-        ("conformance", conformance_page(&results, &cases)),
+        ("conformance", conformance_page(&results, &cases, &campaigns)),
         ("conformance-summary", conformance_summary(&results, &cases)),
         (
             "incidents",

@@ -93,7 +93,10 @@ final class Harness {
     private static void shutDown() {
         isShuttingDown = true;
         onShutdown.run();
-        // A waiter has nothing to release, and may be blocked for a long time.
+        // A waiter may be blocked for a long time, so it gets only a moment to finish.
+        if (!hasAcquired) {
+            LockSupport.parkNanos(LONGEST_SLICE);
+        }
         synchronized (hasAcquired ? ATTEMPT : new Object()) {
             onExit.run();
             Runtime.getRuntime().halt(0);
@@ -102,6 +105,9 @@ final class Harness {
 
     /** Works and writes, forever if the client is a leader, until it is interrupted. */
     static void work() {
+        if (isShuttingDown) {
+            return;
+        }
         hasAcquired = true;
         report("acquires");
         breakpoint("work");
@@ -118,7 +124,9 @@ final class Harness {
             }
         }
         report(ending);
-        breakpoint("release");
+        if (ending.equals("finishes")) {
+            breakpoint("release");
+        }
         waitWhileSet("leak");
     }
 

@@ -177,10 +177,10 @@ func simulatedWork(ctx context.Context) error {
 		fmt.Println("writes")
 		if env("LOCK_IS_LEADER") != "true" {
 			fmt.Println("finishes")
+			breakpoint("release")
 			break
 		}
 	}
-	breakpoint("release")
 	for isSet("leak") {
 		time.Sleep(100 * time.Millisecond)
 	}

@@ -60,6 +60,7 @@ async function spendWork(signal, workMs = settings.workMs) {
 
 /** Works and writes, forever if the client is a leader, until `signal` is aborted. */
 export async function work(signal) {
+  if (isShuttingDown) return;
   hasAcquired = true;
   report("acquires");
   await breakpoint("work");
@@ -74,7 +75,7 @@ export async function work(signal) {
     }
   }
   report(ending);
-  await breakpoint("release");
+  if (ending === "finishes") await breakpoint("release");
   while (existsSync("leak") && !isShuttingDown) await sleep(100);
 }
 
@@ -82,7 +83,8 @@ export async function work(signal) {
 export async function serve(versions, variant) {
   process.on("SIGTERM", () => {
     isShuttingDown = true;
-    if (!hasAcquired) process.exit();
+    // A waiter may be blocked for a long time, so it gets only a moment to finish.
+    if (!hasAcquired) setTimeout(process.exit, 300);
   });
   report(`ready ${versions}`);
   for await (const due of createInterface({ input: process.stdin })) {

@@ -85,7 +85,8 @@ def work(held=lambda: True):
                 break
     finally:
         report(ending)
-    _breakpoint("release")
+    if ending == "finishes":
+        _breakpoint("release")
     if os.path.exists("leak"):
         threading.Event().wait()
 

@@ -220,7 +220,13 @@ impl Context<'_> {
                     Duration::ZERO,
                 );
             }
-            (_, Transport::LongLived | Transport::ReplacedOnTimeout) => {}
+            (Message::Request { .. }, Transport::PerRequest { timeout }) => {
+                return delay.filter(|it| *it < timeout);
+            }
+            (
+                _,
+                Transport::LongLived | Transport::ReplacedOnTimeout | Transport::PerRequest { .. },
+            ) => {}
         }
         // Clients retry lock requests on their own, but they send each storage request once and
         // wait indefinitely for the reply. The timeout is therefore set only if no reply will

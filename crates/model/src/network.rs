@@ -17,6 +17,13 @@ pub enum Transport {
     /// The library replaces a connection when a request on it times out. A delay or loss affects
     /// only that request, and the library waits for its full timeout.
     ReplacedOnTimeout,
+    /// The library opens a connection and a transaction for each request, and gives up after
+    /// `timeout`. A fault that is waiting for a message hits that handshake, whatever its
+    /// direction, so the request takes effect late or not at all.
+    PerRequest {
+        /// How long the library waits for each step of the handshake.
+        timeout: Duration,
+    },
     /// The library sends everything on one long-lived connection. Later messages queue behind a
     /// delayed message. TCP cannot skip a lost one, so the connection stays silent until the
     /// library reconnects, if it ever does.
@@ -69,9 +76,15 @@ impl Network {
         self.silent_clients.push(client);
     }
 
-    /// Gives a client a new connection, which is not silent.
+    /// Gives a client a new long-lived connection, which is neither silent nor held up by a delay.
     pub fn reconnect(&mut self, client: ClientId) {
-        self.silent_clients.retain(|it| *it != client);
+        if self.transport == Transport::LongLived {
+            self.silent_clients.retain(|it| *it != client);
+            let is_old = |from, to| {
+                [from, to].contains(&Node::Client(client)) && ![from, to].contains(&Node::Storage)
+            };
+            self.last_arrivals.retain(|&(from, to, _)| !is_old(from, to));
+        }
     }
 
     /// Returns whether no message is in flight.
@@ -118,8 +131,14 @@ impl Network {
             return None;
         }
         let mut merged: Option<MessageFault> = None;
+        let has_handshake = matches!(
+            (self.transport, envelope.message),
+            (Transport::PerRequest { .. }, Message::Request { .. })
+        );
+        let handshake_reply = Envelope { from: envelope.to, to: envelope.from, ..*envelope };
         self.message_faults.retain_mut(|fault| {
-            let matched = fault.remaining_targets & fault.target_bit(envelope);
+            let handshake_bit = if has_handshake { fault.target_bit(&handshake_reply) } else { 0 };
+            let matched = fault.remaining_targets & (fault.target_bit(envelope) | handshake_bit);
             if matched == 0 {
                 return true;
             }
@@ -192,9 +211,10 @@ impl Network {
         // storage until it receives the reply.
         let is_delayed_write = matches!(envelope.message, Message::Write(_)) && !delay.is_zero();
         let is_in_order = self.jitter.is_zero() && delay.is_zero() && self.last_arrivals.is_empty();
-        let has_own_connection = self.transport == Transport::ReplacedOnTimeout
-            && !delay.is_zero()
-            && ![envelope.from, envelope.to].contains(&Node::Storage);
+        let has_own_connection =
+            matches!(self.transport, Transport::ReplacedOnTimeout | Transport::PerRequest { .. })
+                && !delay.is_zero()
+                && ![envelope.from, envelope.to].contains(&Node::Storage);
         if is_delayed_write || has_own_connection || is_in_order {
             return Some(arrival);
         }

@@ -1,9 +1,11 @@
 //! Tests of the conformance page and its summary, which report the results of runs on real servers.
 
 use lock_simulator::site::{conformance_page, conformance_summary};
+use locksim_conformance::campaign::{Campaign, Verdict};
 use locksim_conformance::clients::Case;
 use locksim_conformance::{Difference, DurationResult, MatrixResults, RunResult};
 use locksim_params::Query;
+use locksim_params::library::LibrarySpec;
 
 use super::{links, root};
 
@@ -12,8 +14,13 @@ fn cases() -> Vec<Case> {
     serde_json::from_str(record).expect("the record is valid")
 }
 
+fn campaigns() -> Vec<Campaign> {
+    let record = include_str!("../../../crates/conformance/campaigns.json");
+    serde_json::from_str(record).expect("the record is valid")
+}
+
 fn page(results: &MatrixResults) -> String {
-    conformance_page(results, &[])
+    conformance_page(results, &[], &[])
 }
 
 fn recorded() -> MatrixResults {
@@ -147,7 +154,7 @@ fn summary_ignores_runs_with_non_default_settings() {
 
 #[test]
 fn page_has_no_unclosed_elements() {
-    let page = conformance_page(&all_agreeing(), &cases()[..1]);
+    let page = conformance_page(&all_agreeing(), &cases()[..1], &campaigns());
     let mut open: Vec<&str> = Vec::new();
     for tag in page.split('<').skip(2) {
         let (tag, _) = tag.split_once('>').expect("the tag should be closed");
@@ -176,8 +183,39 @@ fn failed_run_is_published_with_versions_and_explanation() {
     case.runs.truncate(2);
     (case.runs[0].timeline, case.runs[0].versions) = (Err("no port".into()), "kube 0.1".into());
     case.explanation = Some("It was taken.".into());
-    let page = conformance_page(&all_agreeing(), &[case]);
+    let page = conformance_page(&all_agreeing(), &[case], &[]);
     for part in ["1 of 2 runs agree", "✗", "A run failed: no port", "kube 0.1", "It was taken."] {
         assert!(page.contains(part), "{part}");
+    }
+}
+
+#[test]
+fn campaigns_precede_calibration_and_link_to_every_miss() {
+    let campaigns = campaigns();
+    let page = conformance_page(&all_agreeing(), &[], &campaigns);
+    let (validation, _) = page.split_once("<h2 id=\"tried\">").expect("calibration should follow");
+    let links = links(validation);
+    for campaign in &campaigns {
+        let score = campaign.score(|_| true);
+        assert!(validation.contains(&format!(
+            "{} of {} runs agree",
+            score.agreeing,
+            score.judged()
+        )));
+        for run in
+            campaign.runs.iter().filter(|it| it.verdict().is_some_and(|it| it != Verdict::Agrees))
+        {
+            assert!(links.contains(&run.query), "{}", run.query);
+        }
+    }
+}
+
+#[test]
+fn unmodeled_options_of_every_library_are_listed() {
+    let mut cases = cases();
+    cases.dedup_by_key(|it| it.resolved().params().library);
+    let page = conformance_page(&all_agreeing(), &cases, &[]);
+    for library in LibrarySpec::all() {
+        assert!(page.contains(&library.unmodeled_options().join(", ")), "{}", library.name);
     }
 }

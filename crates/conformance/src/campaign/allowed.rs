@@ -48,24 +48,17 @@ impl AllowedOutcomes {
     /// once with its faults shifted by up to the [`tolerance`]. A fault whose trigger
     /// [is exact](Trigger::is_exact) is never shifted.
     pub fn of(setup: &Setup, duration_ms: u64) -> AllowedOutcomes {
-        let step = tolerance(setup.workload.kind()) / 5;
-        let is_exact: Vec<_> =
-            setup.faults.iter().map(|it| Trigger::of(setup, it).is_exact()).collect();
-        let shifted = |seed: u32| {
-            setup.with_faults(setup.faults.filter_map(|index, fault| {
-                // Each fault takes one digit of the seed, so two faults get every combination.
-                let digit = seed as usize / SHIFTS.len().pow(index as u32 % 2) % SHIFTS.len();
-                Some(if is_exact[index] { fault } else { shift(fault, step, SHIFTS[digit]) })
-            }))
-        };
-        let window = Some(Duration::from_millis(duration_ms));
-        let outcomes = (0..SEED_COUNT).flat_map(|seed| {
-            [*setup, shifted(seed)].map(|run| Findings::of(&sample_history(&run, seed, window)))
-        });
         AllowedOutcomes {
-            outcomes: outcomes.collect(),
+            outcomes: simulate(setup, duration_ms).collect(),
             downtime_tolerance_ms: timing_tolerance(setup).as_millis(),
         }
+    }
+
+    /// Returns whether `real` is not an unsafe miss. This is much faster than a
+    /// [`verdict`](Self::verdict), because it stops at the first outcome that is as bad.
+    pub fn covers(setup: &Setup, duration_ms: u64, real: &Findings) -> bool {
+        let slack = timing_tolerance(setup).as_millis();
+        simulate(setup, duration_ms).any(|it| is_as_bad(&it, real, slack))
     }
 
     /// Compares a real outcome with the model.
@@ -79,7 +72,7 @@ impl AllowedOutcomes {
         let similar = || self.outcomes.iter().filter(|it| real.is_equally_safe(it));
         if similar().any(is_as_long) && similar().any(is_as_short) {
             Verdict::Agrees
-        } else if self.outcomes.iter().any(|it| real.is_at_least_as_safe(it) && is_as_long(it)) {
+        } else if self.outcomes.iter().any(|it| is_as_bad(it, real, slack)) {
             Verdict::ConservativeMiss
         } else {
             Verdict::UnsafeMiss
@@ -101,6 +94,29 @@ impl fmt::Display for AllowedOutcomes {
         });
         out.write_str(&descriptions.collect::<Vec<_>>().join("; or "))
     }
+}
+
+fn simulate(setup: &Setup, duration_ms: u64) -> impl Iterator<Item = Findings> {
+    let step = tolerance(setup.workload.kind()) / 5;
+    let is_exact: Vec<_> =
+        setup.faults.iter().map(|it| Trigger::of(setup, it).is_exact()).collect();
+    let shifted = move |seed: u32| {
+        setup.with_faults(setup.faults.filter_map(|index, fault| {
+            // Each fault takes one digit of the seed, so two faults get every combination.
+            let digit = seed as usize / SHIFTS.len().pow(index as u32 % 2) % SHIFTS.len();
+            Some(if is_exact[index] { fault } else { shift(fault, step, SHIFTS[digit]) })
+        }))
+    };
+    let window = Some(Duration::from_millis(duration_ms));
+    (0..SEED_COUNT).flat_map(move |seed| {
+        [*setup, shifted(seed)].map(|run| Findings::of(&sample_history(&run, seed, window)))
+    })
+}
+
+/// Returns whether a simulated run has all the violations of a real run, and at least its downtime
+/// minus `slack_ms`.
+fn is_as_bad(model: &Findings, real: &Findings, slack_ms: u64) -> bool {
+    real.is_at_least_as_safe(model) && real.downtime_ms <= model.downtime_ms + slack_ms
 }
 
 /// Moves the start of a fault by `count` steps, but not before the point that it is relative to.

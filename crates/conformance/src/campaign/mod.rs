@@ -14,6 +14,7 @@ pub use allowed::{AllowedOutcomes, Verdict};
 pub use draw::{draw_cases, predicts_lost_lock};
 pub use limits::exceeded_limit;
 use locksim_model::FaultKind;
+use locksim_params::library::LibraryId;
 use locksim_params::{Query, Resolved};
 use serde::{Deserialize, Serialize};
 
@@ -137,6 +138,11 @@ impl Campaign {
             unsafe_misses: count(Some(Verdict::UnsafeMiss)),
             failed: count(None),
         }
+    }
+
+    /// Counts the runs of one library.
+    pub fn score_for_library(&self, library: LibraryId) -> Score {
+        self.score(|run| run.resolved().params().library == Some(library))
     }
 
     /// Counts the runs that include a fault of this kind.

@@ -6,9 +6,10 @@ use std::sync::LazyLock;
 use locksim_conformance::clients::{
     Case, ClientAction, Measurement, Prediction, Timeline, tolerance,
 };
+use locksim_conformance::history::{Action, History};
 use locksim_conformance::plan;
 use locksim_conformance::sources::ClientSources;
-use locksim_model::limits::{Limit, Limits, covers};
+use locksim_model::limits::{Limit, Limits, NoLimit, covers};
 use locksim_model::{FaultKind, OutageMode, Setup, Start, WorkloadKind};
 use locksim_params::library::LibrarySpec;
 use locksim_test_support::{A, at_millis, millis, resolve_query, seconds};
@@ -47,7 +48,7 @@ fn client_sources_are_unchanged_since_recorded_runs() {
     let is_stale = |case: &Case| {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
         let sources = ClientSources::of(&root, &case.resolved());
-        !case.has_enough_runs(&sources.expect("the client sources are readable").hash())
+        case.missing_runs(&sources.expect("the client sources are readable").hash()) > 0
     };
     let stale: Vec<_> = cases().into_iter().filter(is_stale).map(|case| case.query).collect();
     assert!(stale.is_empty(), "{RERUN_HINT}: {stale:#?}");
@@ -132,38 +133,76 @@ fn differences_from_model_match_snapshot() {
     insta::assert_snapshot!("known_differences", lines.join("\n"));
 }
 
+/// Returns whether the real run of a case with one fault respects the limit for that fault.
+fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline) -> bool {
+    let [fault] = &setup.faults[..] else { return true };
+    let respects =
+        |limit: Limit| real.holder_kept_lock() || !covers(limit.duration, fault.duration());
+    match fault.kind {
+        FaultKind::Crash | FaultKind::Shutdown | FaultKind::Partition
+            if fault.target.client() == Some(A) =>
+        {
+            let start = match fault.start {
+                Start::At(at) => at,
+                Start::After { offset, .. } => {
+                    at_millis(real.time_of(('A', ClientAction::Acquires)).unwrap_or_default())
+                        + offset
+                }
+            };
+            match real.time_of(('B', ClientAction::Acquires)) {
+                Some(next) => {
+                    let failover_time = at_millis(next).since(start);
+                    covers(
+                        limits.failover.duration,
+                        failover_time.saturating_sub(tolerance(setup.workload.kind())),
+                    )
+                }
+                // Without a takeover, the run shows no failover time at all.
+                None => {
+                    limits.failover.duration == Err(NoLimit::Unbounded)
+                        || real.time_of(('B', ClientAction::StopsWaiting)).is_some()
+                }
+            }
+        }
+        FaultKind::Pause => respects(limits.pause),
+        FaultKind::Outage => respects(limits.outage(OutageMode::Hang)),
+        FaultKind::RefusingOutage => respects(limits.outage(OutageMode::Refuse)),
+        FaultKind::StateLossOutage => respects(limits.outage(OutageMode::LoseState)),
+        // The limits do not cover other faults.
+        _ => true,
+    }
+}
+
 #[test]
 fn real_runs_stay_within_limits_even_if_they_differ_from_model() {
     let mut violations = Vec::new();
-    for case in cases() {
+    for case in cases().iter().filter(|it| it.query.contains("faults=")) {
         let setup = setup(&case.query);
-        let Some(fault) = setup.faults.first().copied() else { continue };
-        let Start::At(start) = fault.start else { panic!("{}", case.query) };
-        let limits = std::cell::LazyCell::new(|| Limits::of(&setup));
-        for real in case.runs.iter().flat_map(|run| &run.timeline) {
-            let respects =
-                |limit: Limit| real.holder_kept_lock() || !covers(limit.duration, fault.duration());
-            let is_within_limit = match fault.kind {
-                FaultKind::Crash | FaultKind::Shutdown | FaultKind::Partition => {
-                    let next =
-                        real.time_of(('B', ClientAction::Acquires)).unwrap_or(case.seconds * 1_000);
-                    let failover_time = at_millis(next)
-                        .since(start)
-                        .saturating_sub(tolerance(setup.workload.kind()));
-                    fault.target.client() != Some(A)
-                        || covers(limits.failover.duration, failover_time)
-                }
-                FaultKind::Pause => respects(limits.pause),
-                FaultKind::Outage => respects(limits.outage(OutageMode::Hang)),
-                FaultKind::RefusingOutage => respects(limits.outage(OutageMode::Refuse)),
-                FaultKind::StateLossOutage => respects(limits.outage(OutageMode::LoseState)),
-                // The limits do not cover other faults.
-                _ => true,
-            };
-            violations.extend((!is_within_limit).then(|| format!("{}: {real:?}", case.query)));
-        }
+        let limits = Limits::of(&setup);
+        let real = case.runs.iter().flat_map(|run| &run.timeline);
+        let exceeding = real.filter(|it| !is_within_limits(&setup, &limits, it));
+        violations.extend(exceeding.map(|real| format!("{}: {real:?}", case.query)));
     }
     assert!(violations.is_empty(), "{violations:#?}");
+}
+
+fn timeline(workload: WorkloadKind, entries: &[(u64, char, Action)]) -> Timeline {
+    let entries = entries.iter().copied().map(Into::into).collect();
+    Timeline::of(workload, &History { duration_ms: 60_000, entries })
+}
+
+#[test]
+fn late_write_or_missing_takeover_exceeds_limits() {
+    let is_within = |faults: &str, rest: &[_]| {
+        let setup = setup(&format!("library=redis-py&lease=5&scenario=custom&faults={faults}"));
+        let entries = [&[(0, 'A', Action::Acquires)], rest].concat();
+        is_within_limits(&setup, &Limits::of(&setup), &timeline(WorkloadKind::Update, &entries))
+    };
+    let (write, takeover) = ((1_500, 'A', Action::Writes), (1_600, 'B', Action::Acquires));
+    assert!(is_within("pause:A:0.2:1", &[write, takeover]));
+    assert!(!is_within("pause:A:0.2:1", &[write, takeover, (1_700, 'A', Action::Writes)]));
+    assert!(is_within("crash:A:0.2", &[(5_000, 'B', Action::Acquires)]));
+    assert!(!is_within("crash:A:0.2", &[]));
 }
 
 /// These measurements are listed in `docs/real-servers.md`.
@@ -189,8 +228,8 @@ fn run_differs_if_action_is_early_late_missing_or_extra() {
     let query = "service=postgres&work=9&latency=0&scenario=custom&faults=crash:A:2";
     let model = Prediction::of(&setup(query), 5);
     let agrees = |rest: &[_]| {
-        let log = [&[(0, ('A', ClientAction::Acquires))], rest].concat();
-        let timeline = Ok(Timeline::of(WorkloadKind::Update, log));
+        let log = [&[(0, 'A', Action::Acquires)], rest].concat();
+        let timeline = Ok(timeline(WorkloadKind::Update, &log));
         model.agrees_with(&Measurement {
             date: String::new(),
             versions: String::new(),
@@ -200,9 +239,9 @@ fn run_differs_if_action_is_early_late_missing_or_extra() {
             timeline,
         })
     };
-    let failover = |at| (at, ('B', ClientAction::Acquires));
+    let failover = |at| (at, 'B', Action::Acquires);
     let verdicts = [1_499, 1_500, 2_500, 2_501].map(|at| agrees(&[failover(at)]));
     assert_eq!(verdicts, [false, true, true, false]);
     assert!(!agrees(&[]));
-    assert!(!agrees(&[failover(2_000), (2_100, ('A', ClientAction::Writes))]));
+    assert!(!agrees(&[failover(2_000), (2_100, 'A', Action::Writes)]));
 }

@@ -171,9 +171,8 @@ fn report(campaign: &Campaign) -> Result<()> {
             Ok(_) => {}
         }
     }
-    let by_library = LibraryId::ALL.iter().map(|&id| {
-        (id.keyword(), campaign.score(|run| run.resolved().params().library == Some(id)))
-    });
+    let by_library =
+        LibraryId::ALL.iter().map(|&id| (id.keyword(), campaign.score_for_library(id)));
     let by_fault =
         FaultKind::ALL.iter().map(|&kind| (kind.keyword(), campaign.score_for_fault(kind)));
     let total = campaign.score(|_| true);

@@ -5,7 +5,9 @@ use locksim_conformance::clients::{Case, RenewalPhase};
 use locksim_conformance::trigger::Trigger;
 use locksim_model::{
     ClientId, ClockDirection, Duration, Fault, FaultKind, Route, ServerId, ServiceKind, Target,
+    Transport,
 };
+use locksim_params::library::LibraryId;
 use rustix::process::Signal;
 
 use crate::proxy::Direction;
@@ -160,10 +162,17 @@ fn restart_steps(case: &Case, fault: &Fault, server: ServerId) -> Vec<Step> {
 
 fn outage_steps(case: &Case, fault: &Fault) -> Vec<Step> {
     let (setup, duration) = (*case.resolved().setup(), fault.duration());
-    let operation = match (fault.kind, setup.service.kind()) {
-        // Blackholing works only with HTTP, where each request gets its own connection.
-        (FaultKind::Outage, ServiceKind::Kubernetes) => Operation::Blackhole,
-        (FaultKind::Outage, _) => Operation::Partition,
+    // A blackholed connection never recovers, so the library has to replace it on a timeout.
+    let replaces_connections = match setup.transport {
+        Transport::ReplacedOnTimeout => {
+            case.resolved().params().library != Some(LibraryId::Redisson)
+        }
+        Transport::PerRequest { .. } => true,
+        Transport::Ideal | Transport::LongLived => false,
+    };
+    let operation = match fault.kind {
+        FaultKind::Outage if replaces_connections => Operation::Blackhole,
+        FaultKind::Outage => Operation::Partition,
         _ => Operation::Refuse,
     };
     let links = setup.client_ids().map(|client| Link { client, server: None });

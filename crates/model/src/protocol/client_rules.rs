@@ -83,17 +83,20 @@ pub struct KeyClientRules {
     pub retry_jitter: Option<Duration>,
     /// The timeout of a request. `None` means the service's default.
     pub request_timeout: Option<Duration>,
-    /// Whether the client skips the cleanup after a failure: it neither retries a release nor
-    /// deletes a key that a failed attempt may have set.
+    /// How long the client waits for a request that is lost or delayed, if that is longer than
+    /// `request_timeout`, which then stands for TCP's retransmissions.
+    pub stalled_request_timeout: Duration,
+    /// Whether the client skips the cleanup after a failure: it neither retries a release
+    /// indefinitely nor deletes a key that a failed attempt may have set.
     pub skips_cleanup: bool,
     /// Whether the client rejects a grant that arrives after its lease has expired, as the Redlock
     /// algorithm requires. Otherwise, it works without the lock.
     pub checks_validity: bool,
     /// Whether a reply is ignored once the request timeout has passed, for example after a pause.
     pub ignores_late_replies: bool,
-    /// What the client does when no server replies to an attempt to acquire the lock.
-    pub on_acquire_error: AcquireErrorPolicy,
-    /// The longest time that the client takes to reconnect after the servers have refused an
+    /// What the client does when no server replies to an attempt to acquire or release the lock.
+    pub on_error: RequestErrorPolicy,
+    /// The longest time that the client takes to reconnect after no server has replied to an
     /// attempt to acquire the lock. Attempts fail in the meantime.
     pub reconnect_delay: Duration,
     /// Whether a waiter sleeps until it is notified of a release or the lease that it last saw has
@@ -110,18 +113,19 @@ impl KeyClientRules {
         resume_delay: Duration::ZERO,
         retry_jitter: None,
         request_timeout: None,
+        stalled_request_timeout: Duration::ZERO,
         skips_cleanup: false,
         checks_validity: true,
         ignores_late_replies: false,
-        on_acquire_error: AcquireErrorPolicy::LikeDenial,
+        on_error: RequestErrorPolicy::LikeDenial,
         reconnect_delay: Duration::ZERO,
         subscribes_to_release: false,
     };
 }
 
-/// What a client does when no server replies to its attempt to acquire the lock.
+/// What a client does when no server replies to its attempt to acquire or release the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-pub enum AcquireErrorPolicy {
+pub enum RequestErrorPolicy {
     /// The client continues as if another client held the lock.
     LikeDenial,
     /// The library retries for a random time, and then throws an exception. The exception ends a
@@ -175,19 +179,22 @@ impl ClientRules {
         }
     }
 
-    /// Returns the best case of these rules, with the shortest possible retry and takeover delays.
+    /// Returns the best case of these rules, with punctual renewals and the shortest possible
+    /// retry and takeover delays.
     /// By default, the rules describe the worst case.
     #[must_use]
     pub fn best_case(mut self) -> ClientRules {
         match &mut self {
             ClientRules::Standard => {}
             ClientRules::Sessions(rules) => {
+                rules.renewal_delay = Duration::ZERO;
                 rules.deadline_margin = Duration::ZERO;
                 rules.takeover_delay = Duration::ZERO;
                 rules.notification_delay = Duration::ZERO;
                 rules.election_stall = Duration::ZERO;
             }
             ClientRules::Keys(rules) => {
+                rules.renewal_delay = Duration::ZERO;
                 rules.resume_delay = Duration::ZERO;
                 if rules.renewal_retry != RenewalRetry::Never {
                     rules.renewal_retry = RenewalRetry::OnTimeout;

@@ -12,7 +12,7 @@ mod sessions;
 
 pub use client::LockClient;
 pub use client_rules::{
-    AcquireErrorPolicy, ClientRules, KeyClientRules, RenewalRetry, SessionClientRules,
+    ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy, SessionClientRules,
 };
 pub use options::{LockEvent, LockOptions, reply_timeout};
 pub use rules::{

@@ -10,7 +10,7 @@ use crate::event::{AbortReason, EventKind};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
-use crate::protocol::client_rules::{AcquireErrorPolicy, RenewalRetry};
+use crate::protocol::client_rules::{RenewalRetry, RequestErrorPolicy};
 use crate::protocol::options::{
     LockEvent, LockOptions, RenewalDeadline, reply_timeout, timeout_covering_round_trip,
 };
@@ -29,6 +29,7 @@ enum Operation {
 struct Round {
     operation: Operation,
     sent_at: Time,
+    timeout_at: Time,
     /// The servers that have replied, as a bit mask. `succeeded` and `failed` use the same layout.
     replied: u8,
     succeeded: u8,
@@ -170,7 +171,9 @@ impl KeyLock {
                 Some(LockEvent::Lost { assumed: true })
             }
             Timer::RequestTimeout(sent_at) => {
-                let round = self.round.filter(|round| round.sent_at == sent_at)?;
+                let round = self
+                    .round
+                    .filter(|it| it.sent_at == sent_at && it.timeout_at <= context.now)?;
                 self.finish_round(round, context)
             }
             _ => None,
@@ -190,12 +193,16 @@ impl KeyLock {
         let Message::Reply { reply, request_sent_at } = message else {
             return None;
         };
-        if self.options.client_rules.keys().ignores_late_replies
-            && context.now > request_sent_at + self.request_timeout()
-        {
+        let round = self.round.as_mut().filter(|round| round.sent_at == request_sent_at)?;
+        let library = self.options.client_rules.keys();
+        if library.ignores_late_replies && context.now > round.timeout_at {
             return None;
         }
-        let round = self.round.as_mut().filter(|round| round.sent_at == request_sent_at)?;
+        let stalled_until = round.sent_at + library.stalled_request_timeout;
+        if reply == Reply::Stalled && stalled_until > round.timeout_at.max(context.now) {
+            (round.timeout_at, self.error_deadline) = (stalled_until, Some(stalled_until));
+            context.set_timer(self.id, stalled_until, Timer::RequestTimeout(round.sent_at));
+        }
         let bit = 1 << from.index();
         match (round.operation, reply) {
             (Operation::Acquire, Reply::Granted(token)) => {
@@ -225,6 +232,9 @@ impl KeyLock {
         let [replies, grants] =
             [round.replied, round.succeeded].map(|bits| bits.count_ones() as u8);
         let all_replied = replies == self.servers;
+        if replies > 0 || round.operation == Operation::Renew {
+            self.error_deadline = None;
+        }
         let until = round.sent_at + self.validity();
         let has_majority = grants > self.servers / 2;
         let is_valid = has_majority && until > context.now;
@@ -243,7 +253,7 @@ impl KeyLock {
                 if may_have_key && !library.skips_cleanup {
                     self.broadcast(Operation::Release, context);
                 }
-                if replies == 0 && round.failed != 0 && !library.reconnect_delay.is_zero() {
+                if replies == 0 && round.sent_at >= self.reconnect_at {
                     self.reconnect_at =
                         context.now + context.random.duration_up_to(library.reconnect_delay);
                 }
@@ -277,12 +287,15 @@ impl KeyLock {
                 self.schedule_renewal(round.sent_at + delay, context);
                 None
             }
-            Operation::Release if all_replied || !self.rules.retries_release => {
-                Some(LockEvent::Released)
-            }
             Operation::Release => {
-                self.start_round(Operation::Release, context);
-                None
+                let retries = match self.error_deadline_after(round, context) {
+                    Some(deadline) => context.now < deadline,
+                    None => !all_replied && self.rules.retries_release,
+                };
+                if retries {
+                    self.start_round(Operation::Release, context);
+                }
+                (!retries).then_some(LockEvent::Released)
             }
         }
     }
@@ -294,20 +307,9 @@ impl KeyLock {
             return None;
         }
         let (now, backoff) = (context.now, self.next_backoff(context));
-        match self.options.client_rules.keys().on_acquire_error {
-            AcquireErrorPolicy::Throws { min_retry_time, max_retry_time }
-                if failed.replied == 0 =>
-            {
-                let spread = max_retry_time.saturating_sub(min_retry_time);
-                let deadline = *self.error_deadline.get_or_insert_with(|| {
-                    failed.sent_at + min_retry_time + context.random.duration_up_to(spread)
-                });
-                let waits_forever = self.options.is_blocking && self.wait_deadline.is_none();
-                return (waits_forever || now + backoff < deadline).then_some(backoff);
-            }
-            AcquireErrorPolicy::Throws { .. } | AcquireErrorPolicy::LikeDenial => {
-                self.error_deadline = None
-            }
+        if let Some(deadline) = self.error_deadline_after(failed, context) {
+            let waits_forever = self.options.is_blocking && self.wait_deadline.is_none();
+            return (waits_forever || now + backoff < deadline).then_some(backoff);
         }
         let single_attempt = (!self.options.is_blocking).then_some(now);
         let time_left =
@@ -318,6 +320,20 @@ impl KeyLock {
         let sleep = expires_in.min(time_left);
         self.sleeps_until = Some(now + sleep);
         Some(sleep)
+    }
+
+    /// Returns when the library throws an exception, if no server replied in `round` and the
+    /// library treats that as an error.
+    fn error_deadline_after(&mut self, round: Round, context: &mut Context) -> Option<Time> {
+        match self.options.client_rules.keys().on_error {
+            RequestErrorPolicy::Throws { min_retry_time, max_retry_time } if round.replied == 0 => {
+                let spread = max_retry_time.saturating_sub(min_retry_time);
+                let draw =
+                    || round.sent_at + min_retry_time + context.random.duration_up_to(spread);
+                Some(*self.error_deadline.get_or_insert_with(draw))
+            }
+            RequestErrorPolicy::Throws { .. } | RequestErrorPolicy::LikeDenial => None,
+        }
     }
 
     fn request_timeout(&self) -> Duration {
@@ -356,17 +372,18 @@ impl KeyLock {
 
     fn start_round(&mut self, operation: Operation, context: &mut Context) {
         let sent_at = context.now;
+        let is_connected = operation != Operation::Acquire || sent_at >= self.reconnect_at;
+        let timeout = if is_connected { self.request_timeout() } else { Duration::ZERO };
         self.round = Some(Round {
             operation,
             sent_at,
+            timeout_at: sent_at + timeout,
             replied: 0,
             succeeded: 0,
             failed: 0,
             token: None,
             expires_in: None,
         });
-        let is_connected = operation != Operation::Acquire || sent_at >= self.reconnect_at;
-        let timeout = if is_connected { self.request_timeout() } else { Duration::ZERO };
         context.set_timer(self.id, sent_at + timeout, Timer::RequestTimeout(sent_at));
         if is_connected {
             self.broadcast(operation, context);

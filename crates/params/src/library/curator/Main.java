@@ -126,6 +126,10 @@ public class Main {
         CuratorFramework client = connect(Harness.SERVERS);
         Harness.onExit = client::close;
         String warmUpPath = "/warm-up-" + Harness.CLIENT;
+        // With the parent znodes in place, the first request is the one that takes effect.
+        for (String parent : new String[] {"/locks/report", "/leaders/report"}) {
+            client.checkExists().creatingParentsIfNeeded().forPath(parent + "/child");
+        }
         Runnable work = Harness::work;
         switch (Harness.VARIANT) {
             case "mutex", "mutex-until-lost" -> {

@@ -56,7 +56,9 @@ impl Settings {
             renewal_threshold: Some(self.automatic_extension_threshold),
             renewal_delay: Duration::from_millis(50),
             retry_jitter: Some(Duration::from_millis(100)),
-            skips_cleanup: !self.calls_using && !setup.workload.kind().is_scheduled(),
+            // A timeout closes the connection, so the cleanup reaches only the other servers.
+            skips_cleanup: self.servers == 1
+                || !self.calls_using && !setup.workload.kind().is_scheduled(),
             checks_validity: false,
             ignores_late_replies: true,
             request_timeout: Some(Duration::from_millis(500)),

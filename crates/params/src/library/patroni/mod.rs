@@ -4,7 +4,7 @@
 //! (`ha.py`, `_handle_dcs_error`). It sleeps for up to 1.8 s between attempts, and makes no further
 //! attempt if less than 1 s of that timeout is left (`dcs/etcd.py`, `api_execute`). In real runs,
 //! it also demotes the primary after a process pause that starts during a renewal and outlasts the
-//! timeout.
+//! timeout, and PostgreSQL accepts writes for about 0.2 s after a pause, until Patroni demotes it.
 //!
 //! Before a replica acquires the leader key, it waits up to 2 s for the old primary's API (`ha.py`,
 //! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
@@ -45,6 +45,7 @@ impl Settings {
             ignores_late_replies: true,
             takeover_delay: Duration::from_millis(2_200),
             suspends_leadership: true,
+            notification_delay: Duration::from_millis(300),
             release_timeout: self.retry_timeout,
             ..SessionClientRules::STANDARD
         });

@@ -5,7 +5,7 @@
 //! only that variant confirms the lock before it works.
 
 use locksim_model::{
-    AbortPolicy, AcquireErrorPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind,
+    AbortPolicy, ClientRules, Duration, KeyClientRules, RequestErrorPolicy, Service, ServiceKind,
     Setup, Transport,
 };
 
@@ -46,7 +46,7 @@ impl Settings {
             retry_jitter: Some(Duration::ZERO),
             skips_cleanup: true,
             checks_validity: setup.has_renewals(),
-            on_acquire_error: AcquireErrorPolicy::Throws {
+            on_error: RequestErrorPolicy::Throws {
                 min_retry_time: Duration::ZERO,
                 max_retry_time: Duration::ZERO,
             },

@@ -10,7 +10,7 @@
 //! (`RedissonLock.lock`). A command fails after its 3 s timeout, or after its last retry.
 
 use locksim_model::{
-    AcquireErrorPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, ServiceKind, Setup,
+    ClientRules, Duration, KeyClientRules, RenewalRetry, RequestErrorPolicy, ServiceKind, Setup,
     Transport,
 };
 
@@ -46,11 +46,13 @@ impl Settings {
             resume_delay: Duration::from_millis(1_100),
             renewal_retry: RenewalRetry::NextInterval(Duration::from_secs(2)),
             checks_validity: false,
-            on_acquire_error: AcquireErrorPolicy::Throws {
+            on_error: RequestErrorPolicy::Throws {
                 min_retry_time: Duration::from_secs(3),
                 max_retry_time: Duration::from_secs(6),
             },
-            reconnect_delay: Duration::from_secs(2),
+            stalled_request_timeout: Duration::from_secs(3),
+            skips_cleanup: true,
+            reconnect_delay: Duration::from_secs(3),
             subscribes_to_release: true,
             ..KeyClientRules::STANDARD
         });

@@ -3,7 +3,8 @@
 //! The model's ShedLock service is based on this library, so the timing is implemented in
 //! `crates/model/src/service/shedlock.rs`. An exception terminates the renewal task
 //! (`KeepAliveLockProvider`). The validation rules come from that class and from
-//! `LockConfiguration`.
+//! `LockConfiguration`. Each statement runs in its own transaction (`JdbcTemplateStorageAccessor`),
+//! so it takes effect only if the reply to it arrives and the client commits.
 
 use locksim_model::{
     ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Transport,
@@ -17,6 +18,9 @@ use super::{
 };
 use crate::Params;
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE, WORKLOAD};
+
+/// The connection and socket timeouts of the example client.
+const STATEMENT_TIMEOUT: Duration = Duration::from_secs(1);
 
 /// The attributes of `@SchedulerLock`, and the configuration of the lock provider.
 struct Settings {
@@ -38,7 +42,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        setup.transport = Transport::PerRequest { timeout: STATEMENT_TIMEOUT };
         if let Service::ShedLock(service) = &mut setup.service {
             service.lease = self.lock_at_most_for;
             service.uses_db_time = self.using_db_time;
@@ -51,7 +55,7 @@ impl Settings {
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             renewal_retry: RenewalRetry::Never,
-            request_timeout: Some(Duration::from_secs(1)),
+            request_timeout: Some(STATEMENT_TIMEOUT),
             checks_validity: false,
             ..KeyClientRules::STANDARD
         });

@@ -1,0 +1,159 @@
+//! Drawing and judging campaigns, and the published record.
+
+use std::collections::BTreeSet;
+
+use locksim_conformance::campaign::{
+    AllowedOutcomes, Campaign, Verdict, draw_cases, exceeded_limit, predicts_lost_lock, to_json,
+};
+use locksim_conformance::history::Action::*;
+use locksim_conformance::history::History;
+use locksim_conformance::judge::Findings;
+use locksim_conformance::trigger::{Breakpoint, Trigger};
+use locksim_model::{ClientRules, Duration, FaultKind, KeyClientRules, Setup};
+use locksim_params::library::{LibraryId, LibrarySpec};
+use locksim_params::{Keyword, Query};
+use locksim_test_support::{A, at_millis, resolve_query, seconds};
+
+use crate::judge::history;
+
+const RECORD: &str = include_str!("../../campaigns.json");
+
+fn published() -> Vec<Campaign> {
+    serde_json::from_str(RECORD).expect("campaigns.json is valid")
+}
+
+/// Returns a redis-py run in which A starts at 0 s, B at 1 s, and each works for 3 s.
+fn redis_py(faults: &str) -> Setup {
+    let query = "library=redis-py&lease=5&work=3&latency=5&starts=0,1&scenario=custom&faults=";
+    *resolve_query(&[query, faults].concat()).setup()
+}
+
+#[test]
+fn drawn_cases_are_valid_and_cover_every_variant_fault_and_trigger() {
+    let cases = draw_cases(7, 540, LibraryId::ALL);
+    for case in &cases {
+        let (query, notices) = Query::parse(&case.query);
+        let params = query.run().params();
+        assert!(notices.is_empty() && params.rule_violation().is_none(), "{}", case.query);
+        assert_eq!(
+            params.snippet().map(|it| it.variant.name),
+            case.variant.as_deref(),
+            "{}",
+            case.query
+        );
+        assert!((1..=2).contains(&params.faults.len()), "{}", case.query);
+    }
+    let variants =
+        LibrarySpec::all().filter_map(LibrarySpec::example_client).flat_map(|it| it.variants);
+    assert_eq!(
+        cases.iter().map(|it| (&it.group, &it.title)).collect::<BTreeSet<_>>().len(),
+        variants.count()
+    );
+    let setups: Vec<Setup> = cases.iter().map(|it| *it.resolved().setup()).collect();
+    for kind in FaultKind::ALL {
+        assert!(setups.iter().any(|it| it.faults.iter().any(|it| it.kind == *kind)), "{kind:?}");
+    }
+    assert!(setups.iter().filter(|it| predicts_lost_lock(it)).count() * 3 >= cases.len());
+    let triggers: Vec<_> = cases.iter().flat_map(|it| it.triggers()).collect();
+    assert!(triggers.iter().any(|it| matches!(it, Trigger::Acquire(_))));
+    assert!(triggers.iter().any(|it| matches!(it, Trigger::Renewal { .. })));
+    assert!(
+        triggers
+            .iter()
+            .any(|it| matches!(it, Trigger::Breakpoint { point: Breakpoint::Release, .. }))
+    );
+}
+
+#[test]
+fn seed_determines_the_cases() {
+    let draw = |seed| draw_cases(seed, 18, LibraryId::ALL);
+    assert_eq!(draw(1), draw(1));
+    assert_ne!(draw(1), draw(2));
+}
+
+#[test]
+fn fault_during_a_request_waits_for_that_request() {
+    let trigger = |faults| {
+        let setup = redis_py(faults);
+        Trigger::of(&setup, &setup.faults[0])
+    };
+    assert_eq!(trigger("pause:A:0.001:6"), Trigger::Acquire(A));
+    assert_eq!(trigger("pause:A:0.5:6"), Trigger::Clock(at_millis(500)));
+    let renewal =
+        Trigger::Renewal { client: A, expected: at_millis(1_766), offset: Duration::ZERO };
+    assert_eq!(trigger("pause:A:1.767:6&renew=on"), renewal);
+}
+
+#[test]
+fn worse_outcome_is_unsafe_and_better_outcome_is_conservative() {
+    let verdict = |faults, has_late_write, downtime_ms| {
+        let real = Findings { overlap_ms: 0, has_late_write, downtime_ms };
+        AllowedOutcomes::of(&redis_py(faults), 20_000).verdict(&real)
+    };
+    let short = "pause:A:work:1";
+    assert_eq!(verdict(short, false, 1_400), Verdict::Agrees);
+    assert_eq!(verdict(short, false, 1_600), Verdict::UnsafeMiss);
+    assert_eq!(verdict(short, false, 400), Verdict::ConservativeMiss);
+    assert_eq!(verdict(short, true, 400), Verdict::UnsafeMiss);
+    assert_eq!(verdict("pause:A:work:9", false, 5_000), Verdict::ConservativeMiss);
+}
+
+#[test]
+fn model_with_a_check_that_the_library_lacks_has_an_unsafe_miss() {
+    let right = redis_py("pause:A:0.001:6");
+    let rules = KeyClientRules { checks_validity: true, ..*right.client_rules.keys() };
+    let wrong = Setup { client_rules: ClientRules::Keys(rules), ..right };
+    let real = Findings::of(&History::simulate(&right, Duration::ZERO, Some(seconds(20))));
+    let verdicts = [right, wrong].map(|it| AllowedOutcomes::of(&it, 20_000).verdict(&real));
+    assert_eq!(verdicts, [Verdict::Agrees, Verdict::UnsafeMiss]);
+}
+
+#[test]
+fn late_write_and_slow_or_missing_takeover_exceed_limits() {
+    let exceeds = |faults, rest: &[_]| {
+        let entries = [&[(0, 'A', Acquires), (1_000, 'B', Requests)], rest].concat();
+        exceeded_limit(&redis_py(faults), &history(&entries)).is_some()
+    };
+    let late_write = [(3_000, 'B', Acquires), (4_000, 'A', Writes)];
+    assert!(exceeds("pause:A:1:1", &late_write) && !exceeds("pause:A:1:3", &late_write));
+    let crash = (1_000, 'A', Exits);
+    assert!(!exceeds("crash:A:1", &[crash, (5_100, 'B', Acquires)]));
+    assert!(exceeds("crash:A:1", &[crash, (7_000, 'B', Acquires)]));
+    assert!(exceeds("crash:A:1", &[crash]));
+}
+
+#[test]
+fn latest_campaign_is_large_enough_and_exceeds_no_limit() {
+    let campaign = published().pop().expect("a campaign is published");
+    let judged = campaign.score(|_| true).judged();
+    assert!(judged >= 500 && campaign.score(|it| it.predicts_lost_lock).judged() * 3 >= judged);
+    assert!(campaign.judgments().all(|(_, it)| it.exceeded_limit.is_none()));
+}
+
+#[test]
+fn record_has_a_history_for_exactly_the_misses_and_a_cause_for_each_unsafe_miss() {
+    assert_eq!(to_json(&published()).expect("campaigns serialize"), RECORD.replace('\r', ""));
+    for campaign in published() {
+        for (run, judgment) in campaign.judgments() {
+            let findings = judgment.history.as_ref().map(Findings::of);
+            assert_eq!(findings, judgment.is_notable().then_some(judgment.real), "{}", run.query);
+            match &run.cause {
+                Some(cause) => assert!(campaign.causes.contains_key(cause), "{cause}"),
+                None => assert_ne!(judgment.verdict, Verdict::UnsafeMiss, "{}", run.query),
+            }
+        }
+    }
+}
+
+/// The record keeps each verdict as it came out. This test keeps later changes to the model from
+/// becoming less safe than the published figures say.
+#[test]
+fn current_model_has_no_new_unsafe_miss_in_latest_campaign() {
+    let campaign = published().pop().expect("a campaign is published");
+    for (run, judgment) in campaign.judgments().filter(|(_, it)| it.verdict != Verdict::UnsafeMiss)
+    {
+        let is_covered =
+            AllowedOutcomes::covers(run.resolved().setup(), run.seconds * 1_000, &judgment.real);
+        assert!(is_covered, "{}", run.query);
+    }
+}
