@@ -101,7 +101,10 @@ pub fn renewal_candidates(lock: Resolved) -> impl Iterator<Item = Resolved> {
         && is_configurable(&expiring, &schema::RENEW)
         && expiring.renewal() != RenewalChoice::On;
     let mut modes = [Some(lock), can_renew.then(|| renewing.resolve())];
-    if current.library().map_or(profile.library_renews, |it| it.prefers_renewal()) {
+    // Tested code is worth more than the documentation's preference.
+    let loses_code = expiring.snippet().is_some()
+        && Params { lease: expiring.lease, ..renewing }.snippet().is_none();
+    if current.library().map_or(profile.library_renews, |it| it.prefers_renewal() && !loses_code) {
         modes.reverse();
     }
     modes.into_iter().flatten()

@@ -54,7 +54,7 @@ fn recommends_idempotency_key_and_watchdog_when_payment_outlasts_lease() {
             "Idempotency-Key",
             "lock.lock(10000",
             "lock.lock();",
-            "up to 30.4 s",
+            "up to 30.1 s",
         ],
     );
 }
@@ -310,7 +310,7 @@ fn proposes_renewal_if_library_prefers_it_or_failover_time_requires_it() {
 fn minimum_hold_fits_within_lease_and_job_period() {
     for input in [
         "service=redis&workload=cron&hold=30&work=1",
-        "library=redis-py&workload=cron&work=1&skew=20",
+        "library=shedlock&every=60&work=1&skew=20",
         "library=shedlock&every=60&hold=5m&work=1",
     ] {
         let lock = *proposed(input).params();
@@ -468,4 +468,24 @@ fn report_warns_about_fragile_renewal_and_unsafe_release() {
         "service=redis&work=5&lease=30&release=naive&protects=work",
         &["Your settings work", "only if you still own it"],
     );
+}
+
+#[test]
+fn job_on_redis_library_gets_one_key_per_period_with_tested_code() {
+    for library in ["redis-py", "redisson", "node-redlock", "redsync"] {
+        let lock = *proposed(&format!("library={library}&workload=cron&work=1&skew=20")).params();
+        assert!(lock.once && lock.hold.is_zero(), "{library}");
+        assert_eq!(lock.snippet().map(|it| it.variant.name), Some("once"), "{library}");
+    }
+}
+
+#[test]
+fn proposes_longer_wait_if_waiter_gives_up_too_early() {
+    let lock = *proposed("library=redis-py&lease=20&work=3&max-wait=1").params();
+    assert!(lock.max_wait > Some(seconds(23)), "{:?}", lock.max_wait);
+}
+
+#[test]
+fn report_lists_options_that_are_not_modeled() {
+    assert_report_contains("library=redsync", &["not modeled", "WithDriftFactor"]);
 }

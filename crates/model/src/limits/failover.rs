@@ -11,6 +11,7 @@ use crate::outcome::{Outcome, RunEndReason};
 use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
+use crate::trace::Trace;
 use crate::workload::JobTrigger;
 
 /// The number of seeds to try when a waiter polls at random times, so that its worst case is
@@ -103,9 +104,19 @@ fn near_miss_start(run: &Setup, crash: Time) -> Time {
     // For a scheduled job, keep B's timer in the first job period, but after A's timer.
     run.workload.period().map_or(start, |period| {
         let period = match run.workload.trigger() {
-            Some(JobTrigger::FixedDelay) => period + run.latency * 2,
+            Some(JobTrigger::FixedDelay) => time_between_attempts(run).unwrap_or(period),
             Some(JobTrigger::Cron | JobTrigger::FixedRate) | None => period,
         };
         crash + Duration::from_micros(start.since(crash).as_micros() % period.as_micros().max(1))
     })
+}
+
+/// Returns the time from client B's first scheduled attempt to its second. A fixed delay begins only
+/// when an attempt has failed, which takes one or more round trips.
+fn time_between_attempts(run: &Setup) -> Option<Duration> {
+    let events = Trace::of(*run).events.into_iter();
+    let mut due =
+        events.filter(|it| it.client() == Some(B) && matches!(it.kind, EventKind::JobDue { .. }));
+    let first = due.next()?;
+    Some(due.next()?.at.since(first.at))
 }

@@ -135,3 +135,37 @@ fn laravel_on_one_server_prevents_duplicate_job_under_scheduler_skew() {
         assert_eq!(trace.outcome.duplicates, 0, "{faults}");
     }
 }
+
+#[test]
+fn only_a_client_that_checks_validity_rejects_a_stale_grant() {
+    let works_without_lock = |lock: &str| {
+        let trace =
+            run_query(&format!("{lock}&lease=5&work=3&scenario=custom&faults=pause:A:0.01:6"));
+        trace.outcome.late_accepted > 0
+    };
+    assert!(
+        works_without_lock("library=redis-py") && works_without_lock("library=redisson&renew=off")
+    );
+    assert!(!works_without_lock("library=redsync") && !works_without_lock("service=redlock"));
+}
+
+#[test]
+fn curator_mutex_overlaps_with_its_successor_unless_it_stops_on_suspended() {
+    let query = "library=curator&lease=40&work=80&scenario=custom&faults=partition:A-service:1:100";
+    let overlap = |query: &str| run_query(query).outcome.belief_overlap;
+    assert!(overlap(query).is_zero());
+    assert!(overlap(&format!("{query}&abort=off")) > seconds(20));
+}
+
+#[test]
+fn lost_renewal_costs_the_lock_only_if_the_library_keeps_its_silent_connection() {
+    let steps_down = |lock: &str| {
+        let trace =
+            run_query(&format!("{lock}&workload=leader&scenario=custom&faults=lose:A-service:1"));
+        has_event(&trace, |it| {
+            matches!(it, EventKind::Aborted { reason: AbortReason::SteppedDown })
+        })
+    };
+    assert!(steps_down("library=etcd&lease=15"));
+    assert!(!steps_down("service=etcd&lease=15") && !steps_down("library=client-go"));
+}

@@ -41,10 +41,20 @@ fn locks() -> impl Iterator<Item = Resolved> {
 
 pub(super) fn loses_lock(trace: &Trace) -> bool {
     // The limits apply only to A's first tenure, and only until A has finished its work.
+    // A grant that the library discards after a pause never becomes a tenure.
+    let has_timed_out = |kind| {
+        trace.setup.client_rules.keys().ignores_late_replies
+            && matches!(
+                kind,
+                EventKind::AcquireFailed { replies: 0, .. }
+                    | EventKind::JobSkipped { reason: SkipReason::ServiceUnavailable, .. }
+            )
+    };
     let is_done = |it: &&Event| {
         it.client() == Some(A)
             && (matches!(it.kind, EventKind::ReleaseDeferred { .. })
-                || it.attempt > Some(Attempt::FIRST))
+                || it.attempt > Some(Attempt::FIRST)
+                || has_timed_out(it.kind))
     };
     trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::LockEnded { client, reason } => client == A && reason != LockEndReason::Released,
@@ -128,7 +138,9 @@ fn assert_survives_outage(lock: &Resolved, mode: OutageMode, duration: Duration,
 }
 
 fn assert_fails_over_within(lock: &Resolved, limit: Duration, runs: usize) {
-    for (at, trace) in with_fault(&lock.edit(|it| it.tries = None), Fault::crash(A), runs) {
+    for (at, trace) in
+        with_fault(&lock.edit(|it| (it.tries, it.max_wait) = (None, None)), Fault::crash(A), runs)
+    {
         assert!(first_acquisition(&trace, B).0 <= at + limit, "{limit} {}", trace.resolved.print());
     }
 }

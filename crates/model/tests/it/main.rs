@@ -21,6 +21,7 @@ mod production;
 mod properties;
 mod redlock;
 mod retries;
+mod schedules;
 mod search;
 mod search_agrees;
 mod search_replays;

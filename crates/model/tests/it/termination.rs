@@ -2,7 +2,7 @@
 //! a run with custom faults.
 
 use locksim_model::{
-    Duration, Fault, Outcome, OutcomeClass, Property, RunEndReason, Start, Time, Trace,
+    Duration, Fault, JobTrigger, Outcome, OutcomeClass, Property, RunEndReason, Start, Time, Trace,
 };
 use locksim_params::{Params, Scenario, ranges};
 use locksim_test_support::{
@@ -10,11 +10,16 @@ use locksim_test_support::{
     sample, seconds, sweep,
 };
 
-/// Returns random runs that end without being truncated. Runs with jitter or a connection pool are
-/// excluded, because every further scheduled run can randomly produce a new outcome.
+/// Returns random runs that end without being truncated. Runs with jitter, a connection pool or a
+/// fixed delay are excluded, because their timing never repeats, so every further scheduled run can
+/// produce a new outcome.
 fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
-    let is_steady =
-        |it: &Params| it.jitter.is_zero() && !it.resolve().setup().profile().is_pooled();
+    let is_steady = |it: &Params| {
+        let setup = *it.resolve().setup();
+        it.jitter.is_zero()
+            && !setup.profile().is_pooled()
+            && setup.workload.trigger() != Some(JobTrigger::FixedDelay)
+    };
     let runs =
         sample(any_setups()).filter(is_steady).map(|it| (it, Trace::of(*it.resolve().setup())));
     runs.filter(|(_, trace)| trace.outcome.ending != RunEndReason::Truncated)

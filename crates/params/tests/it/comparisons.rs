@@ -260,7 +260,7 @@ fn longest_query(service: ServiceKind, storage: StorageCheckKind) -> Query {
 }
 
 #[test]
-fn url_never_exceeds_2_400_characters() {
+fn url_never_exceeds_2_500_characters() {
     let mut lengths = Vec::new();
     for &service in ServiceKind::ALL {
         for &storage in StorageCheckKind::ALL {
@@ -273,16 +273,16 @@ fn url_never_exceeds_2_400_characters() {
     }
     let longest = lengths.into_iter().max().expect("at least one service exists");
     println!("longest URL: {longest}");
-    assert!((MAX_PRINTED_LEN..=2_400).contains(&longest), "{longest}");
+    assert!((MAX_PRINTED_LEN..=2_500).contains(&longest), "{longest}");
 }
 
 #[test]
-fn controls_add_at_most_650_characters() {
+fn controls_add_at_most_750_characters() {
     let query = longest_query(ServiceKind::Redlock, StorageCheckKind::Unchecked);
     let url = query.print();
     assert_eq!(Query::parse(&url).0.print(), url);
     let list = query.view.controls.print().len();
-    assert!((300..=650).contains(&list), "{list}");
+    assert!((300..=750).contains(&list), "{list}");
 }
 
 #[test]

@@ -64,6 +64,10 @@ const V1_URLS: &[&str] = &[
     "pause=5.5&pause-at=read&map=on",
     "lease=10&pause-at=work~3.25&work=6",
     "scenario=custom&check=on&faults=pause:A:done:8,pause:B:unlock:1",
+    "library=shedlock&schedule=fixed-delay&scenario=normal",
+    "library=redis-py&workload=cron&lease=5&max-wait=2&scenario=normal",
+    "library=node-redlock&renew=on&renew-threshold=3",
+    "library=client-go&manager=on",
 ];
 
 /// Describes what a URL means: the parameters that differ from their defaults, and the outcome of

@@ -6,7 +6,7 @@ use locksim_model::{
     ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, Target, Time, WorkloadKind,
 };
 use locksim_params::schema::{
-    CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RENEW, RETRY_WORK, WORK,
+    CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RENEW, RETRY_WORK, STARTS, WORK,
 };
 use locksim_params::{
     ClientABehavior, Key, Params, PauseMeaning, RenewalChoice, Resolved, Scenario, changed_options,
@@ -216,7 +216,14 @@ pub fn describe_non_defaults_beside_code(run: &Resolved) -> String {
 fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
+    // A fixed rate or delay spreads the default start times over the job period.
+    let custom = run.to_custom();
+    let has_spread_starts = run.params().scenario != Scenario::SchedulerSkew
+        && custom.params().starts != run.params().starts;
+    let starts = has_spread_starts
+        .then(|| format!(" {}.", nowrap_units(&describe_setting(&STARTS, &custom))));
     describe_implied_settings(run)
+        + &starts.unwrap_or_default()
         + &options
             .map(|key| format!(" {}.", nowrap_units(&describe_setting(key, run))))
             .collect::<String>()

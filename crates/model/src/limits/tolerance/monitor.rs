@@ -1,6 +1,6 @@
 //! Observes whether client A keeps its lock until it releases it.
 
-use crate::event::{Event, EventKind, LockEndReason, Observer, SkipReason};
+use crate::event::{AbortReason, Event, EventKind, LockEndReason, Observer, SkipReason};
 use crate::limits::worst_case::A;
 use crate::setup::Setup;
 
@@ -9,6 +9,7 @@ pub struct LeaseMonitor {
     /// Whether waiters time the lease. If so, the lock counts as lost as soon as the local lease
     /// expires, because a waiter could poll at exactly that time.
     is_timed_by_waiters: bool,
+    ignores_late_replies: bool,
     pub has_lock: bool,
     pub renewals: u32,
     /// Whether client A kept its lock, or `None` while that is undecided.
@@ -20,6 +21,7 @@ impl LeaseMonitor {
         LeaseMonitor {
             is_outage,
             is_timed_by_waiters: run.profile().is_timed_by_waiters(),
+            ignores_late_replies: run.client_rules.keys().ignores_late_replies,
             has_lock: false,
             renewals: 0,
             kept_lock: None,
@@ -40,6 +42,14 @@ impl Observer for LeaseMonitor {
             EventKind::ReleaseDeferred { .. } => Some(true),
             // The work is complete, regardless of when the release gets through.
             EventKind::Releasing if self.is_outage => Some(true),
+            // A request that times out during a pause never makes the client a holder.
+            EventKind::AcquireFailed { replies: 0, .. }
+            | EventKind::JobSkipped { reason: SkipReason::ServiceUnavailable, .. }
+            | EventKind::Aborted { reason: AbortReason::AttemptsExhausted }
+                if self.ignores_late_replies =>
+            {
+                Some(true)
+            }
             EventKind::Aborted { .. }
             | EventKind::JobSkipped {
                 reason: SkipReason::LockDenied | SkipReason::ServiceUnavailable,

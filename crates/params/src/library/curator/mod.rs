@@ -4,11 +4,13 @@
 //! (`StaticHostProvider`). A latch gives up leadership when the connection is suspended, but keeps
 //! its znode (`LeaderLatch`, `handleStateChange`). Curator reports LOST only a full session timeout
 //! after SUSPENDED (`ConnectionStateManager`), so a client that keeps working until LOST overlaps
-//! with the next holder. The client sleeps for 100 ms after it closes a socket
+//! with the next holder. The example client therefore stops on SUSPENDED, unless `abort` is off.
+//! The client sleeps for 100 ms after it closes a socket
 //! (`ClientCnxnSocketNIO.cleanup`), and in real runs it reports SUSPENDED about 0.2 s after a pause.
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, Service, ServiceKind, SessionClientRules, Setup, Transport,
+    AbortPolicy, ClientRules, ClientSetup, Duration, Service, ServiceKind, SessionClientRules,
+    Setup, Transport,
 };
 
 use super::settings::abort_on;
@@ -52,6 +54,11 @@ impl Settings {
             notification_delay: Duration::from_millis(250),
             ..SessionClientRules::STANDARD
         });
+        // A latch has its own rule for a suspended connection, so `abort` applies only to the mutex.
+        if setup.workload.kind().is_leader() {
+            *setup =
+                setup.map_clients(|_, it| ClientSetup { abort: AbortPolicy::OnLockLost, ..it });
+        }
         abort_on(setup, AbortPolicy::OnLockLost);
     }
 }
@@ -81,7 +88,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     source_url: "https://github.com/apache/curator",
     behavior: BEHAVIOR,
     service: ServiceKind::ZooKeeper,
-    defaults: &[(&LEASE, "60")],
+    defaults: &[(&LEASE, "60"), (&ABORT, "on")],
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |_| Vec::new(),
     fields: &[
@@ -133,12 +140,12 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
         Variant {
             name: "mutex",
             title: "InterProcessMutex that stops on SUSPENDED",
-            query: "lease=9&abort=on",
+            query: "lease=9",
         },
         Variant {
             name: "mutex-until-lost",
             title: "InterProcessMutex that works until LOST",
-            query: "lease=9",
+            query: "lease=9&abort=off",
         },
         Variant { name: "leader", title: "LeaderLatch", query: "workload=leader&lease=9" },
     ],

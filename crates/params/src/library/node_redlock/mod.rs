@@ -144,6 +144,11 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             problem_query: "lease=5&work=3&scenario=normal",
             change: &[(&TRIES, "31")],
         },
+        Remedy {
+            name: "Raise automaticExtensionThreshold",
+            problem_query: "lease=4&renew=on&work=5&tries=100&scenario=custom&faults=pause:A:3:2",
+            change: &[(&RENEW_THRESHOLD, "3")],
+        },
     ],
     outage_remedy: None,
     notes: &[],
@@ -175,11 +180,6 @@ pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
             name: "once",
             title: "A job with one key per period",
             query: "workload=cron&lease=5&once=on",
-        },
-        Variant {
-            name: "renewing",
-            title: "using() with a threshold of 3 s",
-            query: "lease=6&tries=200&renew=on&renew-threshold=3",
         },
     ],
 };

@@ -35,9 +35,15 @@ fn revoked_holder_works_concurrently_but_does_not_hold_the_lock() {
 
 #[test]
 fn safe_run_reports_concurrent_work() {
-    let verdict =
-        verdict_with_faults("library=curator&lease=40&work=80", "partition:A-service:1:100");
-    assert_says(&verdict, "Clients A and B worked at the same time for 24.6 s.");
+    let verdict = |abort| {
+        verdict_with_faults(
+            &format!("library=curator&lease=40&work=80{abort}"),
+            "partition:A-service:1:100",
+        )
+    };
+    assert_says(&verdict("&abort=off"), "Clients A and B worked at the same time for 24.6 s.");
+    // The example client stops on SUSPENDED, before its session expires.
+    assert_says(&verdict(""), "Client A was disconnected from ZooKeeper with 13.3 s left");
 }
 
 #[test]

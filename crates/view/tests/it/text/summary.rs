@@ -155,6 +155,9 @@ fn summary_shows_settings_implied_by_scenario() {
                 "works" | "renews" if params.scenario == Scenario::Overrun => "A works for",
                 "works" | "renews" => "A works throughout",
                 "work" => "Renewals stop at write time.",
+                _ if key.name == "starts" && params.scenario != Scenario::SchedulerSkew => {
+                    "Clients request the lock"
+                }
                 _ if key.name == "starts" => "B’s timer is delayed",
                 _ if key.name == "lag" => "The replica lags by",
                 other => panic!("no expected text for {}={other}", key.name),
