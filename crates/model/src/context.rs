@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use super::event::{Event, EventKind, Observer};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
-use super::fault::{Anchor, Fault, Route, Start};
+use super::fault::{Anchor, Fault, FaultKind, Route, Start, Target};
 use super::message::{Envelope, Message, Reply};
 use super::network::{MessageFault, Network, Transport};
 use super::node::{Attempt, ClientId, Node, ServerId};
@@ -165,6 +165,7 @@ impl Context<'_> {
         if self.network.transport() == Transport::Ideal {
             return;
         }
+        self.network.reconnect_all();
         let network = &mut *self.network;
         self.event_queue.cancel(|event| match event {
             ScheduledEvent::MessageArrives(it) if ![it.from, it.to].contains(&Node::Storage) => {
@@ -207,7 +208,14 @@ impl Context<'_> {
                 _,
             )
             | (_, Transport::Ideal) => {}
-            (_, Transport::LongLived) if delay.is_none() => self.network.silence(client),
+            (_, Transport::LongLived { silence_timeout }) if delay.is_none() => {
+                self.network.silence(client);
+                if let Some(timeout) = silence_timeout {
+                    let target = Target::Message(client, route);
+                    let end = ScheduledEvent::FaultEnds(FaultKind::MessageLoss, target);
+                    self.event_queue.schedule(self.now + timeout, end);
+                }
+            }
             (
                 Message::Request { sent_at, .. } | Message::Reply { request_sent_at: sent_at, .. },
                 Transport::ReplacedOnTimeout,
@@ -225,7 +233,9 @@ impl Context<'_> {
             }
             (
                 _,
-                Transport::LongLived | Transport::ReplacedOnTimeout | Transport::PerRequest { .. },
+                Transport::LongLived { .. }
+                | Transport::ReplacedOnTimeout
+                | Transport::PerRequest { .. },
             ) => {}
         }
         // Clients retry lock requests on their own, but they send each storage request once and

@@ -46,8 +46,8 @@ pub use outcome::{Outcome, RunEnd, RunEndReason, StorageGuarantee};
 pub use outcome_tracker::OutcomeTracker;
 pub use property::{Amount, OutcomeClass, Proof, Property};
 pub use protocol::{
-    ClientRules, ConnectionPolicy, ConnectionRules, KeyClientRules, KeyRules, PollingPolicy,
-    Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, RequestErrorPolicy,
+    CleanupPolicy, ClientRules, ConnectionPolicy, ConnectionRules, KeyClientRules, KeyRules,
+    PollingPolicy, Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, RequestErrorPolicy,
     SessionClientRules, SessionRules, SilenceTimeout, TimeoutOrigin,
 };
 pub use random::WORST_BACKOFF_SEED;

@@ -113,7 +113,7 @@ pub enum Request {
     Release(LockValue),
     /// Acquires the lock key, unless it was already granted for this job period or a later one.
     Claim(LockValue, Period),
-    /// Reads the lock record.
+    /// Reads the state of the lock, without renewing anything.
     Get,
     /// Sets the client as the holder in the record, unless the record has changed.
     CompareAndSwap {

@@ -27,7 +27,11 @@ pub enum Transport {
     /// The library sends everything on one long-lived connection. Later messages queue behind a
     /// delayed message. TCP cannot skip a lost one, so the connection stays silent until the
     /// library reconnects, if it ever does.
-    LongLived,
+    LongLived {
+        /// How long the library takes to replace a silent connection. `None` if that is up to its
+        /// lock protocol.
+        silence_timeout: Option<Duration>,
+    },
 }
 
 /// The links from clients to lock servers and to storage.
@@ -78,13 +82,19 @@ impl Network {
 
     /// Gives a client a new long-lived connection, which is neither silent nor held up by a delay.
     pub fn reconnect(&mut self, client: ClientId) {
-        if self.transport == Transport::LongLived {
+        if let Transport::LongLived { .. } = self.transport {
             self.silent_clients.retain(|it| *it != client);
             let is_old = |from, to| {
                 [from, to].contains(&Node::Client(client)) && ![from, to].contains(&Node::Storage)
             };
             self.last_arrivals.retain(|&(from, to, _)| !is_old(from, to));
         }
+    }
+
+    /// Gives every client a new long-lived connection.
+    pub fn reconnect_all(&mut self) {
+        self.silent_clients.clear();
+        self.last_arrivals.retain(|(from, to, _)| [from, to].contains(&&Node::Storage));
     }
 
     /// Returns whether no message is in flight.

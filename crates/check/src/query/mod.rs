@@ -6,7 +6,8 @@ mod requirements;
 mod setting;
 
 use locksim_model::{
-    Duration, FaultKind, OutageMode, ServiceKind, StorageCheckKind, StorageGuarantee, WorkloadKind,
+    Duration, FaultKind, JobTrigger, OutageMode, ServiceKind, StorageCheckKind, StorageGuarantee,
+    WorkloadKind,
 };
 use locksim_params::alias::Scope;
 use locksim_params::library::{LibraryId, SymptomId};
@@ -367,6 +368,10 @@ impl CheckQuery {
     /// Returns the required value or its default, or `None` if nothing is required.
     pub fn required_value(&self, key: RequirementKey) -> Option<Duration> {
         let default = match key {
+            // Without cron, each instance fires at a time that depends on when it was started.
+            RequirementKey::Skew if self.lock.schedule != JobTrigger::Cron => {
+                Some(self.lock.every * 3 / 4)
+            }
             RequirementKey::Pause | RequirementKey::Skew => Some(RequirementKey::DEFAULT_ESTIMATE),
             RequirementKey::FailoverTime => {
                 self.lock.workload.is_scheduled().then(|| self.lock.every * 2)

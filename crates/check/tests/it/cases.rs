@@ -102,7 +102,7 @@ fn recommends_timeout_when_redis_py_lock_never_expires() {
 
 #[test]
 fn long_pause_requires_raising_zookeeper_session_cap() {
-    let input = "library=curator&work=40&pause=30&protects=work";
+    let input = "library=curator&abort=off&work=40&pause=30&protects=work";
     assert_eq!(changes(input), "lease=75&max-session=75");
     assert_report_contains(
         input,

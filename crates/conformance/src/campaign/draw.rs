@@ -188,14 +188,18 @@ fn draw_duration(random: &mut Rng, range: RangeInclusive<Duration>) -> Duration 
 }
 
 /// Returns whether the harness can inject all of these faults into one run. It manages the server
-/// processes for one fault only.
+/// processes for one fault only, and holds a client at a breakpoint for one fault only.
 fn can_be_combined(faults: &FaultList) -> bool {
     let affects_server = |it: &&Fault| {
         it.target.client().is_none() || matches!(it.kind, FaultKind::SplitBrain | FaultKind::Revoke)
     };
     let mut pairs = faults.iter().zip(faults.iter().skip(1));
     faults.iter().filter(affects_server).count() <= 1
-        && !pairs.any(|(one, other)| one.has_same_kind_and_target(other))
+        && !pairs.any(|(one, other)| {
+            let shares_breakpoint =
+                matches!(one.start, Start::After { .. }) && one.start == other.start;
+            one.has_same_kind_and_target(other) || shares_breakpoint
+        })
 }
 
 /// Draws a fault, or returns `None` if the harness cannot inject the one that came up.

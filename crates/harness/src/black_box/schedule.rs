@@ -7,7 +7,6 @@ use locksim_model::{
     ClientId, ClockDirection, Duration, Fault, FaultKind, Route, ServerId, ServiceKind, Target,
     Transport,
 };
-use locksim_params::library::LibraryId;
 use rustix::process::Signal;
 
 use crate::proxy::Direction;
@@ -164,11 +163,8 @@ fn outage_steps(case: &Case, fault: &Fault) -> Vec<Step> {
     let (setup, duration) = (*case.resolved().setup(), fault.duration());
     // A blackholed connection never recovers, so the library has to replace it on a timeout.
     let replaces_connections = match setup.transport {
-        Transport::ReplacedOnTimeout => {
-            case.resolved().params().library != Some(LibraryId::Redisson)
-        }
-        Transport::PerRequest { .. } => true,
-        Transport::Ideal | Transport::LongLived => false,
+        Transport::ReplacedOnTimeout | Transport::PerRequest { .. } => true,
+        Transport::Ideal | Transport::LongLived { .. } => false,
     };
     let operation = match fault.kind {
         FaultKind::Outage if replaces_connections => Operation::Blackhole,

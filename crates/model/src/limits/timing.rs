@@ -59,17 +59,13 @@ pub fn runs_once(lock: &Setup, skew: Duration) -> bool {
     let is_same_period = lock.workload.period().is_none_or(|period| skew < period);
     let outcome = Outcome::of(with_skew(lock, skew));
     outcome.duplicates + outcome.deduplicated == 0
-        && (uses_lock_key_per_period(lock) || is_same_period)
-}
-
-fn uses_lock_key_per_period(lock: &Setup) -> bool {
-    matches!(lock.profile().protocol, Protocol::Keys(rules) if rules.is_once_per_period)
+        && (lock.profile().is_once_per_period() || is_same_period)
 }
 
 /// Returns the largest scheduler skew with which a job still runs only once, in whole milliseconds.
 pub fn skew_tolerance(lock: &Setup) -> Limit {
     let released = lock.workload.min_hold() + lock.max_latency() * 8 + Duration::from_millis(100);
-    if uses_lock_key_per_period(lock) && runs_once(lock, released) {
+    if lock.profile().is_once_per_period() && runs_once(lock, released) {
         let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
         return Limit { duration: Err(NoLimit::Unbounded), witness };
     }

@@ -13,7 +13,7 @@ use super::margin::Margins;
 use super::worst_case::{A, MICROSECOND, baseline};
 use crate::fault::{Anchor, Fault, OutageMode, Start};
 use crate::node::Node;
-use crate::protocol::{Protocol, ReleaseMode};
+use crate::protocol::{CleanupPolicy, Protocol, ReleaseMode};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
@@ -57,7 +57,7 @@ fn waiter_can_delete_holder_key(lock: &Setup) -> bool {
     let profile = lock.profile();
     matches!(profile.protocol, Protocol::Keys(rules) if rules.release == ReleaseMode::Naive)
         && profile.has_lock_values
-        && !lock.client_rules.keys().skips_cleanup
+        && lock.client_rules.keys().cleanup != CleanupPolicy::LeaveToExpire
 }
 
 /// A fault that a holder has to tolerate.

@@ -65,7 +65,11 @@ impl LockClient {
         match self {
             LockClient::Sessions(lock) if lock.options.client_rules.sessions().keeps_session => {
                 context.network.reconnect(lock.id);
-                lock.reconnect_delay(context)
+                // A mutex learns of the loss only through its new session, which is then connected.
+                match lock.options.holds_until_canceled {
+                    true => lock.reconnect_delay(context),
+                    false => Duration::ZERO,
+                }
             }
             _ => Duration::ZERO,
         }

@@ -33,6 +33,9 @@ pub struct SessionClientRules {
     /// Whether the client measures the session timeout from when it noticed the disconnection,
     /// rather than from its last contact with the service.
     pub times_expiry_from_disconnect: bool,
+    /// Whether the client measures the renewal interval from when it reads a reply, rather than from
+    /// when it sent the request. A reply that was held up then postpones the next renewal.
+    pub times_renewal_from_reply: bool,
     /// Whether the library manages one session for the life of the process. It then also has to
     /// reconnect before it can acquire or release, and it replaces a waiter's expired session.
     pub keeps_session: bool,
@@ -57,6 +60,7 @@ impl SessionClientRules {
         takeover_delay: Duration::ZERO,
         suspends_leadership: false,
         times_expiry_from_disconnect: false,
+        times_renewal_from_reply: false,
         keeps_session: false,
         notification_delay: Duration::ZERO,
         election_stall: Duration::ZERO,
@@ -83,12 +87,10 @@ pub struct KeyClientRules {
     pub retry_jitter: Option<Duration>,
     /// The timeout of a request. `None` means the service's default.
     pub request_timeout: Option<Duration>,
-    /// How long the client waits for a request that is lost or delayed, if that is longer than
-    /// `request_timeout`, which then stands for TCP's retransmissions.
-    pub stalled_request_timeout: Duration,
-    /// Whether the client skips the cleanup after a failure: it neither retries a release
-    /// indefinitely nor deletes a key that a failed attempt may have set.
-    pub skips_cleanup: bool,
+    /// What the client does about a key that a failed request may have left behind.
+    pub cleanup: CleanupPolicy,
+    /// Whether a request for the lock succeeds if the key already belongs to the same client.
+    pub is_reentrant: bool,
     /// Whether the client rejects a grant that arrives after its lease has expired, as the Redlock
     /// algorithm requires. Otherwise, it works without the lock.
     pub checks_validity: bool,
@@ -113,14 +115,26 @@ impl KeyClientRules {
         resume_delay: Duration::ZERO,
         retry_jitter: None,
         request_timeout: None,
-        stalled_request_timeout: Duration::ZERO,
-        skips_cleanup: false,
+        cleanup: CleanupPolicy::Background,
+        is_reentrant: false,
         checks_validity: true,
         ignores_late_replies: false,
         on_error: RequestErrorPolicy::LikeDenial,
         reconnect_delay: Duration::ZERO,
         subscribes_to_release: false,
     };
+}
+
+/// What a client does about a key that a failed request may have left behind.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum CleanupPolicy {
+    /// The client leaves the key to expire. It neither deletes it after a failed attempt nor
+    /// retries a release indefinitely.
+    LeaveToExpire,
+    /// The client deletes the key without waiting for the replies.
+    Background,
+    /// The client deletes the key, and waits for the replies before its next attempt.
+    Blocking,
 }
 
 /// What a client does when no server replies to its attempt to acquire or release the lock.
@@ -179,22 +193,19 @@ impl ClientRules {
         }
     }
 
-    /// Returns the best case of these rules, with punctual renewals and the shortest possible
-    /// retry and takeover delays.
+    /// Returns the best case of these rules, with the shortest possible retry and takeover delays.
     /// By default, the rules describe the worst case.
     #[must_use]
     pub fn best_case(mut self) -> ClientRules {
         match &mut self {
             ClientRules::Standard => {}
             ClientRules::Sessions(rules) => {
-                rules.renewal_delay = Duration::ZERO;
                 rules.deadline_margin = Duration::ZERO;
                 rules.takeover_delay = Duration::ZERO;
                 rules.notification_delay = Duration::ZERO;
                 rules.election_stall = Duration::ZERO;
             }
             ClientRules::Keys(rules) => {
-                rules.renewal_delay = Duration::ZERO;
                 rules.resume_delay = Duration::ZERO;
                 if rules.renewal_retry != RenewalRetry::Never {
                     rules.renewal_retry = RenewalRetry::OnTimeout;

@@ -12,7 +12,8 @@ mod sessions;
 
 pub use client::LockClient;
 pub use client_rules::{
-    ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy, SessionClientRules,
+    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy,
+    SessionClientRules,
 };
 pub use options::{LockEvent, LockOptions, reply_timeout};
 pub use rules::{

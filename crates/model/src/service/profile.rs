@@ -173,6 +173,11 @@ impl ServiceProfile {
         if let Protocol::Keys(rules) = self.protocol { rules.polling.max_wait } else { None }
     }
 
+    /// Returns whether the lock is granted only once per scheduled run.
+    pub fn is_once_per_period(&self) -> bool {
+        matches!(self.protocol, Protocol::Keys(rules) if rules.is_once_per_period)
+    }
+
     /// Returns whether a waiter gives up after a number of attempts or a timeout.
     pub fn has_bounded_wait(&self) -> bool {
         matches!(self.protocol, Protocol::Keys(rules) if rules.polling.is_bounded())

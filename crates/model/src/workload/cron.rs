@@ -2,6 +2,7 @@
 //! repeat.
 
 use super::run_status::RunStatus;
+use crate::enumerable::enumerable;
 use crate::node::{ClientId, Period};
 use crate::outcome::RunEndReason;
 use crate::time::{Duration, Time};
@@ -13,6 +14,25 @@ const MAX_PERIODS: u32 = 3_000;
 /// The minimum number of job periods to simulate. A user needs to see two to tell that the job
 /// recurs.
 const MIN_PERIODS: u32 = 2;
+
+/// The minimum number of job periods with a fixed delay. The clients' schedules then drift against
+/// each other, so a repeated backlog does not prove a steady state.
+const MIN_DRIFTING_PERIODS: u32 = 40;
+
+enumerable! {
+    /// How each client's scheduler decides when its job is due, as in Spring's `@Scheduled`.
+    #[derive(Default)]
+    pub enum JobTrigger {
+        /// Once per job period. A run is skipped if the client's previous run has not finished.
+        #[default]
+        Cron,
+        /// Once per job period. An overdue run starts as soon as the client's previous run has
+        /// finished. If several runs are overdue, the model keeps only the latest.
+        FixedRate,
+        /// One job period after the client's previous attempt has finished.
+        FixedDelay,
+    }
+}
 
 /// The most recent lock holder, and whether it still holds the lock.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -49,6 +69,7 @@ impl Backlog {
 /// state.
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 pub struct Schedule {
+    trigger: JobTrigger,
     /// The current job period.
     pub period: Option<Period>,
     /// The most recent holder, and the job period in which it acquired or lost the lock.
@@ -64,6 +85,11 @@ pub struct Schedule {
 }
 
 impl Schedule {
+    /// Creates a schedule whose first job period has not begun.
+    pub fn new(trigger: JobTrigger) -> Schedule {
+        Schedule { trigger, ..Schedule::default() }
+    }
+
     /// Records the current lock holder. Called after each step.
     pub fn observe_holder(&mut self, holder: Option<ClientId>) {
         let previous = self.last_tenure.map(|(tenure, _)| tenure);
@@ -99,7 +125,11 @@ impl Schedule {
         let is_steady = self
             .first_repeated_period
             .is_some_and(|repeat| run.oldest_open_period().unwrap_or(period) >= repeat);
-        if is_steady && period.number() > MIN_PERIODS {
+        let min_periods = match self.trigger {
+            JobTrigger::Cron | JobTrigger::FixedRate => MIN_PERIODS,
+            JobTrigger::FixedDelay => MIN_DRIFTING_PERIODS,
+        };
+        if is_steady && period.number() > min_periods {
             self.ending = Some(RunEndReason::Complete);
         } else if period.number() > MAX_PERIODS {
             self.ending = Some(RunEndReason::Truncated);

@@ -6,7 +6,7 @@ mod leader;
 mod run_status;
 mod update;
 
-pub use cron::Schedule;
+pub use cron::{JobTrigger, Schedule};
 pub use run_status::{ClientStatus, RunStatus};
 
 use super::node::Period;
@@ -37,21 +37,6 @@ enumerable! {
         /// As soon as its write is sent, as when the lock is released inside a transaction that
         /// commits later.
         AfterWriteSent,
-    }
-}
-
-enumerable! {
-    /// How each client's scheduler decides when its job is due, as in Spring's `@Scheduled`.
-    #[derive(Default)]
-    pub enum JobTrigger {
-        /// Once per job period. A run is skipped if the client's previous run has not finished.
-        #[default]
-        Cron,
-        /// Once per job period. An overdue run starts as soon as the client's previous run has
-        /// finished. If several runs are overdue, the model keeps only the latest.
-        FixedRate,
-        /// One job period after the client's previous attempt has finished.
-        FixedDelay,
     }
 }
 
@@ -276,7 +261,7 @@ impl WorkloadProgress {
     pub fn new(workload: Workload) -> WorkloadProgress {
         match workload {
             Workload::Update { .. } => WorkloadProgress::Update,
-            Workload::Cron { .. } => WorkloadProgress::Cron(Schedule::default()),
+            Workload::Cron { trigger, .. } => WorkloadProgress::Cron(Schedule::new(trigger)),
             Workload::Leader { .. } => WorkloadProgress::Leader,
         }
     }

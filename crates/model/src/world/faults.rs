@@ -110,6 +110,7 @@ impl Actors<'_> {
                     self.service.on_connectivity_change(id, context);
                 }
             }
+            (FaultKind::MessageLoss, Target::Message(id, _)) => context.network.reconnect(id),
             (FaultKind::Failover, _) => {
                 self.service.complete_failover(context);
                 self.retry_writes(context);

@@ -10,7 +10,7 @@ use crate::event::{AbortReason, EventKind};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
-use crate::protocol::client_rules::{RenewalRetry, RequestErrorPolicy};
+use crate::protocol::client_rules::{CleanupPolicy, RenewalRetry, RequestErrorPolicy};
 use crate::protocol::options::{
     LockEvent, LockOptions, RenewalDeadline, reply_timeout, timeout_covering_round_trip,
 };
@@ -76,7 +76,8 @@ impl KeyLock {
         let library = options.client_rules.keys();
         let rules = KeyRules {
             request_timeout: library.request_timeout.unwrap_or(rules.request_timeout),
-            retries_release: rules.retries_release && !library.skips_cleanup,
+            retries_release: rules.retries_release
+                && library.cleanup != CleanupPolicy::LeaveToExpire,
             ..rules
         };
         KeyLock {
@@ -110,7 +111,8 @@ impl KeyLock {
 
     /// Requests the lock from all servers.
     pub fn acquire(&mut self, context: &mut Context) {
-        // A notification makes the timer of the sleep that it interrupts obsolete.
+        // Timers cannot be canceled, so one from a sleep that a notification interrupted may still
+        // fire during a later round or sleep.
         if self.round.is_some() || self.sleeps_until.is_some_and(|at| at > context.now) {
             return;
         }
@@ -198,11 +200,6 @@ impl KeyLock {
         if library.ignores_late_replies && context.now > round.timeout_at {
             return None;
         }
-        let stalled_until = round.sent_at + library.stalled_request_timeout;
-        if reply == Reply::Stalled && stalled_until > round.timeout_at.max(context.now) {
-            (round.timeout_at, self.error_deadline) = (stalled_until, Some(stalled_until));
-            context.set_timer(self.id, stalled_until, Timer::RequestTimeout(round.sent_at));
-        }
         let bit = 1 << from.index();
         match (round.operation, reply) {
             (Operation::Acquire, Reply::Granted(token)) => {
@@ -250,7 +247,7 @@ impl KeyLock {
                 let may_have_key = self.servers > 1
                     || !all_replied && self.rules.releases_after_timeout
                     || grants > 0;
-                if may_have_key && !library.skips_cleanup {
+                if may_have_key && library.cleanup != CleanupPolicy::LeaveToExpire {
                     self.broadcast(Operation::Release, context);
                 }
                 if replies == 0 && round.sent_at >= self.reconnect_at {
@@ -306,7 +303,8 @@ impl KeyLock {
         if self.attempts_left == Some(0) {
             return None;
         }
-        let (now, backoff) = (context.now, self.next_backoff(context));
+        let backoff = self.cleanup_time(failed) + self.next_backoff(context);
+        let now = context.now;
         if let Some(deadline) = self.error_deadline_after(failed, context) {
             let waits_forever = self.options.is_blocking && self.wait_deadline.is_none();
             return (waits_forever || now + backoff < deadline).then_some(backoff);
@@ -320,6 +318,18 @@ impl KeyLock {
         let sleep = expires_in.min(time_left);
         self.sleeps_until = Some(now + sleep);
         Some(sleep)
+    }
+
+    /// Returns how long the client waits for its cleanup after the attempt `failed`. A server that
+    /// did not answer the attempt is assumed not to answer the cleanup either.
+    fn cleanup_time(&self, failed: Round) -> Duration {
+        let has_timed_out = (failed.replied | failed.failed).count_ones() < u32::from(self.servers);
+        match self.options.client_rules.keys().cleanup {
+            CleanupPolicy::Blocking if has_timed_out => failed.timeout_at.since(failed.sent_at),
+            CleanupPolicy::Blocking | CleanupPolicy::Background | CleanupPolicy::LeaveToExpire => {
+                Duration::ZERO
+            }
+        }
     }
 
     /// Returns when the library throws an exception, if no server replied in `round` and the

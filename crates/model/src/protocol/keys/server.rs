@@ -88,6 +88,8 @@ pub struct KeyService {
     subscribers: Option<Vec<ClientId>>,
     /// The next fencing token, if the service issues tokens.
     next_token: Option<Token>,
+    /// Whether a client can acquire a key that it already owns.
+    is_reentrant: bool,
     release: ReleaseMode,
     renew_mode: RenewMode,
     replica: Option<Replica>,
@@ -118,6 +120,7 @@ impl KeyService {
             ],
             holder: None,
             next_token,
+            is_reentrant: options.client_rules.keys().is_reentrant,
             release: rules.release,
             renew_mode: rules.renew_mode,
             replica: rules.replication_lag.map(|lag| Replica {
@@ -164,7 +167,7 @@ impl KeyService {
         let owns = |key: &StoredKey, value| key.client == client && key.value == value;
         let reply = match request {
             Request::Acquire(value) | Request::Claim(value, _)
-                if server.key.is_none()
+                if server.key.is_none_or(|key| self.is_reentrant && key.client == client)
                     && (period.is_none() || period > server.last_claimed_period) =>
             {
                 server.last_claimed_period = server.last_claimed_period.max(period);

@@ -17,6 +17,9 @@ enum SessionState {
     Queued,
     /// Confirming that the client has reached the head of the queue.
     Confirming,
+    /// The library has abandoned its session, and checks with a new one whether the old session's
+    /// node is at the head of the queue. If so, it takes a lock that nothing renews.
+    Orphaned,
     Holding,
     /// The lock was held, and has been lost.
     Lost,
@@ -96,6 +99,7 @@ impl SessionLock {
         let request = match self.state {
             SessionState::Acquiring => Request::Acquire(LockValue::default()),
             SessionState::Confirming => Request::Confirm(self.token),
+            SessionState::Orphaned => Request::Get,
             SessionState::Queued
             | SessionState::Holding
             | SessionState::Lost
@@ -264,6 +268,19 @@ impl SessionLock {
                     value: None,
                     until: self.last_acked_sent_at + self.options.lease,
                 })
+            }
+            (Reply::Granted(token), SessionState::Orphaned) => {
+                (self.state, self.held_since, self.renews) =
+                    (SessionState::Holding, context.now, false);
+                self.on_session_alive(sent_at, context);
+                Some(LockEvent::Acquired {
+                    token,
+                    value: None,
+                    until: sent_at + self.options.lease,
+                })
+            }
+            (Reply::Queued(_) | Reply::Lost, SessionState::Orphaned) => {
+                Some(LockEvent::WaitFailed(AbortReason::SessionEnded))
             }
             (Reply::Queued(_), SessionState::Acquiring) if !self.options.is_blocking => {
                 Some(LockEvent::TryLockFailed(SkipReason::LockDenied))
@@ -468,7 +485,7 @@ impl SessionLock {
         self.connected_at = context.now;
         context.network.reconnect(self.id);
         match self.state {
-            SessionState::Acquiring | SessionState::Confirming => {
+            SessionState::Acquiring | SessionState::Confirming | SessionState::Orphaned => {
                 self.retry_at = Some(context.now);
                 self.acquire(context);
             }
@@ -493,10 +510,20 @@ impl SessionLock {
                 None
             }
             SessionState::Confirming if !self.rules.rechecks_ownership => None,
+            // Curator's mutex keeps waiting on its old node, while its latch creates a new one.
+            SessionState::Queued | SessionState::Confirming
+                if assumed
+                    && self.options.client_rules.sessions().keeps_session
+                    && !self.options.holds_until_canceled =>
+            {
+                (self.state, self.retry_at) = (SessionState::Orphaned, None);
+                self.acquire(context);
+                None
+            }
             SessionState::Acquiring | SessionState::Queued | SessionState::Confirming => {
                 Some(LockEvent::WaitFailed(AbortReason::SessionEnded))
             }
-            SessionState::Lost | SessionState::Releasing => None,
+            SessionState::Orphaned | SessionState::Lost | SessionState::Releasing => None,
         }
     }
 
@@ -548,7 +575,13 @@ impl SessionLock {
             self.renew_at = None;
             return;
         }
-        let at = (self.last_acked_sent_at + self.options.renewal_interval).max(context.now);
+        let round_trip = self.last_ack_received_at.since(self.last_acked_sent_at);
+        let reply_delay = match self.options.client_rules.sessions().times_renewal_from_reply {
+            true => round_trip.saturating_sub(self.options.max_latency * 2),
+            false => Duration::ZERO,
+        };
+        let at = (self.last_acked_sent_at + reply_delay + self.options.renewal_interval)
+            .max(context.now);
         self.renew_at = Some(at);
         context.set_timer(self.id, at, Timer::Renew);
     }

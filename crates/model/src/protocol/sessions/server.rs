@@ -104,9 +104,8 @@ impl SessionService {
         let reply = match request {
             Request::Acquire(_) => self.acquire(client, request_sent_at, context),
             Request::Confirm(token) => Some(self.confirm_ownership(client, token, context)),
-            Request::Claim(..) | Request::Get | Request::CompareAndSwap { .. } | Request::Close => {
-                None
-            }
+            Request::Get => Some(self.status_reply(client)),
+            Request::Claim(..) | Request::CompareAndSwap { .. } | Request::Close => None,
             Request::Renew(_) => self.renew(client, request_sent_at, context),
             Request::Release(_) => {
                 let was_removed = self.remove_session(client, LockEndReason::Released, context);

@@ -39,7 +39,7 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::LongLived;
+        setup.transport = Transport::LongLived { silence_timeout: None };
         if let Service::ZooKeeper(service) = &mut setup.service {
             service.lease = self.session_timeout;
             service.max_session = self.max_session_timeout;

@@ -36,10 +36,11 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::LongLived;
+        setup.transport = Transport::LongLived { silence_timeout: None };
         setup.service = Service::Etcd(Etcd { lease: self.ttl, recheck: self.checks_own_key });
         setup.client_rules = ClientRules::Sessions(SessionClientRules {
             renewal_delay: Duration::from_millis(500),
+            times_renewal_from_reply: true,
             election_stall: Duration::from_secs(7),
             release_timeout: Some(self.ttl),
             ..SessionClientRules::STANDARD

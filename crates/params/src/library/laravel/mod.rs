@@ -6,7 +6,7 @@
 //! (`CacheSchedulingMutex`).
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
+    CleanupPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
 };
 
 use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Remedy, Unit};
@@ -32,7 +32,7 @@ impl Settings {
             service.is_once_per_period = self.on_one_server;
         }
         setup.client_rules = ClientRules::Keys(KeyClientRules {
-            skips_cleanup: true,
+            cleanup: CleanupPolicy::LeaveToExpire,
             checks_validity: false,
             ..KeyClientRules::STANDARD
         });

@@ -7,7 +7,8 @@
 //! the socket, so a reply that has arrived still times out.
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
+    AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
+    Transport,
 };
 
 use super::settings::{Relation, Rule, abort_on};
@@ -52,13 +53,18 @@ impl Settings {
             service.polling.retry_delay = self.retry_delay;
             service.nodes = self.servers;
         }
+        // A timeout closes the connection, so the cleanup reaches only the other servers.
+        let cleans_up =
+            self.servers > 1 && (self.calls_using || setup.workload.kind().is_scheduled());
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_threshold: Some(self.automatic_extension_threshold),
             renewal_delay: Duration::from_millis(50),
             retry_jitter: Some(Duration::from_millis(100)),
-            // A timeout closes the connection, so the cleanup reaches only the other servers.
-            skips_cleanup: self.servers == 1
-                || !self.calls_using && !setup.workload.kind().is_scheduled(),
+            cleanup: if cleans_up {
+                CleanupPolicy::Background
+            } else {
+                CleanupPolicy::LeaveToExpire
+            },
             checks_validity: false,
             ignores_late_replies: true,
             request_timeout: Some(Duration::from_millis(500)),

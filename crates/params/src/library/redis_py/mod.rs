@@ -5,8 +5,8 @@
 //! only that variant confirms the lock before it works.
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, KeyClientRules, RequestErrorPolicy, Service, ServiceKind,
-    Setup, Transport,
+    AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, RequestErrorPolicy, Service,
+    ServiceKind, Setup, Transport,
 };
 
 use super::settings::abort_on;
@@ -44,7 +44,7 @@ impl Settings {
         setup.client_rules = ClientRules::Keys(KeyClientRules {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
-            skips_cleanup: true,
+            cleanup: CleanupPolicy::LeaveToExpire,
             checks_validity: setup.has_renewals(),
             on_error: RequestErrorPolicy::Throws {
                 min_retry_time: Duration::ZERO,

@@ -10,8 +10,8 @@
 //! (`RedissonLock.lock`). A command fails after its 3 s timeout, or after its last retry.
 
 use locksim_model::{
-    ClientRules, Duration, KeyClientRules, RenewalRetry, RequestErrorPolicy, ServiceKind, Setup,
-    Transport,
+    CleanupPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, RequestErrorPolicy,
+    ServiceKind, Setup, Transport,
 };
 
 use super::{
@@ -38,7 +38,8 @@ impl Settings {
     }
 
     fn configure(&self, setup: &mut Setup) {
-        setup.transport = Transport::ReplacedOnTimeout;
+        // Only a failed ping closes a silent connection: pingConnectionInterval plus timeout.
+        setup.transport = Transport::LongLived { silence_timeout: Some(Duration::from_secs(33)) };
         let lease = self.lease_time.unwrap_or(self.lock_watchdog_timeout);
         setup.service = setup.service.with_lease(lease);
         setup.client_rules = ClientRules::Keys(KeyClientRules {
@@ -50,8 +51,8 @@ impl Settings {
                 min_retry_time: Duration::from_secs(3),
                 max_retry_time: Duration::from_secs(6),
             },
-            stalled_request_timeout: Duration::from_secs(3),
-            skips_cleanup: true,
+            is_reentrant: true,
+            cleanup: CleanupPolicy::LeaveToExpire,
             reconnect_delay: Duration::from_secs(3),
             subscribes_to_release: true,
             ..KeyClientRules::STANDARD

@@ -5,8 +5,8 @@
 //! go-redis tries to reconnect only once per second (`internal/pool`, `tryDial`).
 
 use locksim_model::{
-    AbortPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup,
-    Transport,
+    AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service,
+    ServiceKind, Setup, Transport,
 };
 
 use super::settings::abort_on;
@@ -49,6 +49,7 @@ impl Settings {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::from_millis(100)),
             renewal_retry: RenewalRetry::After(Duration::from_millis(1_500)),
+            cleanup: CleanupPolicy::Blocking,
             reconnect_delay: Duration::from_secs(1),
             request_timeout: Some(Duration::from_millis(500)),
             ..KeyClientRules::STANDARD

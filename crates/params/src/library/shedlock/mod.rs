@@ -76,7 +76,9 @@ const BEHAVIOR: &str = "Each instance makes one attempt when its schedule fires.
     almost a whole period. Only \
     KeepAliveLockProvider renews the lock, and it stops permanently after one failure. Set \
     usingDbTime(). Otherwise, a fast clock can expire the lock early. The model assumes that a \
-    statement fails within a second if the database is unavailable.";
+    statement fails within a second if the database is unavailable. An instance that stalls \
+    between its statement and COMMIT blocks all others, which the model leaves out; limit that \
+    with idle_in_transaction_session_timeout.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &["initialDelay", "zone", "the DataSource’s timeouts"];
 

@@ -103,16 +103,21 @@ impl Narrator<'_> {
                 format!("Client {me} gets no reply from any server.")
             }
             AcquireFailure::NoReply => format!("Client {me} gets no reply from {service}."),
+            AcquireFailure::HeldByOther if self.setup.profile().is_once_per_period() => {
+                format!(
+                    "{me}’s request is denied because the lock is held or the job has already run."
+                )
+            }
             AcquireFailure::HeldByOther => {
                 format!("{me}’s request is denied because the lock is already held.")
             }
             AcquireFailure::HeldBySelf => format!(
                 "{me}’s request is denied because {me} already holds the lock. {service} granted it \
-                 earlier, but the reply was lost."
+                 earlier, but {me} never learned of it."
             ),
             AcquireFailure::TooLate => format!(
                 "Client {me} was granted the lock, but learns of it only after the lease has expired, \
-                 so {me} releases it."
+                 so {me} does not use it."
             ),
             AcquireFailure::NoQuorum { grants, replies } => {
                 let tally = match replies < servers {

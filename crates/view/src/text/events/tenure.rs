@@ -119,9 +119,7 @@ impl Narrator<'_> {
         let (service, all) = (self.service_text.name, self.setup.servers());
         match grant.kind {
             GrantKind::Unnoticed => {
-                format!(
-                    "{service} grants the lock to {client}, but {client} never receives the reply."
-                )
+                format!("{service} grants the lock to {client}, but {client} never learns of it.")
             }
             GrantKind::RecreatedByRenewal if self.setup.profile().is_timed_by_waiters() => {
                 format!(

@@ -3,7 +3,7 @@
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Attribution, FaultEffect, ObservedCause, UncheckedRenewal};
 use locksim_analysis::run::DelayedMessage;
-use locksim_model::{ClientId, Fault, FaultKind, Setup, Target};
+use locksim_model::{ClientId, Fault, FaultKind, JobTrigger, Setup, Target};
 use locksim_params::faults::print_fault;
 use locksim_params::schema::name;
 use locksim_params::{ClientABehavior, Key, RenewalChoice, Resolved};
@@ -115,6 +115,15 @@ fn setting_clause(key: &Key, run: &Resolved) -> Option<String> {
         name::POOL => "the lock belonged to a pooled connection".into(),
         name::UNLOCK => "the lock was released before the commit".into(),
         name::EVERY => format!("the job was due every {}", format_duration(params.every)),
+        name::MAX_WAIT => {
+            format!("a client waited up to {} for the lock", format_duration(params.max_wait?))
+        }
+        name::SCHEDULE if params.schedule == JobTrigger::FixedRate => {
+            "the job ran at a fixed rate".into()
+        }
+        name::SCHEDULE if params.schedule == JobTrigger::FixedDelay => {
+            "the job ran with a fixed delay".into()
+        }
         name::HOLD => format!("the minimum hold was {}", format_duration(params.hold)),
         name::INTERVAL => format!("renewals were {} apart", format_duration(params.interval?)),
         name::DEADLINE => {

@@ -12,7 +12,7 @@ use locksim_model::{LockEndReason, OutcomeClass, Setup, StorageCheckKind, Worklo
 use super::causes::{describe_causes_capitalized, sentence_case, unchecked_renewal_clause};
 use super::{clients_subject, writes_subject};
 use crate::text::facts::property_clause;
-use crate::text::names::{capitalize, format_exact, join_clients, service_name};
+use crate::text::names::{capitalize, join_clients, service_name};
 use crate::text::phrases::{
     format_approx, format_duration, format_times, join_possessives, never_acquires_clause,
     spell_number,
@@ -128,8 +128,8 @@ pub fn reason(run: &Run, report: &ViolationReport) -> String {
         }
         Evidence::Stuck(reason) => match run.trace.outcome.dropped.first() {
             Some(client) => match run.setup().profile().max_attempts() {
-                _ if let Some(max_wait) = run.setup().profile().max_wait() => {
-                    format!(" Client {client} stopped waiting after {}.", format_exact(max_wait))
+                _ if run.setup().profile().max_wait().is_some() => {
+                    format!(" Client {client} gave up waiting for the lock.")
                 }
                 Some(attempts) => {
                     format!(" Client {client} stopped waiting after {}.", format_attempts(attempts))
@@ -286,7 +286,11 @@ fn describe_duplicate(
     } else {
         ""
     };
-    format!(" {lock_end}, and {second_sender} found the lock free.{tokens}")
+    let acquisition = match setup.profile().max_wait() {
+        Some(_) => "then acquired it",
+        None => "found the lock free",
+    };
+    format!(" {lock_end}, and {second_sender} {acquisition}.{tokens}")
 }
 
 fn describe_missed_jobs(
