@@ -121,8 +121,13 @@ fn draw_settings(library: &LibrarySpec, random: &mut Rng) -> Settings {
 /// Changes those of the settings that `params` has a numeric value for.
 fn apply(library: &LibrarySpec, mut params: Params, settings: &Settings) -> Params {
     for &(key, value) in settings {
-        if library.field(key, &params).is_some() && params.get(key).keyword().is_none() {
-            params.set(key, value);
+        let mut changed = params;
+        changed.set(key, value);
+        let is_numeric =
+            library.field(key, &params).is_some() && params.get(key).keyword().is_none();
+        // The code of a variant may not have the setting, such as a retry delay in a job.
+        if is_numeric && changed.snippet().is_some() == params.snippet().is_some() {
+            params = changed;
         }
     }
     params

@@ -10,8 +10,8 @@ use locksim_conformance::history::History;
 use locksim_conformance::judge::Findings;
 use locksim_conformance::trigger::{Breakpoint, Trigger};
 use locksim_model::{ClientRules, Duration, FaultKind, KeyClientRules, Setup};
-use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::Query;
+use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_test_support::{A, at_millis, resolve_query, seconds};
 
 use crate::judge::history;

@@ -9,8 +9,8 @@ use locksim_conformance::clients::{
 use locksim_conformance::history::{Action, History};
 use locksim_conformance::plan;
 use locksim_conformance::sources::ClientSources;
-use locksim_model::limits::{Limit, Limits, NoLimit, covers};
-use locksim_model::{FaultKind, OutageMode, Setup, Start, WorkloadKind};
+use locksim_model::limits::{Limit, Limits, covers};
+use locksim_model::{Duration, FaultKind, OutageMode, Setup, Start, Time, WorkloadKind};
 use locksim_params::library::LibrarySpec;
 use locksim_test_support::{A, at_millis, millis, resolve_query, seconds};
 
@@ -133,8 +133,9 @@ fn differences_from_model_match_snapshot() {
     insta::assert_snapshot!("known_differences", lines.join("\n"));
 }
 
-/// Returns whether the real run of a case with one fault respects the limit for that fault.
-fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline) -> bool {
+/// Returns whether the real run of a case with one fault respects the limit for that fault. The
+/// run was watched for `observed`.
+fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline, observed: Duration) -> bool {
     let [fault] = &setup.faults[..] else { return true };
     let respects =
         |limit: Limit| real.holder_kept_lock() || !covers(limit.duration, fault.duration());
@@ -157,9 +158,9 @@ fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline) -> bool {
                         failover_time.saturating_sub(tolerance(setup.workload.kind())),
                     )
                 }
-                // Without a takeover, the run shows no failover time at all.
+                // Without a takeover, the failover has taken at least the rest of the run.
                 None => {
-                    limits.failover.duration == Err(NoLimit::Unbounded)
+                    covers(limits.failover.duration, (Time::ZERO + observed).since(start))
                         || real.time_of(('B', ClientAction::StopsWaiting)).is_some()
                 }
             }
@@ -180,7 +181,8 @@ fn real_runs_stay_within_limits_even_if_they_differ_from_model() {
         let setup = setup(&case.query);
         let limits = Limits::of(&setup);
         let real = case.runs.iter().flat_map(|run| &run.timeline);
-        let exceeding = real.filter(|it| !is_within_limits(&setup, &limits, it));
+        let exceeding =
+            real.filter(|it| !is_within_limits(&setup, &limits, it, seconds(case.seconds)));
         violations.extend(exceeding.map(|real| format!("{}: {real:?}", case.query)));
     }
     assert!(violations.is_empty(), "{violations:#?}");
@@ -196,7 +198,12 @@ fn late_write_or_missing_takeover_exceeds_limits() {
     let is_within = |faults: &str, rest: &[_]| {
         let setup = setup(&format!("library=redis-py&lease=5&scenario=custom&faults={faults}"));
         let entries = [&[(0, 'A', Action::Acquires)], rest].concat();
-        is_within_limits(&setup, &Limits::of(&setup), &timeline(WorkloadKind::Update, &entries))
+        is_within_limits(
+            &setup,
+            &Limits::of(&setup),
+            &timeline(WorkloadKind::Update, &entries),
+            seconds(60),
+        )
     };
     let (write, takeover) = ((1_500, 'A', Action::Writes), (1_600, 'B', Action::Acquires));
     assert!(is_within("pause:A:0.2:1", &[write, takeover]));

@@ -224,13 +224,7 @@ impl KeyService {
                     self.replicate(context);
                 } else if is_own {
                     self.delete_key(to, LockEndReason::Released, context);
-                    for waiter in self.subscribers.iter_mut().flat_map(std::mem::take) {
-                        context.send(
-                            Node::Server(to),
-                            Node::Client(waiter),
-                            Message::PredecessorGone,
-                        );
-                    }
+                    self.notify_subscribers(to, context);
                 } else if stored.is_some() && release == ReleaseMode::Naive {
                     self.delete_key(to, LockEndReason::Deleted { by: client }, context);
                 } else if self.servers.len() == 1 {
@@ -244,6 +238,13 @@ impl KeyService {
             Node::Client(client),
             Message::Reply { reply, request_sent_at },
         );
+    }
+
+    /// Tells the waiters that have subscribed that the lock was released.
+    fn notify_subscribers(&mut self, from: ServerId, context: &mut Context) {
+        for waiter in self.subscribers.iter_mut().flat_map(std::mem::take) {
+            context.send(Node::Server(from), Node::Client(waiter), Message::PredecessorGone);
+        }
     }
 
     /// Promotes the replica to primary. It does not inherit the old primary's faults, such as a

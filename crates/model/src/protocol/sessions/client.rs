@@ -17,9 +17,6 @@ enum SessionState {
     Queued,
     /// Confirming that the client has reached the head of the queue.
     Confirming,
-    /// The library has abandoned its session, and checks with a new one whether the old session's
-    /// node is at the head of the queue. If so, it takes a lock that nothing renews.
-    Orphaned,
     Holding,
     /// The lock was held, and has been lost.
     Lost,
@@ -35,6 +32,10 @@ pub struct SessionLock {
 
     /// Whether the client keeps renewing once it holds the lock. A waiter always renews.
     renews: bool,
+
+    /// Whether the library has replaced its session while the client's node still belongs to the old
+    /// one. The client then only reads the queue, and its heartbeats do not keep that node alive.
+    has_orphaned_node: bool,
 
     deadline: RenewalDeadline,
     state: SessionState,
@@ -73,6 +74,7 @@ impl SessionLock {
             rules,
             options,
             renews: options.renews,
+            has_orphaned_node: false,
             deadline: RenewalDeadline::default(),
             state: SessionState::Acquiring,
             token: None,
@@ -98,8 +100,8 @@ impl SessionLock {
         }
         let request = match self.state {
             SessionState::Acquiring => Request::Acquire(LockValue::default()),
+            SessionState::Confirming if self.has_orphaned_node => Request::Get,
             SessionState::Confirming => Request::Confirm(self.token),
-            SessionState::Orphaned => Request::Get,
             SessionState::Queued
             | SessionState::Holding
             | SessionState::Lost
@@ -242,6 +244,16 @@ impl SessionLock {
         context: &mut Context,
     ) -> Option<LockEvent> {
         match (reply, self.state) {
+            (Reply::Granted(_) | Reply::Queued(_) | Reply::Lost, SessionState::Holding)
+                if self.has_orphaned_node =>
+            {
+                self.on_renewed(sent_at, true, context)
+            }
+            (Reply::Queued(_) | Reply::Lost, SessionState::Confirming)
+                if self.has_orphaned_node =>
+            {
+                Some(LockEvent::WaitFailed(AbortReason::SessionEnded))
+            }
             // The client is in jeopardy: its local lease has expired, so it may already have lost
             // its session and the lock. Chubby's library blocks calls in this state.
             (Reply::Granted(_), SessionState::Queued)
@@ -257,7 +269,7 @@ impl SessionLock {
                 let waited = self.state != SessionState::Acquiring;
                 self.state = SessionState::Holding;
                 self.held_since = context.now;
-                if !waited || self.in_doubt_since.is_some() {
+                if !waited || self.in_doubt_since.is_some() || self.has_orphaned_node {
                     self.on_session_alive(sent_at, context);
                     self.schedule_renewal(context);
                 } else if self.renew_at.is_some() {
@@ -268,19 +280,6 @@ impl SessionLock {
                     value: None,
                     until: self.last_acked_sent_at + self.options.lease,
                 })
-            }
-            (Reply::Granted(token), SessionState::Orphaned) => {
-                (self.state, self.held_since, self.renews) =
-                    (SessionState::Holding, context.now, false);
-                self.on_session_alive(sent_at, context);
-                Some(LockEvent::Acquired {
-                    token,
-                    value: None,
-                    until: sent_at + self.options.lease,
-                })
-            }
-            (Reply::Queued(_) | Reply::Lost, SessionState::Orphaned) => {
-                Some(LockEvent::WaitFailed(AbortReason::SessionEnded))
             }
             (Reply::Queued(_), SessionState::Acquiring) if !self.options.is_blocking => {
                 Some(LockEvent::TryLockFailed(SkipReason::LockDenied))
@@ -485,7 +484,7 @@ impl SessionLock {
         self.connected_at = context.now;
         context.network.reconnect(self.id);
         match self.state {
-            SessionState::Acquiring | SessionState::Confirming | SessionState::Orphaned => {
+            SessionState::Acquiring | SessionState::Confirming => {
                 self.retry_at = Some(context.now);
                 self.acquire(context);
             }
@@ -516,14 +515,14 @@ impl SessionLock {
                     && self.options.client_rules.sessions().keeps_session
                     && !self.options.holds_until_canceled =>
             {
-                (self.state, self.retry_at) = (SessionState::Orphaned, None);
-                self.acquire(context);
+                self.has_orphaned_node = true;
+                self.confirm_ownership(context);
                 None
             }
             SessionState::Acquiring | SessionState::Queued | SessionState::Confirming => {
                 Some(LockEvent::WaitFailed(AbortReason::SessionEnded))
             }
-            SessionState::Orphaned | SessionState::Lost | SessionState::Releasing => None,
+            SessionState::Lost | SessionState::Releasing => None,
         }
     }
 
@@ -566,7 +565,8 @@ impl SessionLock {
             context.now + reply_timeout(self.options.max_latency),
             Timer::Renew,
         );
-        self.send(Request::Renew(LockValue::default()), context);
+        let renewal = Request::Renew(LockValue::default());
+        self.send(if self.has_orphaned_node { Request::Get } else { renewal }, context);
     }
 
     /// Schedules the next renewal, unless the client is a holder that does not renew.

@@ -60,10 +60,7 @@ fn client_is_blocked_by_its_own_lock_if_grant_reply_is_lost() {
     // The reply is lost, and so is A's next message.
     let trace = run_query("service=redis&scenario=custom&faults=partition:A-service:0.025:0.6");
     assert_eq!(steps(&trace, "A gets no reply from Redis.").len(), 1);
-    assert_eq!(
-        steps(&trace, "Redis grants the lock to A, but A never learns of it.").len(),
-        1
-    );
+    assert_eq!(steps(&trace, "Redis grants the lock to A, but A never learns of it.").len(), 1);
     assert_eq!(steps(&trace, "A’s request is denied because A already holds the lock").len(), 1);
 }
 

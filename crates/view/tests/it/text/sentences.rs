@@ -23,12 +23,12 @@ fn repeated_attempts_collapse_to_one_line_even_if_granted() {
         (
             "service=redis&latency=5000&lease=0.5",
             "Client A was granted the lock, but learns of it only after the lease has expired, so A \
-             releases it. This happens 58 times.",
+             does not use it. This happens 58 times.",
         ),
         (
             "service=redlock&latency=300&lease=0.5",
             "Client A was granted the lock, but learns of it only after the lease has expired, so A \
-             releases it. This happens 343 times.",
+             does not use it. This happens 343 times.",
         ),
         (
             "service=redis",
