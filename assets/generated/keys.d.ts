@@ -44,12 +44,18 @@ export interface Keys {
   "work"?: string | number;
   /** The time between two scheduled runs of a job, in seconds. */
   "every"?: string | number;
+  /** When each client’s job is due, as in Spring’s `@Scheduled`. With `cron`, a run is skipped while the client’s previous run continues, and with `fixed-rate` it starts afterward. With `fixed-delay`, it is due `every` seconds after the previous attempt ended. Those two count from each client’s own start, so the starts are spread over the period unless `starts` or the `custom` scenario sets them. */
+  "schedule"?: "cron" | "fixed-rate" | "fixed-delay";
   /** The minimum time for which a client holds the lock, in seconds, like ShedLock’s `lockAtLeastFor`. The lease can still expire before then if it is not renewed. */
   "hold"?: string | number;
   /** The time between renewals, in seconds. With `auto`, it is half of the lease for Consul and ShedLock, 2/15 of the lease for Kubernetes (RetryPeriod), and a third of the lease otherwise. A leader on PostgreSQL checks its lock every 5 s. */
   "interval"?: string | number;
   /** How long a holder keeps trying to renew before it aborts its work, in seconds from the start of the first failed renewal. `auto` follows the service’s standard client library. */
   "deadline"?: string | number;
+  /** node-redlock’s `automaticExtensionThreshold`, in seconds. It has no effect if `interval` is set. */
+  "renew-threshold"?: string | number;
+  /** Whether client-go’s leader election runs in a controller-runtime manager. The timing is the same, so this changes only the example code. */
+  "manager"?: boolean | "on" | "off";
   /** Whether a client releases the lock after its write is confirmed, or as soon as it has sent the write. The latter is what happens inside a transaction. */
   "unlock"?: "confirmed" | "early";
   /** Whether a client releases its lock when it is shut down. `auto` follows the service’s standard client library. */
@@ -96,9 +102,11 @@ export interface Keys {
   "nodes"?: "1" | "3" | "5" | "7";
   /** How long Redis, Redlock and ShedLock clients wait between attempts, in milliseconds. Random jitter of up to 25% is added, unless the library has its own rule. */
   "retry"?: string | number;
-  /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. A scheduled job always makes a single attempt. */
+  /** The number of attempts after which a Redis, Redlock or ShedLock client gives up. It does not apply to a scheduled job. */
   "tries"?: string | number;
-  /** Whether a scheduled job on a single Redis server also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour. */
+  /** How long a Redis client waits for the lock before it gives up, in seconds. With `auto`, a scheduled job makes a single attempt, and other clients have no time limit. */
+  "max-wait"?: string | number;
+  /** Whether a scheduled job on Redis or Redlock also sets a Redis key for each scheduled run, and never deletes that key. Laravel’s `onOneServer()` keeps such a key for an hour. */
   "once"?: boolean | "on" | "off";
   /** Whether a Redis server issues fencing tokens from a counter that `INCR` increments for each new lock holder. */
   "token"?: "none" | "incr";
@@ -106,7 +114,7 @@ export interface Keys {
   "release"?: "safe" | "naive";
   /** What happens when a Redis client renews a lock key that it no longer owns. `safe` does nothing, `naive` recreates the key if it is gone, and `blind` extends the key regardless of its owner. */
   "extend"?: "safe" | "naive" | "blind";
-  /** Whether an etcd client checks that its own lock key still exists when it reaches the front of the queue. etcd’s client has made this check since version 3.5. */
+  /** Whether an etcd client checks that its own lock key still exists when it reaches the front of the queue. In etcd’s Go client, `Mutex` has made this check since version 3.5, but `Election.Campaign` does not make it. */
   "recheck"?: boolean | "on" | "off";
   /** The replication lag of Redis or of ShedLock’s database, in milliseconds. In the `failover` scenario, the replica has not yet received A’s lock. `storage=transaction` assumes no lag. */
   "lag"?: string | number;
