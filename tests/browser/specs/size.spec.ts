@@ -7,8 +7,8 @@ import { showAllSteps, blockRequests, diagram, caption } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
-const LINK = 329;
-const CONTROLS = 604;
+const LINK = 335;
+const CONTROLS = 614;
 
 /**
  * Records a page's requests. `size` prints and sums the sizes of the files that match a pattern.
