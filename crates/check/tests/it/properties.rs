@@ -18,9 +18,9 @@ use locksim_view::Resource;
 
 use crate::support::checks;
 
-/// The advice for 16 random queries per library and per service, or for a sample of those queries.
+/// The advice for 20 random queries per library and per service, or for a sample of those queries.
 pub static ADVICE: LazyLock<Vec<Advice>> =
-    LazyLock::new(|| checks().take(sweep::input_count(19 * 16)).map(|it| advise(&it)).collect());
+    LazyLock::new(|| checks().take(sweep::input_count(19 * 20)).map(|it| advise(&it)).collect());
 
 /// Returns the entries of `ADVICE` that propose settings, each paired with its proposed query.
 fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
