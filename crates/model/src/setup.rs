@@ -303,9 +303,9 @@ impl Setup {
                 timeout.deadline(Time::ZERO, reply, profile.granted_lease) < Time::ZERO + unrenewed
             };
             match profile.protocol {
-                // A job's session can expire while its library reconnects.
+                // The session of a job or a leader can expire while its library reconnects.
                 Protocol::Sessions(rules)
-                    if self.workload.kind().is_scheduled()
+                    if self.workload.kind().repeats()
                         && rules.disconnect_timeout.is_some_and(disconnects) =>
                 {
                     true

@@ -16,12 +16,14 @@ pub(super) struct Scheduler {
     /// When the next fixed-delay run is due, if the previous run has finished and the timer has not
     /// been set yet.
     next_due: Option<Time>,
+    /// When the latest fixed-rate run began. An overdue run begins off its schedule.
+    started_at: Option<Time>,
 }
 
 impl Scheduler {
     /// Creates a scheduler whose first run is due at `start`.
     pub fn new(start: Time) -> Scheduler {
-        Scheduler { overdue: None, next_due: Some(start) }
+        Scheduler { overdue: None, next_due: Some(start), started_at: None }
     }
 }
 
@@ -68,10 +70,18 @@ impl Client {
         if std::mem::replace(&mut self.task, TaskState::Cron(Some(period))).period().is_some() {
             self.begin_attempt(context);
         }
+        if self.workload.trigger() == Some(JobTrigger::FixedRate) {
+            self.scheduler.started_at = Some(context.now);
+        }
         context.emit(Node::Client(self.id), EventKind::JobDue { period });
         self.phase = Phase::Waiting;
         self.protocol.begin_period(period);
         self.protocol.acquire(context);
+    }
+
+    /// Returns when the latest fixed-rate run began, or `None` with any other trigger.
+    pub fn fixed_rate_start(&self) -> Option<Time> {
+        self.scheduler.started_at
     }
 
     /// Ends the current run, and waits until the next is due.

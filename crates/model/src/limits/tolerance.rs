@@ -163,11 +163,16 @@ impl ToleranceSearch {
                     .to_setup(self.saturation_duration())
             }
         };
-        // Restore the original seed in the example run, unless that changes its events.
-        let reseeded = Setup { seed: self.seed, ..witness };
-        let is_same =
-            reseeded == witness || Trace::of(reseeded).events == Trace::of(witness).events;
-        Limit { duration, witness: if is_same { reseeded } else { witness } }
+        // Restore the original seed in the example run, unless that changes its events or those of
+        // the shortest disruption that is not tolerated.
+        let reseeded = |run| Setup { seed: self.seed, ..run };
+        let longer = duration.ok().map(|it| injection.to_setup(it + Duration::from_millis(1)));
+        let is_same = witness.seed == self.seed
+            || [witness]
+                .into_iter()
+                .chain(longer)
+                .all(|run| Trace::of(reseeded(run)).events == Trace::of(run).events);
+        Limit { duration, witness: if is_same { reseeded(witness) } else { witness } }
     }
 
     fn worst_case(&self) -> WorstCase {

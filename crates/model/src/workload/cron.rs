@@ -19,6 +19,10 @@ const MIN_PERIODS: u32 = 2;
 /// each other, so a repeated backlog does not prove a steady state.
 const MIN_DRIFTING_PERIODS: u32 = 40;
 
+/// The number of job periods for which overdue fixed-rate runs are followed. Their start times can
+/// drift for thousands of periods before they repeat exactly.
+const MAX_OVERDUE_PERIODS: usize = 200;
+
 enumerable! {
     /// How each client's scheduler decides when its job is due, as in Spring's `@Scheduled`.
     #[derive(Default)]
@@ -48,6 +52,9 @@ struct Tenure {
 struct Backlog {
     /// For each client with a running job, the number of job periods since that job was due.
     job_ages: [Option<u32>; ClientId::MAX],
+    /// The exact age of each running fixed-rate job. Overdue runs can start a little later in every
+    /// period, until one is skipped.
+    fixed_rate_ages: [Option<Duration>; ClientId::MAX],
     /// The number of job timers that have not fired yet.
     pending_timers: usize,
     /// The most recent holder, and the number of job periods since it acquired or lost the lock.
@@ -110,7 +117,8 @@ impl Schedule {
             self.backlogs.clear();
         } else if self.fault_free_since <= run.last_fault_time() {
             (self.fault_free_since, self.first_repeated_period) = (Some(now), None);
-            self.backlogs = vec![self.backlog(period, run)];
+            self.backlogs.clear();
+            self.backlogs.push(self.backlog(period, run));
         } else if self.first_repeated_period.is_none() {
             let backlog = self.backlog(period, run);
             // Skip the earliest backlogs: a job or lock that was active during a fault may end
@@ -145,6 +153,10 @@ impl Schedule {
         let ignores_age = run.is_lock_free() || run.is_lock_pooled() || run.is_deadlocked();
         Backlog {
             job_ages: run.running_jobs().map(|job| job.map(age)),
+            fixed_rate_ages: match self.backlogs.len() {
+                ..MAX_OVERDUE_PERIODS => run.fixed_rate_ages(),
+                _ => [None; ClientId::MAX],
+            },
             pending_timers: run.pending_timers(),
             lock: self
                 .last_tenure

@@ -30,6 +30,8 @@ pub trait RunStatus {
     fn has_pending_fault(&self) -> bool;
     /// Returns the job period of each client's running job, excluding jobs that can never finish.
     fn running_jobs(&self) -> [Option<Period>; ClientId::MAX];
+    /// Returns how long each running fixed-rate job has been running.
+    fn fixed_rate_ages(&self) -> [Option<Duration>; ClientId::MAX];
     /// Returns the number of job timers that have not fired yet.
     fn pending_timers(&self) -> usize;
     /// Returns the earliest job period that has begun and whose job may still complete.

@@ -159,6 +159,14 @@ impl RunStatus for World {
         jobs
     }
 
+    fn fixed_rate_ages(&self) -> [Option<Duration>; ClientId::MAX] {
+        let jobs = self.running_jobs();
+        std::array::from_fn(|index| {
+            let start = jobs[index].and(self.clients.get(index)?.fixed_rate_start())?;
+            Some(self.now.since(start))
+        })
+    }
+
     fn pending_timers(&self) -> usize {
         let is_timer = |event: &ScheduledEvent| {
             matches!(event, ScheduledEvent::ClientTimer(_, Timer::JobDue(_)))

@@ -54,7 +54,11 @@ fn noop_fault_does_not_change_outcome_class() {
     for (index, (params, trace)) in (0..).zip(finished_runs().take(sweep::input_count(6_000))) {
         let start = Time::ZERO + trace.end.since(Time::ZERO) * (index % 16) / 8;
         let Some((extended, after)) = with_noop_fault(&params, start) else { continue };
-        if after.class() != trace.outcome.class() {
+        // Prolonging a run that is hours long already can take it past the limit on its steps.
+        let is_too_long = start > trace.end
+            && trace.end > Time::ZERO + seconds(3_600)
+            && after.ending == RunEndReason::Truncated;
+        if after.class() != trace.outcome.class() && !is_too_long {
             failures.push(format!(
                 "{:?} {:?} {}",
                 trace.outcome.class(),
