@@ -2,10 +2,10 @@
 
 use askama::Template;
 use locksim_analysis::{Run, explain};
-use locksim_check::adviser::{Risk, advise};
+use locksim_check::adviser::{FindingId, advise};
 use locksim_check::query::CheckQuery;
-use locksim_check::text::symptoms::{SymptomInfo, symptom_info};
-use locksim_check::text::{Report, describe_risk};
+use locksim_check::symptoms::{SymptomInfo, symptom_info};
+use locksim_check::text::{FindingText, Report};
 use locksim_conformance::clients::Case;
 use locksim_params::library::{LibrarySpec, LogMessage, SymptomId};
 use locksim_params::{Keyword, Query};
@@ -27,7 +27,7 @@ pub struct Symptom {
     /// are shown as the fix.
     pub check_query: &'static str,
     /// The risk that the checker must warn about, if no setting can prevent the symptom.
-    pub risk: Option<Risk>,
+    pub risk: Option<FindingId>,
     /// The labels of the related [`INCIDENTS`].
     pub incidents: &'static [&'static str],
     /// Additional reports, as GitHub URL paths.
@@ -52,11 +52,13 @@ impl Symptom {
     pub fn fix(&self) -> Fix {
         let query = CheckQuery { symptom: Some(self.id), ..CheckQuery::parse(self.check_query).0 };
         let advice = advise(&query);
-        let risk = advice.risks.iter().find(|(risk, _)| Some(*risk) == self.risk);
-        let run = advice.proposed_run.and(advice.replay(Query::parse(self.run_query).0.run()));
+        let settings = advice.recommended().unwrap_or(&advice.current);
+        let risk =
+            self.risk.and_then(|it| settings.finding(it)).map(|it| FindingText::of(it, settings));
+        let run = advice.replay(Query::parse(self.run_query).0.run());
         Fix {
             answer: Report::of(&advice),
-            warning: risk.map(|(risk, run)| describe_risk(*risk, run.setup())),
+            warning: risk.map(|it| format!("{} {}", it.title(), it.explanation)),
             run_query: run.map(|it| it.print()),
             check_query: query.print(),
         }
@@ -150,7 +152,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::WaiterGivesUp,
         cause: "The waiter ran out of retries while the holder was still working. node-redlock gives up after about 2 s, and redsync after about 5 s. Both report the same error if the lock is already gone when it is released.",
         run_query: "library=node-redlock&scenario=normal&work=3",
-        check_query: "library=node-redlock&work=3&protects=work",
+        check_query: "library=node-redlock&work=3&acquire=8&protects=work",
         risk: None,
         incidents: &[],
         reports: &["mike-marcacci/node-redlock/issues/168", "mike-marcacci/node-redlock/issues/51"],
@@ -159,7 +161,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::JobRanTwice,
         cause: "The first instance finished and released the lock. The second instance’s timer fired slightly later and found the lock free. As a result, emails or invoices were sent twice even though the jobs never overlapped.",
         run_query: "library=shedlock&scenario=late&pause=2",
-        check_query: "library=shedlock&work=30&skew=2",
+        check_query: "library=shedlock&work=30&skew=2&protects=effect",
         risk: None,
         incidents: &[],
         reports: &["lukas-krecan/ShedLock/issues/8", "lukas-krecan/ShedLock/issues/231"],
@@ -186,7 +188,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::JobStopped,
         cause: "The job was killed while it held the lock, so every later run is skipped until the lock expires. Laravel’s default expiry is 24 h.",
         run_query: "library=laravel&scenario=crash&every=10m",
-        check_query: "library=laravel&every=10m&work=40&protects=work",
+        check_query: "library=laravel&every=10m&work=40&wait=20m&protects=work",
         risk: None,
         incidents: &[],
         reports: &["laravel/framework/issues/36964", "laravel/framework/pull/40135"],
@@ -196,7 +198,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         cause: "The work hangs, but the library keeps renewing the lock from another thread. All other clients wait until that process exits.",
         run_query: "library=redisson&scenario=hang",
         check_query: "library=redisson&work=40&protects=work",
-        risk: Some(Risk::Hang),
+        risk: Some(FindingId::HungHolder),
         incidents: &[],
         reports: &["redisson/redisson/issues/1626", "redisson/redisson/issues/5115"],
     },
@@ -205,7 +207,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         cause: "The holder could not reach the lock service for a full lease period, but it could still reach its database and kept working. node-redlock also refuses to extend a lock if acquiring it took longer than the lock duration.",
         run_query: "library=redisson&scenario=partition&pause=60",
         check_query: "library=redisson&work=60&outage=60&protects=work",
-        risk: Some(Risk::WorkAfterLeaseLoss),
+        risk: Some(FindingId::WorkAfterLockLoss),
         incidents: &["redisson#5698", "redisson#3636", "curator#727", "consul#9788"],
         reports: &[],
     },
@@ -213,7 +215,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::SessionExpired,
         cause: "Garbage collection or a suspended machine paused the client, which also stopped its renewals. After it resumes, the client can write once more before it notices.",
         run_query: "library=curator&pause=50",
-        check_query: "library=curator&work=1&pause=50",
+        check_query: "library=curator&work=1&pause=50&protects=data",
         risk: None,
         incidents: &["bigdata#25", "redbeat#218", "etcd#11457", "etcd#9921"],
         reports: &[],
@@ -222,8 +224,8 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::TwoHolders,
         cause: "Redis lost the key early, either because it had not been replicated before a failover or because the server’s clock jumped past its expiry time.",
         run_query: "service=redis&scenario=failover",
-        check_query: "service=redis&work=1&pause=1",
-        risk: Some(Risk::LockLostOnRestart),
+        check_query: "service=redis&work=1&pause=1&protects=data",
+        risk: Some(FindingId::LockLostInFailover),
         incidents: &["redbeat#163", "redis#416", "redlock-rb#36"],
         reports: &[],
     },

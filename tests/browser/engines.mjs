@@ -125,8 +125,9 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("the checker gets its result from a worker", async () => {
       await open();
       await (await find("header a[href='check.html']")).click();
+      await (await find("#paste")).sendKeys("redis.lock('a', timeout=30)");
       await (await find("#field-work")).sendKeys("40");
-      await expectText("#answer h2", "A pause of 5 s can cost you the lock.");
+      await expectText("#answer h2", "Your lock expires 10 s before your work is done.");
     });
 
     test("the sentence's inline controls change the run", async () => {

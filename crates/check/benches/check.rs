@@ -9,18 +9,20 @@ fn main() {
     divan::main();
 }
 
-#[divan::bench(sample_count = 11, args = [
+#[divan::bench(sample_count = 5, args = [
+    "library=patroni",
     "library=redisson&renew=off&lease=10&work=25&protects=effect",
-    "library=redisson&work=40&pause=12&protects=work",
-    "library=laravel&every=5m&work=40&protects=work",
-    "library=shedlock&every=24h&work=20m&protects=work",
-    "library=redis-py&work=40&protects=work",
-    "library=curator&work=40&pause=30&protects=work",
-    "library=client-go&outage=60&protects=work",
-    "library=client-go&outage=60&wait=60&protects=work",
-    "library=client-go&lease=60&deadline=55&interval=10&protects=work",
-    "library=patroni&outage=15&wait=60&protects=work",
-    "service=postgres&work=1",
+    "library=redisson&work=40&pause=30&wait=10",
+    "library=laravel&every=5m&work=40&wait=10m",
+    "library=shedlock&every=24h&work=20m&skew=5",
+    "library=node-redlock&renew=on&work=60&pause=2&wait=15",
+    "library=curator&work=40&pause=30",
+    "library=client-go&outage=60",
+    "library=client-go&outage=60&wait=60",
+    "library=patroni&outage=15&wait=60",
+    "library=patroni&outage=1h&wait=30m",
+    "library=etcd&lease=6&work=50m&pause=90",
+    "service=consul&workload=leader&lease=15&wait=20",
 ])]
 fn report(bencher: Bencher, query: &str) {
     let query = CheckQuery::parse(query).0;

@@ -3,13 +3,19 @@
 //! | module | content |
 //! | --- | --- |
 //! | [`query`] | the input: lock settings and requirements, as URL parameters |
+//! | [`reader`] | reads lock settings from code or configuration, and edits them |
+//! | [`input`] | a query together with the source of each of its settings |
 //! | [`adviser`] | checks the settings and proposes new values by running the model |
+//! | [`symptoms`] | the possible causes of each symptom |
 //! | [`text`] | the English text of the form and the report |
 //! | [`diagram`] | the report's timelines and trade-off plots |
 //! | [`next_step`] | the button below a simulated run that suggests what to try next |
 
 pub mod adviser;
 pub mod diagram;
+pub mod input;
 pub mod next_step;
 pub mod query;
+pub mod reader;
+pub mod symptoms;
 pub mod text;

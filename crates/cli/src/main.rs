@@ -37,7 +37,8 @@ const EXAMPLES: &str = "\
 Examples:
   locksim run service=zookeeper storage=fencing
   locksim run 'https://your.host/locks/?pause=3' --format svg > run.svg
-  locksim check library=redisson work=40 pause=12 protects=work
+  locksim check src/SyncJob.java work=45s
+  locksim check library=redisson lease=10s renew=off work=25s
   locksim limits service=redis lease=60 work=40
   locksim search storage=fencing --faults 2
   locksim search service=redis --bad double --kinds failover,jump --format json";
@@ -57,16 +58,11 @@ enum Command {
     },
     /// Check lock settings against your requirements.
     ///
-    /// Proposes better settings where necessary. Exits with status 1 unless the current settings
-    /// can be kept.
+    /// Reads the locks in source or configuration files, reports what is wrong with them, and
+    /// proposes better settings. Exits with status 0 without errors, 1 with errors, and 2 if the
+    /// input is invalid, has no lock, or lacks a value on which the answer depends.
     #[command(after_help = EXAMPLES)]
-    Check {
-        #[command(flatten)]
-        settings: Settings,
-        /// Output format.
-        #[arg(long, value_enum, default_value_t)]
-        format: Format,
-    },
+    Check(check::CheckArgs),
     /// Print a lock’s worst-case pause tolerance, outage tolerance and failover time.
     #[command(after_help = EXAMPLES)]
     Limits {
@@ -119,15 +115,17 @@ struct Settings {
 impl Settings {
     /// Joins the arguments into one query string and parses it. Exits with a usage error if the
     /// query is invalid.
-    fn parse_with<T>(&self, parse: fn(&str) -> Result<T, String>) -> T {
-        let queries: Vec<&str> = self.arguments.iter().map(|it| extract_query(it)).collect();
-        parse(&queries.join("&")).unwrap_or_else(|message| {
-            clap::Error::raw(clap::error::ErrorKind::ValueValidation, message + "\n").exit()
-        })
-    }
-
     fn query(&self) -> ResolvedQuery {
-        self.parse_with(parse_query)
+        let queries: Vec<&str> = self.arguments.iter().map(|it| extract_query(it)).collect();
+        parse_query(&queries.join("&")).unwrap_or_else(|message| {
+            clap::Error::raw(
+                clap::error::ErrorKind::ValueValidation,
+                message
+                    + "
+",
+            )
+            .exit()
+        })
     }
 }
 
@@ -166,9 +164,7 @@ fn kinds_help() -> String {
 fn main() -> ExitCode {
     let output = match Command::parse() {
         Command::Grade { file, exercises } => return grade::grade(&file, &exercises),
-        Command::Check { settings, format } => {
-            return check::check(&settings.parse_with(check::parse_query), format);
-        }
+        Command::Check(args) => return check::check(&args),
         Command::Run { settings, format } => run(&settings.query(), format),
         Command::Limits { settings, format } => text_output(&limits(&settings.query(), format)),
         Command::Search { settings, bad, faults, kinds, budget, format } => {

@@ -36,7 +36,7 @@ pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
 /// The allowed range of a client's attempt limit. The model simulates every attempt.
 pub const TRIES: RangeInclusive<u32> = 1..=5_000;
 /// The allowed range of the time limit for acquiring the lock. The model simulates every attempt.
-pub const MAX_WAIT: RangeInclusive<Duration> = millis(100, 600_000);
+pub const MAX_WAIT: RangeInclusive<Duration> = millis(0, 600_000);
 /// The allowed number of clients.
 pub const CLIENTS: RangeInclusive<u8> = 2..=ClientId::MAX as u8;
 /// The allowed numbers of Redlock servers. They are odd so that there are no ties.

@@ -3,7 +3,9 @@
 use gloo_timers::callback::Timeout;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::text::form::{CheckForm, FormField, MissingInput, SelectOption};
+use locksim_check::query::KeySet;
+use locksim_check::text::QuestionText;
+use locksim_check::text::form::{CheckForm, FormField, Offer, SelectOption};
 
 use super::CheckState;
 use crate::app::browser;
@@ -13,13 +15,13 @@ const ERROR_DELAY_MS: u32 = 900;
 
 /// All form fields, grouped into fieldsets.
 #[component]
-pub fn Fields(check: CheckState) -> impl IntoView {
+pub fn Fields(check: CheckState, questions: Signal<Vec<QuestionText>>) -> impl IntoView {
     let form = Memo::new(move |_| CheckForm::of(&check.query.read()));
     let group = move |inputs: fn(CheckForm) -> Vec<FormField>| {
         let key = |input: &FormField| {
             (input.key(), if let FormField::Setting(it) = input { it.name() } else { "" })
         };
-        view! { <For each=move || inputs(form.get()) key let:input><Field check input /></For> }
+        view! { <For each=move || inputs(form.get()) key let:input><Field check input questions /></For> }
     };
     // Expand the advanced settings if any of them is changed or invalid.
     let shows_advanced = move || {
@@ -33,26 +35,33 @@ pub fn Fields(check: CheckState) -> impl IntoView {
     view! {
         <fieldset>
             <legend>"My lock"</legend>
-            {group(|it| it.lock)}
-            <details open=shows_advanced><summary>"More settings"</summary>{group(|it| it.advanced)}</details>
+            <Field check input=FormField::Lock questions />
+            <Show when=move || check.has_input.get()>
+                {group(|it| it.lock)}
+                <details open=shows_advanced><summary>"More settings"</summary>{group(|it| it.advanced)}</details>
+            </Show>
         </fieldset>
-        <fieldset><legend>"What it protects"</legend>{group(|it| it.protection)}</fieldset>
-        <fieldset><legend>"Requirements"</legend>{group(|it| it.requirements)}</fieldset>
+        <Show when=move || check.has_input.get()>
+            <fieldset><legend>"Requirements"</legend>{group(|it| it.requirements)}</fieldset>
+            <fieldset><legend>"What it protects"</legend>{group(|it| it.protection)}</fieldset>
+        </Show>
     }
 }
 
 /// A form field with its label and validation error.
 #[component]
-fn Field(check: CheckState, input: FormField) -> impl IntoView {
+fn Field(
+    check: CheckState,
+    input: FormField,
+    questions: Signal<Vec<QuestionText>>,
+) -> impl IntoView {
     let (id, is_typing) = (["field-", input.key()].concat(), RwSignal::new(false));
     let label = move || input.label(&check.query.read());
-    let missing = move || {
-        MissingInput::of(&check.query.read()).filter(|it| input == FormField::Requirement(it.key))
-    };
+    let question = move || questions.get().into_iter().find(|it| it.key == input.key());
     let error = move || check.field_errors.read().get(input.key()).cloned();
     let message = move || match error() {
         Some(error) => (!is_typing.get()).then_some(error),
-        None => missing().map(|it| it.prompt.into()),
+        None => question().map(|it| it.text),
     };
     // Clear a field's error when the field is removed, because the user can no longer correct it.
     on_cleanup(move || drop(check.field_errors.try_update(|it| it.remove(input.key()))));
@@ -64,11 +73,29 @@ fn Field(check: CheckState, input: FormField) -> impl IntoView {
         <div class="field">
             <label for=id.clone()>
                 {if input.is_code() { Either::Left(view! { <code>{label}</code> }) } else { Either::Right(label) }}
-                " " <small>{move || input.hint(&check.query.read())}</small>
+                " " <small>{move || input.hint(&check.input())}</small>
             </label>
             {control}
             <p class="problem" class:prompt=move || error().is_none() id=id + "-problem" aria-live="polite">{message}</p>
+            <OfferButton check input />
         </div>
+    }
+}
+
+/// A button that accepts the fallback or the default for an unknown setting, if there is one.
+#[component]
+pub fn OfferButton(check: CheckState, input: FormField) -> impl IntoView {
+    move || {
+        let (key, Offer { label, value }) = input.setting_key().zip(input.offer(&check.input()))?;
+        let accept = move |_| {
+            check.stated.update(|it| *it = it.with(key));
+            check.update_query(check.query.get_untracked().with_value(key, value), None);
+            // The button disappears, so the focus needs a new place.
+            browser::focus(&format!("#field-{}", key.name));
+        };
+        Some(
+            view! { <button type="button" class="txt line offer" on:click=accept>{label}</button> },
+        )
     }
 }
 
@@ -78,6 +105,7 @@ fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) 
         Ok(query) if input == FormField::Lock => check.open(&query.print()),
         Ok(query) => {
             check.field_errors.write().remove(input.key());
+            check.stated.update(|it| *it = input.setting_key().into_iter().fold(*it, KeySet::with));
             check.update_query(query, is_typed.then_some(input.key()));
         }
         Err(error) => drop(check.field_errors.write().insert(input.key(), error)),
@@ -87,8 +115,12 @@ fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) 
 #[component]
 fn SelectInput(check: CheckState, input: FormField, id: String) -> impl IntoView {
     let value = move || input.value(&check.query.read());
-    // If the URL had an invalid value, select nothing, so that any choice fires a change event.
-    let is_invalid = move || check.field_errors.read().contains_key(input.key());
+    // If the value is unknown or invalid, select nothing, so that any choice fires a change event.
+    let is_invalid = move || {
+        let is_blank = input.is_unknown(&check.query.read())
+            || input == FormField::Lock && !check.has_input.get();
+        is_blank || check.field_errors.read().contains_key(input.key())
+    };
     let choices = Memo::new(move |_| input.choices(&check.query.read()));
     let option = move |SelectOption { value: keyword, label }| {
         view! { <option value=keyword.clone() prop:selected=move || !is_invalid() && value() == keyword>{label}</option> }
@@ -141,7 +173,7 @@ fn TextInput(
                 autocapitalize="off"
                 spellcheck="false"
                 aria-invalid=move || is_invalid().to_string()
-                placeholder=move || input.placeholder(&check.query.read())
+                placeholder=input.placeholder()
                 prop:value=move || draft.get().unwrap_or_else(|| input.value(&check.query.read()))
                 on:input:target=move |event| typed(event.target().value())
                 on:click:target=move |event| if draft.read_untracked().is_none() { browser::select_input_text(&event.target()) }

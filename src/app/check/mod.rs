@@ -1,18 +1,22 @@
-//! The "Check my lock" page. Its state consists of the URL query and the fields' validation errors.
+//! The "Check my lock" page. Its state consists of the URL query, the fields' validation errors,
+//! and the pasted text, which never leaves the page.
 
 mod fields;
 mod figures;
-mod lookup;
+mod paste;
 mod report;
 pub mod requests;
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use fields::Fields;
 use leptos::prelude::*;
-use locksim_check::query::CheckQuery;
-use locksim_check::text::form::{CheckForm, MissingInput};
-use lookup::LookupField;
+use locksim_check::input::Input;
+use locksim_check::query::{CheckQuery, KeySet};
+use locksim_check::reader::FoundLock;
+use locksim_check::text::form::CheckForm;
+use paste::PasteBox;
 use report::{Causes, ReportView};
 use requests::ReportRequest;
 
@@ -27,6 +31,14 @@ const PENDING_TEXT: &str = "Checking …";
 struct CheckState {
     /// The query in the URL.
     query: RwSignal<CheckQuery>,
+    /// Whether the user has described a lock yet. Until then, there is nothing to check.
+    has_input: RwSignal<bool>,
+    /// The settings that the user has entered.
+    stated: RwSignal<KeySet>,
+    /// The pasted text.
+    text: RwSignal<Arc<str>>,
+    /// The lock in the pasted text that is being checked.
+    found: RwSignal<Option<FoundLock>>,
     /// The validation error of each invalid field, by URL parameter. Any error hides the report.
     field_errors: RwSignal<BTreeMap<&'static str, String>>,
     /// The warnings about URL parameters that have no form field.
@@ -43,6 +55,10 @@ impl CheckState {
     fn new(query_string: &str) -> CheckState {
         let check = CheckState {
             query: RwSignal::new(CheckQuery::parse("").0),
+            has_input: RwSignal::default(),
+            stated: RwSignal::default(),
+            text: RwSignal::default(),
+            found: RwSignal::default(),
             field_errors: RwSignal::default(),
             notices: RwSignal::default(),
             load_count: RwSignal::new(0),
@@ -54,7 +70,8 @@ impl CheckState {
 
     /// Loads a query string without changing the history.
     fn load(self, query_string: &str) {
-        let (query, notices) = CheckQuery::parse(query_string);
+        let (Input { query, stated, .. }, notices) =
+            Input::of_url(self.found.get_untracked(), query_string);
         let (form, mut errors, mut others) = (CheckForm::of(&query), BTreeMap::new(), Vec::new());
         for notice in notices {
             match notice.key().and_then(|key| form.find(key)) {
@@ -63,6 +80,8 @@ impl CheckState {
             }
         }
         self.query.set(query);
+        self.stated.set(stated);
+        self.has_input.set(!query_string.trim_start_matches('?').is_empty());
         self.field_errors.set(errors);
         self.notices.set(others);
         self.last_typed_key.set_value(None);
@@ -75,23 +94,44 @@ impl CheckState {
         self.load(query_string);
     }
 
+    /// Returns the query with the source of each setting. The text counts only while the query is
+    /// about its library, which Back and Forward can change.
+    fn input(self) -> Input {
+        let query = self.query.get();
+        let found = self.found.get().filter(|it| Some(it.library) == query.lock.library);
+        Input { query, stated: self.stated.get(), found }
+    }
+
+    /// Fills the form from a lock in the pasted text, or forgets the text's lock.
+    fn select(self, lock: Option<FoundLock>) {
+        let Some(input) = lock.map(|it| untrack(|| self.input()).with_found(it)) else {
+            return self.found.set(None);
+        };
+        self.found.set(input.found);
+        self.update_query(input.query, Some("paste"));
+        self.stated.set(input.stated);
+        self.field_errors.write().clear();
+        self.load_count.update(|it| *it += 1);
+    }
+
     /// Sets the query after the user edits a field. If the value was typed rather than selected,
     /// `typed` is the field's URL parameter.
     fn update_query(self, query: CheckQuery, typed: Option<&'static str>) {
-        if query != self.query.get_untracked() {
+        if query != self.query.get_untracked() || !self.has_input.get_untracked() {
             browser::set_query_string(
                 &query.print(),
                 typed.is_none() || typed != self.last_typed_key.get_value(),
             );
             self.last_typed_key.set_value(typed);
             self.query.set(query);
+            self.has_input.set(true);
         }
     }
 
-    /// Returns the query if it is complete and every field is valid.
+    /// Returns the query if there is one and every field is valid.
     fn valid_query(self) -> Option<CheckQuery> {
         Some(self.query.get())
-            .filter(|it| MissingInput::of(it).is_none() && self.field_errors.read().is_empty())
+            .filter(|_| self.has_input.get() && self.field_errors.read().is_empty())
     }
 }
 
@@ -106,25 +146,37 @@ pub fn CheckPage() -> impl IntoView {
     let request = Memo::new(move |_| check.valid_query().map(ReportRequest));
     let reports = WorkerResource::new(request);
     let current = Signal::derive(move || reports.current());
-    let headline = move || current.get().map(|it| it.reply.headline.clone());
+    let headline = move || current.get().map(|it| it.reply.headline.title.clone());
+    let questions = Signal::derive(move || {
+        reports.latest().map(|it| it.reply.questions.clone()).unwrap_or_default()
+    });
+    let follow_headline = move |_| match questions.read().first() {
+        Some(question) => focus_field(&question.key),
+        None => scroll_to_report(),
+    };
     let notice = |text: String| view! { <p class="notice">{text}</p> };
     view! {
-        <LookupField check />
+        <PasteBox check />
         <div role="alert">{move || check.notices.get().into_iter().map(notice).collect_view()}</div>
         <div class="columns">
             <form on:submit=|event| event.prevent_default()>
-                <Fields check />
-                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt line" on:click=|_| scroll_to_report()>{text} " ↓"</button> })}
+                <Fields check questions />
+                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt line" on:click=follow_headline>{text} {move || questions.read().is_empty().then_some(" ↓")}</button> })}
             </form>
             <section id="answer" tabindex="-1" aria-label="Result">
                 <p class="hidden" role="status">{headline}</p>
-                <Causes check current />
                 <Show when=move || request.read().is_some() fallback=move || view! { <ReportPlaceholder check /> }>
                     <LatestReport check reports />
                 </Show>
+                <Causes check current />
             </section>
         </div>
     }
+}
+
+fn focus_field(key: &str) {
+    browser::focus(&format!("#field-{key}"));
+    browser::scroll_into_view(&format!("#field-{key}"));
 }
 
 fn scroll_to_report() {
@@ -147,17 +199,16 @@ fn LatestReport(check: CheckState, reports: WorkerResource<ReportRequest>) -> im
     }
 }
 
-/// The placeholder that replaces the report while the form is incomplete or invalid.
+/// The placeholder that replaces the report while the form is empty or invalid.
 #[component]
 fn ReportPlaceholder(check: CheckState) -> impl IntoView {
     let has_error = move || !check.field_errors.read().is_empty();
-    let missing = move || MissingInput::of(&check.query.read()).filter(|_| !has_error());
     view! {
-        <h2>{move || missing().map_or("A value is invalid.", |it| it.question)}</h2>
+        <h2>{move || if has_error() { "A value is invalid." } else { "Paste your lock, or choose its library." }}</h2>
         <p class="lead">
             {move || match has_error() {
                 true => "The message at the field shows what is allowed. Your other values are unchanged.",
-                false => "Enter your lock’s settings and your requirements. We inject each fault at the worst possible time and recommend what to change.",
+                false => "We inject each fault at the worst possible time, report what your lock tolerates, and recommend what to change. Whatever you do not state stays unknown.",
             }}
         </p>
         <p class="small">"Everything runs in your browser. The URL contains your values, but never any text you paste."</p>

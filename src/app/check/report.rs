@@ -4,14 +4,19 @@ use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
+use locksim_check::adviser::Severity;
 use locksim_check::query::CheckQuery;
-use locksim_check::text::symptoms::{Cause, Likelihood, symptom_info};
-use locksim_check::text::{Cell, CodeSnippet, LinkedText, Recommendation, Report, Row};
+use locksim_check::symptoms::{Cause, Likelihood, symptom_info};
+use locksim_check::text::form::CheckForm;
+use locksim_check::text::{
+    Cell, CodeSnippet, FindingText, LinkedText, QuestionText, Recommendation, Report, Row,
+};
 use locksim_params::Keyword;
 
+use super::fields::OfferButton;
 use super::figures::{Figures, Plots};
 use super::requests::ReportRequest;
-use super::{CheckState, scroll_to_report};
+use super::{CheckState, focus_field, scroll_to_report};
 use crate::app::browser;
 use crate::app::browser::clipboard::copy;
 use crate::app::tasks::worker::Response;
@@ -44,57 +49,111 @@ pub fn Causes(
     }
 }
 
-/// A complete report, from its headline to its assumptions.
+/// A complete report: the finding, the fix and its cost, then the table, the diagrams and the rest.
 #[component]
 pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
+    let (query, report) = (response.request.0, response.reply.clone());
     let Report {
         headline,
-        explanation,
-        is_failure,
-        caption,
-        figures,
+        findings,
+        questions,
         relaxations,
-        recommendations,
         proposed,
-        rows,
         tradeoffs,
-        risks,
-        example_code,
-        assumptions,
+        rows,
+        unchecked,
+        figures,
+        caption,
         ..
-    } = response.reply.clone();
-    let advised = proposed.as_deref().map_or(response.request.0, |it| CheckQuery::parse(it).0);
+    } = report.clone();
+    let (errors, warnings): (Vec<FindingText>, _) =
+        findings.into_iter().partition(|it| it.severity == Severity::Error);
+    let is_failure = !errors.is_empty();
+    let other_errors: Vec<FindingText> =
+        errors.into_iter().filter(|it| it.title() != headline.title).collect();
+    let advised = proposed.as_deref().map_or(query, |it| CheckQuery::parse(it).0);
     let columns = if proposed.is_some() { &["current", "proposed"][..] } else { &["current"] };
     let relaxation = move |LinkedText { text, query }| {
         query.map(|query| view! { <CheckLink check query class="btn" text /> })
     };
-    let risk = |LinkedText { text, query }| view! { <li>{text} " " {query.map(|it| view! { <a href=format!("./?{it}")>"View run"</a> })}</li> };
-    let example = example_code.map(|it| CodeSnippet {
-        label: it.provenance,
-        old: Vec::new(),
-        new: it.text.lines().map(String::from).collect(),
-    });
+    let question = move |question| view! { <QuestionItem check query question /> };
+    let (is_complete, example, assumptions) =
+        (questions.is_empty(), report.example_code.clone(), report.assumptions.clone());
     view! {
-        <h2 class:failing=is_failure>{headline}</h2>
-        <p>{explanation}</p>
+        <h2 class:failing=is_failure>{headline.title}</h2>
+        <p>{headline.explanation}</p>
+        {(!is_complete).then(|| view! { <ul class="questions">{questions.into_iter().map(question).collect_view()}</ul> })}
         {(!relaxations.is_empty()).then(|| view! { <div class="alternatives"><h3>"Choose an alternative"</h3>{relaxations.into_iter().map(relaxation).collect_view()}</div> })}
-        {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=response.request.0.protected_resource() /> })}
-        {(!recommendations.is_empty()).then(|| view! { <ol class="changes">{recommendations.into_iter().map(|step| view! { <RecommendationItem step /> }).collect_view()}</ol> })}
-        <RequirementsTable rows columns />
-        <p class="small">
-            "Each number links to its run. "
-            {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
-        </p>
-        {(!tradeoffs.is_empty()).then(|| view! { <h3>"Trade-offs"</h3><p>{tradeoffs.join(" ")}</p> })}
-        {(!risks.is_empty()).then(|| view! { <h3>"Remaining risks"</h3><ul>{risks.into_iter().map(risk).collect_view()}</ul> })}
-        {example.map(|code| view! { <details><summary>"Complete example"</summary><Snippet code /></details> })}
-        {advised.lock.profile().expires().then(|| view! { <Plots query=advised /> })}
-        <details>
-            <summary>"Assumptions"</summary>
-            <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
-            <p><a href="conformance.html#clients">"How the model compares with real runs"</a></p>
-        </details>
+        <Changes check report />
+        {(!tradeoffs.is_empty()).then(|| view! { <h3>"Trade-offs"</h3><ul>{tradeoffs.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul> })}
+        {(!other_errors.is_empty()).then(|| view! { <h3>"Other errors in your current settings"</h3><Findings findings=other_errors /> })}
+        {(!rows.is_empty()).then(|| view! {
+            <RequirementsTable rows columns />
+            <p class="small">
+                "Each number links to its run. " {unchecked} " "
+                {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
+            </p>
+        })}
+        {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=query.drawn_resource() /> })}
+        {(!warnings.is_empty()).then(|| view! { <details><summary>"Warnings (" {warnings.len()} ")"</summary><Findings findings=warnings /></details> })}
+        {example.map(|it| view! { <details><summary>"Complete example"</summary><Snippet code=CodeSnippet::new(&it.provenance, &it.text) /></details> })}
+        {(is_complete && advised.lock.profile().expires()).then(|| view! { <Plots query=advised /> })}
+        {is_complete.then(|| view! {
+            <details>
+                <summary>"Assumptions"</summary>
+                <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
+                <p><a href="conformance.html#clients">"How the model compares with real runs"</a></p>
+            </details>
+        })}
     }
+}
+
+/// A missing value, as a button that leads to its field.
+#[component]
+fn QuestionItem(check: CheckState, query: CheckQuery, question: QuestionText) -> impl IntoView {
+    CheckForm::of(&query).find(&question.key).map(|input| {
+        view! {
+            <li>
+                <button class="txt line" on:click=move |_| focus_field(input.key())>"Enter “" {input.label(&query)} "”"</button>
+                " " <OfferButton check input />
+            </li>
+        }
+    })
+}
+
+/// The recommended steps, as edits of the pasted text where possible.
+#[component]
+fn Changes(check: CheckState, report: Report) -> impl IntoView {
+    let steps = Memo::new(move |_| match check.found.get() {
+        Some(lock) => report.clone().with_edits(&check.text.read(), &lock).recommendations,
+        None => report.recommendations.clone(),
+    });
+    let step = |Recommendation { title, explanation, code, .. }| {
+        view! {
+            <li>
+                <p><b>{title}</b></p>
+                {code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
+                <p>{explanation}</p>
+            </li>
+        }
+    };
+    move || {
+        (!steps.read().is_empty()).then(|| view! { <ol class="changes">{steps.get().into_iter().map(step).collect_view()}</ol> })
+    }
+}
+
+#[component]
+fn Findings(findings: Vec<FindingText>) -> impl IntoView {
+    let item = |it: FindingText| {
+        view! {
+            <li>
+                <b>{it.title()}</b> " " {it.explanation} " "
+                {it.witness.map(|query| view! { <a href=format!("./?{query}")>"View run"</a> })}
+                " " <code>{it.id}</code>
+            </li>
+        }
+    };
+    view! { <ul class="findings">{findings.into_iter().map(item).collect_view()}</ul> }
 }
 
 /// A link that loads other settings into the checker without reloading the page.
@@ -109,19 +168,6 @@ fn CheckLink(check: CheckState, query: String, class: &'static str, text: String
         }
     };
     view! { <a class=class href=href on:click=open>{text}</a> }
-}
-
-#[component]
-fn RecommendationItem(step: Recommendation) -> impl IntoView {
-    let mut code = step.code.into_iter();
-    let other = |code: CodeSnippet| view! { <details><summary>{code.label.clone()}</summary><Snippet code /></details> };
-    view! {
-        <li>
-            <p><b>{step.title}</b> " " {step.explanation}</p>
-            {code.next().map(|code| view! { <Snippet code /> })}
-            {code.map(other).collect_view()}
-        </li>
-    }
 }
 
 /// A code snippet, displayed as a diff if it replaces existing lines. The button copies the new
@@ -150,13 +196,22 @@ fn Snippet(code: CodeSnippet) -> impl IntoView {
 #[component]
 fn RequirementsTable(rows: Vec<Row>, columns: &'static [&'static str]) -> impl IntoView {
     let span = columns.len() + 2;
-    let cell = |Cell { text, is_met, run }| {
-        let (mark, label) = if is_met { ("✓\u{a0}", "met:") } else { ("✕\u{a0}", "not met:") };
-        view! { <td><a href=run.map(|it| format!("./?{it}")) class:failing=!is_met><span role="img" aria-label=label>{mark}</span>{text}</a></td> }
+    let cell = |Cell { text, condition, is_met, run }| {
+        let mark = is_met.map(|is_met| {
+            let (mark, label) =
+                if is_met { ("✓\u{a0}", "met:") } else { ("✕\u{a0}", "not met:") };
+            view! { <span role="img" aria-label=label>{mark}</span> }
+        });
+        view! {
+            <td>
+                <a href=run.map(|it| format!("./?{it}")) class:failing=is_met == Some(false)>{mark}{text}</a>
+                {condition.map(|it| view! { " " <small>{it}</small> })}
+            </td>
+        }
     };
     let row = |Row { name, required, cells, note }| {
         view! {
-            <tr><th scope="row">{name}</th><td>{required}</td>{cells.into_iter().map(cell).collect_view()}</tr>
+            <tr><th scope="row">{name}</th><td>{if required.is_empty() { Either::Left(view! { <small>"not stated"</small> }) } else { Either::Right(required) }}</td>{cells.into_iter().map(cell).collect_view()}</tr>
             {(!note.is_empty()).then(|| view! { <tr class="note"><td colspan=span>{note}</td></tr> })}
         }
     };

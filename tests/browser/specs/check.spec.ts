@@ -10,6 +10,7 @@ const OUTAGE = /^Longest .+ outage/;
 
 const headline = (page: Page) => page.locator("#answer [aria-busy=false] h2");
 const field = (page: Page, name: string | RegExp) => page.getByRole("textbox", { name });
+const paste = (page: Page) => field(page, /^Paste your code/);
 const select = (page: Page, name: string) => page.getByRole("combobox", { name });
 
 async function openChecker(page: Page, query: string) {
@@ -34,13 +35,14 @@ test("a pasted log line or problem description finds its symptom", async ({ page
   await expect(page.locator(".incidents > li[hidden]")).toHaveCount(0);
 });
 
-test("an error message leads from the home page to an idempotency key and the watchdog", async ({ page, context }) => {
+test("an error message leads from the home page to the watchdog and an idempotency key", async ({ page, context }) => {
   const errors = collectErrors(page);
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
   await page.getByRole("banner").getByRole("link", { name: "Check my lock" }).click();
-  await field(page, "Paste an error").fill("IllegalMonitorStateException: attempt to unlock lock, not locked by current thread by node id: 7");
-  await expect(select(page, "lock()")).toHaveValue("with a lease time");
+  await paste(page).fill("IllegalMonitorStateException: attempt to unlock lock, not locked by current thread by node id: 7");
+  await expect(page).toHaveURL(/lease=unknown&renew=unknown/);
+  await select(page, "lock()").selectOption("with a lease time");
   await field(page, "leaseTime").click();
   await page.keyboard.type("10s");
   await select(page, "It protects").selectOption("effect");
@@ -48,14 +50,62 @@ test("an error message leads from the home page to an idempotency key and the wa
   await expect(headline(page)).toHaveText("Your lock expires 15 s before your work is done.");
   await expect(page).toHaveURL(new RegExp(`\\?${REDISSON}&symptom=lock-not-owned$`));
   await expect(page.locator(".causes .likely")).toHaveText(/The work took longer/);
-  await expect(page.locator(".changes > li b").first()).toContainText("idempotency key");
-  await page.locator(".changes > li").last().getByRole("button", { name: "Copy" }).click();
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe("config.setLockWatchdogTimeout(30000);\nlock.lock();");
+  await expect(page.locator(".changes > li b").last()).toContainText("idempotency key");
+  await page.locator(".changes > li").first().getByRole("button", { name: "Copy" }).click();
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(".lock()");
   await page.getByRole("link", { name: "Check the proposed settings" }).click();
-  await expect(headline(page)).toHaveText("Your settings work.");
+  await expect(headline(page)).toHaveText(/^No errors, but/);
   await expect(page.locator("#answer")).toBeFocused();
   await page.goBack();
   await expect(field(page, "leaseTime")).toHaveValue("10000");
+  expect(errors).toEqual([]);
+});
+
+const JOBS = `@Scheduled(fixedDelay = 60_000)
+@SchedulerLock(name = "secret", lockAtMostFor = "PT30S", lockAtLeastFor = "PT10S")
+void sync() {}
+
+@Scheduled(cron = "0 0 * * * *")
+@SchedulerLock(name = "report", lockAtMostFor = "\${report.lock:PT20M}")
+void report() {}`;
+
+test("a pasted configuration gets its fix as an edit, on the first screen of the answer on a phone", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  await page.goto("check.html");
+  await expect(page.getByRole("heading", { level: 1 })).toBeInViewport();
+  await paste(page).fill(JOBS);
+  await expect(page.locator(".excerpt mark")).toHaveText(["fixedDelay = 60_000", 'lockAtMostFor = "PT30S"', 'lockAtLeastFor = "PT10S"']);
+  await expect(field(page, "lockAtMostFor read from line 2")).toHaveValue("PT30S");
+  await page.getByRole("button", { name: "How long does your work take" }).click();
+  await page.keyboard.type("45");
+  await page.getByRole("button", { name: /Your lock expires 15.s before/ }).click();
+  await expect(page.locator(".changes ins")).toHaveText('@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT55S")');
+  await expect(page.locator(".changes ins")).toBeInViewport({ ratio: 1 });
+  expect(page.url()).not.toContain("secret");
+  expect(await axeViolations(page)).toEqual([]);
+  expect(await scrollsHorizontally(page)).toBe(false);
+});
+
+test("each lock in a text can be chosen, and a fallback is offered but not assumed", async ({ page }) => {
+  await page.goto("check.html?work=45");
+  await paste(page).fill(JOBS);
+  await page.getByRole("button", { name: "ShedLock, line 6" }).click();
+  await expect(headline(page)).toHaveText("What is the value of lockAtMostFor?");
+  await expect(field(page, "lockAtMostFor unknown")).toHaveValue("");
+  await page.locator("#answer").getByRole("button", { name: /Use the fallback, 20.min/ }).click();
+  await expect(field(page, "lockAtMostFor stated")).toHaveValue("PT20M");
+  await expect(headline(page)).toHaveText(/^No errors, but a late instance/);
+});
+
+test("hostile or oversized text is shown as text or rejected with a message", async ({ page }) => {
+  const errors = collectErrors(page);
+  await page.goto("check.html?work=45");
+  await paste(page).fill(`redis.lock('<img src=x onerror=alert(1)>${"y".repeat(5_000)}', timeout=5)`);
+  await expect(page.locator(".changes ins")).toContainText("<img src=x");
+  await expect(page.locator("main img")).toHaveCount(0);
+  expect(await scrollsHorizontally(page)).toBe(false);
+  await paste(page).fill("x".repeat(2 ** 20 + 1));
+  await expect(page.getByText("The text is longer than 1 MB.")).toBeVisible();
   expect(errors).toEqual([]);
 });
 
@@ -68,28 +118,28 @@ test("a symptom shows its figure and opens the checker with its values on a phon
   const fix = (await entry.getByText(/^Fix\./).textContent())!.replace("Fix. ", "");
   await entry.getByRole("link", { name: "Check it with your own values" }).click();
   await expect(field(page, "RenewDeadline")).toBeInViewport();
-  await page.getByRole("button", { name: /makes your leader step down/ }).click({ timeout: 20_000 });
+  await page.getByRole("button", { name: /can make your leader step down/ }).click({ timeout: 20_000 });
   await expect(page.locator("#answer")).toBeInViewport();
   await expect(page.locator(".changes b").first()).toHaveText(fix);
 });
 
 test("a library can be found by keyboard, and switching to it keeps the requirements", async ({ page }) => {
   await openChecker(page, "library=shedlock&every=300&work=40&pause=9&protects=work");
-  await field(page, "Paste an error").focus();
+  await paste(page).focus();
   await page.keyboard.type("larav");
+  await expect(page.getByRole("button", { name: "Laravel" })).toBeVisible();
   await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
   await expect(select(page, "Library")).toBeFocused();
-  await expect(page).toHaveURL(/\?library=laravel&every=300&work=40&pause=9&protects=work$/);
-  await expect(headline(page)).toContainText("does not run for 24 h");
-  await expect(page.locator(".changes")).toContainText("schedule:clear-cache");
+  await expect(page).toHaveURL(/\?library=laravel&lease=unknown&every=300&work=40&pause=9&protects=work$/);
+  await page.locator("#answer").getByRole("button", { name: /Use the default/ }).click();
+  await expect(page.locator(".changes")).toContainText("onOneServer()");
 });
 
-test("an invalid or missing value shows an error at its field, keeps other values and blocks the result", async ({ page }) => {
+test("an invalid value shows an error at its field, keeps other values and blocks the result", async ({ page }) => {
   await page.goto("check.html?library=redisson&lease=45&outage=soon&protects=money");
   await expect(select(page, "It protects")).toHaveAccessibleDescription(/data, effect or work/);
   await select(page, "It protects").selectOption("data");
-  await expect(field(page, "Longest work")).toHaveAccessibleDescription(/Enter your longest work duration: 0 to 48h/);
   await expect(field(page, OUTAGE)).toHaveAccessibleDescription(/Invalid value for outage: soon\. Expected 0 to 48h/);
   await field(page, OUTAGE).fill("3");
   for (const [typed, message] of [["12,000", /is ambiguous/], ["49h", /Expected 0 to 48h/]] as const) {
@@ -117,10 +167,10 @@ test("typing is not blocked by a slow check, and a stale result is never shown a
     await field(page, OUTAGE).fill(outage);
     await expect(page.locator("body")).toHaveAttribute("data-asked", new RegExp(`outage=${outage}&`));
     await expect(page.getByText("Checking …").first()).toBeVisible();
-    await expect(page.locator("#answer [inert] h2")).toHaveText("Your settings work.");
+    await expect(page.locator("#answer [inert] h2")).toHaveText(/^No errors, but/);
   }
   await page.evaluate(() => dispatchEvent(new Event("go")));
-  await expect(headline(page)).toHaveText("An outage of 60 s makes your leader step down.", { timeout: 20_000 });
+  await expect(headline(page)).toHaveText("An outage of 60 s can make your leader step down.", { timeout: 20_000 });
 });
 
 test("the form works before the worker loads, and a worker failure is reported", async ({ page }) => {
@@ -137,10 +187,10 @@ test("the form works before the worker loads, and a worker failure is reported",
   await expect(headline(page)).toHaveText("Your lock expires 15 s before your work is done.");
 });
 
-test("conflicting requirements offer two alternatives, and a limit links to its run", async ({ page }) => {
+test("conflicting requirements offer alternatives, and a limit links to its run", async ({ page }) => {
   test.slow();
   await openChecker(page, "library=redisson&work=40&pause=30&wait=20&protects=work");
-  await expect(page.locator(".alternatives a")).toHaveCount(2);
+  await expect(page.locator(".alternatives a")).toHaveCount(3);
   await page.locator(".alternatives a").first().click();
   await expect(page.locator(".changes")).toContainText("setLockWatchdogTimeout");
   await page.getByRole("row", { name: "Pause tolerance" }).getByRole("link").first().click();

@@ -3,9 +3,12 @@
 use locksim_model::Duration;
 use locksim_params::{Params, Resolved, ranges};
 
-use super::propose::{candidates_within_failover_time, min_failover_time, propose};
-use super::requirement::{RequiredValues, Requirement};
-use super::rounding::{round_down, round_up};
+use super::propose::propose;
+use super::remedies::with_basic_remedies;
+use super::requirement::{Measurement, RequiredValues, Requirement};
+use super::rounding::{DurationGrid, round_down, round_up};
+use super::sizing::{Goal, shortest, size, trim};
+use super::strategy::Strategy;
 use crate::query::{CheckQuery, RequirementKey};
 
 /// Requirements that no settings can meet together.
@@ -16,9 +19,23 @@ pub struct Conflict {
     /// The other requirement in the conflict. `None` if no settings meet `requirement` even on its
     /// own.
     pub conflicts_with: Option<Requirement>,
+    /// The best that any settings achieve: the shortest failover time that the other requirements
+    /// allow, or else the highest tolerance for `requirement`.
+    pub best: Option<BestValue>,
     /// The ways to resolve the conflict. Accepting a slower failover or running the job less often
     /// is listed first, followed by lowering the other requirements.
     pub relaxations: Vec<Relaxation>,
+}
+
+/// The best value of a limit, and the settings that achieve it.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct BestValue {
+    /// The requirement that the limit belongs to.
+    pub requirement: Requirement,
+    /// The limit.
+    pub measurement: Measurement,
+    /// The settings.
+    pub lock: Resolved,
 }
 
 /// Relaxed requirements and the settings that meet them.
@@ -37,59 +54,92 @@ impl Relaxation {
 }
 
 impl Conflict {
-    /// Finds the conflict in `query`. `protected` is the same query with the storage check that the
-    /// adviser would propose.
-    pub(super) fn of(query: &CheckQuery, protected: &CheckQuery) -> Conflict {
-        let mut conflict = Conflict::find(protected);
-        for relaxation in &mut conflict.relaxations {
-            relaxation.query.lock = Params { every: relaxation.query.lock.every, ..query.lock };
-        }
-        conflict
-    }
-
-    fn find(query: &CheckQuery) -> Conflict {
-        let conflict = Conflict::find_pairwise(query);
-        if !conflict.relaxations.is_empty() {
-            return conflict;
-        }
-        // Both the failover time and another requirement must be relaxed.
-        let requirements =
-            query.requirements.with(RequirementKey::FailoverTime, Some(*ranges::FAULT.end()));
-        let other = Conflict::find_pairwise(&CheckQuery { requirements, ..*query });
-        Conflict {
-            relaxations: other
-                .relaxations
-                .iter()
-                .filter_map(|it| relax_failover_time(&it.query))
-                .collect(),
-            ..other
-        }
-    }
-
-    fn find_pairwise(query: &CheckQuery) -> Conflict {
-        let (lock, required) = (query.run(), RequiredValues::of(query));
-        let closest = closest_settings(lock, required);
-        let longer_failover = relax_failover_time(query).map(|it| (Requirement::FailoverTime, it));
-        let longer_limit =
-            longer_failover.or_else(|| Some((Requirement::Period, relax_period(query)?)));
-        let lower_tolerances = closest.and_then(|it| relax_tolerances(*query, &it));
-        let requirement = match longer_limit {
-            Some((Requirement::Period, _)) if required.skew < required.pause => Requirement::Pause,
-            Some((Requirement::Period, _)) => Requirement::Skew,
-            _ => closest
-                .and_then(|it| required.first_unmet(&it))
-                .unwrap_or(Requirement::FailoverTime),
+    /// Finds the conflict in `query`, for which there must be no proposal.
+    pub(super) fn of(query: &CheckQuery) -> Conflict {
+        let required = RequiredValues::of(query);
+        let lock = with_basic_remedies(&query.run(), required);
+        let best = |requirement, lock| BestValue {
+            requirement,
+            measurement: required.measure(requirement, &lock),
+            lock,
         };
+        let closest = closest_settings(lock, required);
+        let unmet = closest.and_then(|it| required.first_unmet(&it));
+        let lower_tolerances = closest.and_then(|it| relax_tolerances(*query, &it));
+        if let Some(fastest) = fastest(lock, required) {
+            let fastest = best(Requirement::FailoverTime, fastest);
+            let least = fastest
+                .measurement
+                .limit
+                .duration
+                .ok()
+                .and_then(|it| with_failover_time(query, it));
+            let mut relaxations: Vec<Relaxation> =
+                [relax_failover_time(query), least].into_iter().flatten().collect();
+            relaxations.dedup();
+            relaxations.extend(lower_tolerances);
+            // Invalid settings mean that the lease would have to be shorter than the library allows.
+            let other =
+                unmet.filter(|it| it.key().is_some_and(|it| it != RequirementKey::FailoverTime));
+            return Conflict {
+                requirement: other.unwrap_or(Requirement::FailoverTime),
+                conflicts_with: other.map(|_| Requirement::FailoverTime),
+                best: Some(fastest),
+                relaxations,
+            };
+        }
+        // A tolerance is out of reach, however slow the failover.
+        let patient = CheckQuery {
+            requirements: query.requirements.with(RequirementKey::FailoverTime, None),
+            ..*query
+        };
+        let closest = closest_settings(lock, RequiredValues::of(&patient)).unwrap_or(lock);
+        let requirement =
+            RequiredValues::of(&patient).first_unmet(&closest).unwrap_or(Requirement::FailoverTime);
+        let longer_period = relax_period(query);
+        let with_slower_failover =
+            || relax_failover_time(&relax_tolerances(patient, &closest)?.query);
         Conflict {
             requirement,
-            conflicts_with: longer_limit.map(|(other, _)| other).filter(|it| *it != requirement),
-            relaxations: longer_limit
-                .map(|(_, it)| it)
+            conflicts_with: (requirement == Requirement::Skew).then_some(Requirement::Period),
+            best: Some(best(requirement, closest)),
+            relaxations: longer_period
                 .into_iter()
-                .chain(lower_tolerances)
+                .chain(lower_tolerances.or_else(with_slower_failover))
                 .collect(),
         }
     }
+}
+
+/// Returns the settings with the shortest failover time that meet all other requirements.
+fn fastest(lock: Resolved, required: RequiredValues) -> Option<Resolved> {
+    let strategies = Strategy::last_resorts(lock, required).into_iter().filter(|it| it.is_exact);
+    let (strategy, lock, time) =
+        with_shortest_failover(strategies, Goal::bare, DurationGrid::fine, required)?;
+    Some(trim(
+        &strategy,
+        Goal::bare(RequiredValues { failover_time: Some(time), ..required }),
+        lock,
+    ))
+}
+
+/// Returns the strategy and settings that reach a goal with the shortest failover, and its time.
+fn with_shortest_failover(
+    strategies: impl Iterator<Item = Strategy>,
+    goal: fn(RequiredValues) -> Goal,
+    scale: fn(Duration) -> DurationGrid,
+    required: RequiredValues,
+) -> Option<(Strategy, Resolved, Duration)> {
+    let patient = RequiredValues { failover_time: None, ..required };
+    let timed = strategies.filter_map(|strategy| {
+        let lock = shortest(&strategy, goal(patient), scale, Duration::ZERO)?;
+        Some((
+            strategy,
+            lock,
+            patient.measure(Requirement::FailoverTime, &lock).limit.duration.ok()?,
+        ))
+    });
+    timed.min_by_key(|(.., time)| *time)
 }
 
 /// Returns the settings that come closest to the requirements without exceeding the failover time.
@@ -103,23 +153,32 @@ fn closest_settings(lock: Resolved, required: RequiredValues) -> Option<Resolved
         };
         pairs.map(percent).max()
     };
-    candidates_within_failover_time(lock, required, false)
-        .min_by_key(shortfall)
-        .or_else(|| candidates_within_failover_time(lock, required, true).next())
+    let sized = |it: Strategy| size(&it, Goal::bare(required));
+    let usual = Strategy::usual(lock, required).into_iter().filter_map(sized).min_by_key(shortfall);
+    usual.or_else(|| Strategy::last_resorts(lock, required).into_iter().find_map(sized))
 }
 
+/// Relaxes the failover time far enough for the safety margin, or else for any settings at all.
 pub(super) fn relax_failover_time(query: &CheckQuery) -> Option<Relaxation> {
-    let failover_time = min_failover_time(&query.run(), RequiredValues::of(query))?;
-    let failover_time = Some(round_up(failover_time)).filter(|it| ranges::FAULT.contains(it))?;
-    Relaxation::of(CheckQuery {
-        requirements: query.requirements.with(RequirementKey::FailoverTime, Some(failover_time)),
-        ..*query
-    })
+    let required = RequiredValues::of(query);
+    let lock = with_basic_remedies(&query.run(), required);
+    let usual = Strategy::usual(lock, required).into_iter();
+    let comfortable =
+        with_shortest_failover(usual, Goal::with_margin, DurationGrid::coarse, required);
+    let least = || {
+        required.measure(Requirement::FailoverTime, &fastest(lock, required)?).limit.duration.ok()
+    };
+    with_failover_time(query, comfortable.map(|(.., time)| time).or_else(least)?)
+}
+
+fn with_failover_time(query: &CheckQuery, time: Duration) -> Option<Relaxation> {
+    let time = Some(round_up(time)).filter(|it| ranges::FAULT.contains(it))?;
+    let requirements = query.requirements.with(RequirementKey::FailoverTime, Some(time));
+    Relaxation::of(CheckQuery { requirements, ..*query })
 }
 
 fn relax_period(query: &CheckQuery) -> Option<Relaxation> {
-    let RequiredValues { skew, pause, .. } = RequiredValues::of(query);
-    let every = round_up((skew + pause) * 2).min(*ranges::EVERY.end());
+    let every = round_up(RequiredValues::of(query).late_start()? * 2).min(*ranges::EVERY.end());
     let is_longer = query.lock.workload.is_scheduled() && every > query.lock.every;
     is_longer
         .then(|| Relaxation::of(CheckQuery { lock: Params { every, ..query.lock }, ..*query }))?
@@ -128,19 +187,27 @@ fn relax_period(query: &CheckQuery) -> Option<Relaxation> {
 /// Lowers each requirement that `lock` fails to the value that `lock` achieves.
 fn relax_tolerances(mut query: CheckQuery, lock: &Resolved) -> Option<Relaxation> {
     let work = query.requirements.work;
-    for _ in RequirementKey::ALL {
+    for _ in Requirement::ALL {
         let required = RequiredValues::of(&query);
         let Some(unmet) = required.first_unmet(lock) else { break };
         let limit = required.measure(unmet, lock).limit.duration.unwrap_or_default();
-        // A pause adds to the work or the skew, so leave room for it (at most half the limit).
-        let reserved = if matches!(unmet, Requirement::Work | Requirement::Skew) {
-            required.pause.min(limit / 2)
-        } else {
-            Duration::ZERO
+        let mut lower = |key, to: Duration| {
+            let value = query.requirements.get(key).map(|it| it.min(round_down(to)));
+            query.requirements = query.requirements.with(key, value);
         };
         let key = unmet.key().filter(|it| *it != RequirementKey::FailoverTime)?;
-        query.requirements =
-            query.requirements.with(key, Some(round_down(limit.saturating_sub(reserved))));
+        // A pause adds to the work and to the skew, so they share the limit.
+        let pause = match unmet {
+            Requirement::Skew if required.skew.is_none() => limit,
+            Requirement::Work | Requirement::Skew => {
+                required.pause.unwrap_or_default().min(limit / 2)
+            }
+            _ => Duration::ZERO,
+        };
+        lower(key, limit.saturating_sub(pause));
+        if unmet == Requirement::Skew {
+            lower(RequirementKey::Pause, pause);
+        }
     }
     // Reducing the work to zero is not a useful relaxation.
     Relaxation::of(query).filter(|_| {

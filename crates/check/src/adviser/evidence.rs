@@ -1,15 +1,14 @@
 //! Builds the example runs for a report. They show the same fault with the current and the proposed
-//! settings, and the risks that remain afterward.
+//! settings.
 
-use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, leader_overlap, with_skew};
+use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, with_skew};
 use locksim_model::{
-    ClientId, ClientSetup, Duration, OutageMode, Outcome, Property, Setup, StorageCheck,
-    StorageCheckKind,
+    ClientId, ClientSetup, OutageMode, Outcome, Setup, StorageCheck, StorageCheckKind,
 };
 use locksim_params::{Params, Resolved, Scenario};
 use locksim_view::Resource;
 
-use super::requirement::{Finding, RequiredValues, Requirement, loses_lock_when_refused};
+use super::requirement::{Measurement, RequiredValues, Requirement};
 use crate::query::{CheckQuery, with_scenario_of};
 
 /// The number of seeds to try when searching for the longest overlap of two leaders.
@@ -80,15 +79,17 @@ pub fn worst_case_run(
         }
         Requirement::LibraryRules | Requirement::Work | Requirement::Attempts => run,
         Requirement::Period => witness().with_work(work.min(workload.min_hold() / 4)),
-        Requirement::Skew => with_skew(&run, required.skew).with_work(work.min(required.skew / 2)),
-        Requirement::Pause => {
-            let late = required.with_paused_timer(&run, required.pause);
-            let is_too_late = workload.kind().is_scheduled() && Outcome::of(late).duplicates > 0;
-            if is_too_late { late } else { disrupted(Disruption::Pause, required.pause) }
+        Requirement::Skew => {
+            let late = required.late_start().unwrap_or_default();
+            with_skew(&run, late).with_work(work.min(late / 2))
         }
+        Requirement::Pause => match required.pause {
+            Some(pause) => disrupted(Disruption::Pause, pause),
+            None => witness(),
+        },
         Requirement::Outage => {
-            let mode = witness().faults.first().and_then(|it| OutageMode::from_kind(it.kind));
-            disrupted(Disruption::Outage(mode.unwrap_or(OutageMode::Hang)), required.outage)
+            let mode = required.measure(requirement, lock).outage_mode.unwrap_or(OutageMode::Hang);
+            disrupted(Disruption::Outage(mode), required.outage.unwrap_or_default())
         }
         Requirement::FailoverTime if run.profile().has_lease() => {
             return Evidence::WithUrl(crash().edit(|params| params.tries = None));
@@ -119,12 +120,12 @@ pub fn replay_with_settings(run: &Resolved, query: &CheckQuery) -> Resolved {
 /// Returns the fault-free run that is used to demonstrate the storage check. The run usually has
 /// the update workload, because no other workload reads data.
 fn storage_check_baseline_run(query: &CheckQuery) -> Resolved {
-    let sends_effect = query.protected_resource() == Resource::Effect
+    let sends_effect = query.drawn_resource() == Resource::Effect
         && query.lock.workload.is_scheduled()
         && !query.lock.once;
     if sends_effect
         || query.lock.storage == StorageCheckKind::IdempotencyKey
-            && query.protected_resource() == Resource::Data
+            && query.drawn_resource() == Resource::Data
     {
         query.run()
     } else {
@@ -132,107 +133,12 @@ fn storage_check_baseline_run(query: &CheckQuery) -> Resolved {
     }
 }
 
-/// Checks whether the resource is protected. The result includes an example run with a single fault
-/// that would cause a violation without a storage check.
-pub fn measure_protection(query: &CheckQuery) -> Finding {
-    let (run, is_met) = (storage_check_baseline_run(query), query.is_protected());
+/// Returns the measurement for a resource that is protected or not. Its example run has a single
+/// fault that causes a violation without a storage check.
+pub fn measure_protection(query: &CheckQuery, is_met: bool) -> Measurement {
+    let run = storage_check_baseline_run(query);
     let setup = *run.setup();
     let unchecked = if is_met { Setup { check: StorageCheck::Unchecked, ..setup } } else { setup };
     let loss = DataLoss::of(&unchecked).witness();
-    Finding::pass_fail(is_met, run, Setup { check: setup.check, ..loss.unwrap_or(setup) })
-}
-
-/// A failure that remains possible even though all requirements are met.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Risk {
-    /// The work hangs, so the lock is never released.
-    Hang,
-    /// A partitioned holder keeps working after it has lost the lock.
-    WorkAfterLeaseLoss,
-    /// A partitioned leader steps down this long after its lock becomes free.
-    LateStepDown(Duration),
-    /// A leader steps down when its requests are refused.
-    StepDownOnDisconnect,
-    /// The service loses the lock when it restarts.
-    LockLostOnRestart,
-    /// A scheduled run is skipped because the previous run has not finished.
-    SkippedJobs,
-}
-
-/// Returns the residual risks of `lock`, each with a run that demonstrates it.
-pub fn residual_risks(lock: &Resolved, required: RequiredValues) -> Vec<(Risk, Evidence)> {
-    let base = required.base_run(lock).edit(|params| params.storage = StorageCheckKind::Unchecked);
-    let (run, profile, workload) = (base.setup(), base.setup().profile(), base.setup().workload);
-    let with = |scenario, pause| Params { scenario, pause, ..*base.params() };
-    let short = Duration::from_secs(1);
-    let work = run.max_work_duration();
-    let outage = |outage_mode| Params {
-        outage_mode,
-        work: work.max(short * 3),
-        ..with(Scenario::Outage, short)
-    };
-    let blocked = [Property::Stuck, Property::MissedJob];
-    let lost = [
-        Property::LostUpdate,
-        Property::Duplicate,
-        Property::WorkOverlap,
-        Property::LeaseOverlap,
-        Property::LateWrite,
-    ];
-    let candidates: [(Risk, bool, Params, &[Property]); 5] = [
-        (
-            Risk::Hang,
-            run.has_renewals() || !profile.expires(),
-            Params { tries: None, ..with(Scenario::Hang, short) },
-            &blocked,
-        ),
-        (
-            Risk::WorkAfterLeaseLoss,
-            run.has_renewals() && !workload.kind().repeats(),
-            with(Scenario::Partition, profile.finite_lease() * 2),
-            &lost,
-        ),
-        (
-            Risk::StepDownOnDisconnect,
-            loses_lock_when_refused(&base),
-            Params { pause: short * 5, ..outage(OutageMode::Refuse) },
-            &[Property::Stepdown],
-        ),
-        (
-            Risk::LockLostOnRestart,
-            !profile.persists_locks(),
-            with_timer_after_outage(outage(OutageMode::LoseState)),
-            &lost,
-        ),
-        (
-            Risk::SkippedJobs,
-            workload.period().is_some_and(|period| work >= period),
-            *base.params(),
-            &[Property::MissedJob],
-        ),
-    ];
-    let confirmed = candidates.into_iter().filter(|(_, applies, ..)| *applies).filter_map(
-        |(risk, _, run, violations)| {
-            let run = run.resolve();
-            let outcome = Outcome::of(*run.setup());
-            violations
-                .iter()
-                .any(|it| it.occurred_in(&outcome))
-                .then_some((risk, Evidence::WithUrl(run)))
-        },
-    );
-    let overlap = workload.kind().is_leader().then(|| leader_overlap(run)).and_then(|it| {
-        let duration = it.duration.ok().filter(|it| !it.is_zero())?;
-        Some((Risk::LateStepDown(duration), Evidence::of(&base, it.witness.with_work(work))))
-    });
-    confirmed.chain(overlap).collect()
-}
-
-/// Delays B's timer until after the outage, because a job makes only one attempt.
-fn with_timer_after_outage(run: Params) -> Params {
-    if run.workload.is_scheduled() {
-        Params { starts: run.starts.with(ClientId::B, run.pause * 2), ..run }
-    } else {
-        run
-    }
+    Measurement::pass_fail(is_met, run, Setup { check: setup.check, ..loss.unwrap_or(setup) })
 }

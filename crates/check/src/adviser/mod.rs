@@ -2,41 +2,51 @@
 //!
 //! Settings *meet* the requirements if they pass each [`Requirement`] with worst-case timing. They
 //! *have a safety margin* if they still pass when the work, pause, skew and outage last 50% longer.
-//! The checker page, `locksim check`, the symptoms page and the next-step button all take their
-//! numbers from this module.
+//! A value that the user has not stated is never assumed: its limit is reported as a fact, or the
+//! adviser asks for it. The checker page, `locksim check`, the symptoms page and the next-step
+//! button all take their numbers from this module.
 //!
 //! ```
-//! use locksim_check::adviser::{Verdict, advise};
+//! use locksim_check::adviser::{FindingId, Verdict, advise};
 //! use locksim_check::query::CheckQuery;
 //!
-//! let (query, _) = CheckQuery::parse("library=redis-py&lease=30&work=40&protects=work");
-//! let proposed = advise(&query).proposed.expect("the requirements do not conflict");
-//! assert_eq!(proposed.print(), "library=redis-py&lease=70&work=40&protects=work");
+//! let advice = advise(&CheckQuery::parse("library=redis-py&lease=30&work=40").0);
+//! assert_eq!(advice.current.findings[0].id, FindingId::LeaseShorterThanWork);
+//! let proposed = advice.proposed.expect("the requirements do not conflict").query;
+//! assert_eq!(proposed.print(), "library=redis-py&lease=60&work=40");
 //! assert_eq!(advise(&proposed).verdict(), Verdict::Keep);
 //! ```
 
 mod conflict;
+mod diagnosis;
 mod evidence;
+mod finding;
 mod propose;
 mod remedies;
 mod requirement;
+mod risks;
 mod rounding;
 mod sizing;
+mod strategy;
+mod tradeoff;
 
-pub use conflict::{Conflict, Relaxation};
-pub use evidence::{Evidence, Risk};
-use locksim_model::limits::{has_too_many_renewals, pause_tolerance};
-use locksim_model::{Duration, StorageCheckKind};
-use locksim_params::{KEYS, Params, Resolved, keyword_enum, schema};
+pub use conflict::{BestValue, Conflict, Relaxation};
+pub use diagnosis::{Diagnosis, Question};
+pub use evidence::Evidence;
+pub use finding::{Finding, FindingId, Severity};
+use locksim_model::{Duration, OutageMode, StorageCheckKind};
+use locksim_params::{Params, Resolved, keyword_enum};
 use locksim_view::Resource;
-use propose::{has_margin, propose};
+use propose::propose;
 use requirement::RequiredValues;
-pub use requirement::{Finding, Requirement, loses_lock_when_refused};
+pub use requirement::{Measurement, Requirement};
+pub use strategy::drift_tolerance;
+pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 
-use crate::query::{CheckQuery, Setting, relevant_settings};
+use crate::query::{CheckQuery, Setting, changed_settings};
 
 keyword_enum! {
-    /// The checker's conclusion, ordered by increasing severity.
+    /// What the user should do with the settings. Whether that is urgent depends on the findings.
     Verdict {
         /// The current settings need no change.
         Keep = "keep",
@@ -44,130 +54,46 @@ keyword_enum! {
         Change = "change",
         /// No settings meet all requirements.
         Conflict = "conflict",
+        /// The answer depends on a value that is unknown.
+        Incomplete = "incomplete",
     }
 }
 
 /// The result of checking a lock.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Advice {
-    /// The query that was checked.
-    pub query: CheckQuery,
-    /// The query with the proposed settings, or `None` if the requirements conflict.
-    pub proposed: Option<CheckQuery>,
-    /// The conflicting requirements, if there is no proposal.
+    /// The diagnosis of the current settings.
+    pub current: Diagnosis,
+    /// The diagnosis of the proposed settings, or `None` if no change is proposed.
+    pub proposed: Option<Diagnosis>,
+    /// The conflicting requirements, if no settings meet them all.
     pub conflict: Option<Conflict>,
-    /// The main reason for the verdict.
-    pub reason: Reason,
-    /// One assessment for each requirement that applies to this lock.
-    pub assessments: Vec<Assessment>,
-    /// Whether the proposed settings have the full 50% safety margin.
-    pub has_margin: bool,
-    /// A run that demonstrates `reason`.
-    pub evidence: Evidence,
-    /// The `evidence` run, repeated with the proposed settings. `None` if no change is proposed or
-    /// that run cannot be expressed as a URL.
-    pub proposed_run: Option<Resolved>,
-    /// Whether a storage check protects the resource. `None` if the lock only prevents duplicate
-    /// work.
-    pub protection: Option<ProtectionAssessment>,
-    /// The risks that remain with the proposed settings, each with a run that demonstrates it.
-    pub risks: Vec<(Risk, Evidence)>,
 }
 
-/// The most important finding about the current settings.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Reason {
-    /// The settings fail this requirement.
-    Unmet(Requirement),
-    /// All requirements are met, but no storage check protects the resource.
-    Unprotected,
-    /// All requirements are met, but other settings would give this requirement a larger safety
-    /// margin.
-    LowMargin(Requirement),
-    /// All requirements are met, and no better settings were found.
-    AllMet,
-}
-
-/// The results of checking the current and the proposed settings against one requirement.
+/// A run that shows a finding.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Assessment {
-    /// The requirement being assessed.
-    pub requirement: Requirement,
-    /// The result for the current settings.
-    pub current: Finding,
-    /// The result for the proposed settings, or `None` if the requirements conflict.
-    pub proposed: Option<Finding>,
+pub struct Example {
+    /// The finding.
+    pub finding: Finding,
+    /// The run with the current settings.
+    pub current: Resolved,
+    /// The same run with the proposed settings, if they remove the finding.
+    pub proposed: Option<Resolved>,
 }
 
-/// The results of checking whether a single fault can corrupt the resource that the lock protects.
-/// Each result includes an example run.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub struct ProtectionAssessment {
-    /// The result for the current settings.
-    pub current: Finding,
-    /// The result for the proposed settings, or `None` if the requirements conflict.
-    pub proposed: Option<Finding>,
-}
-
-/// Checks the lock in `query` against its requirements and proposes settings. A missing work
-/// duration counts as zero; see [`CheckQuery::is_work_missing`].
+/// Checks the lock in `query` against its requirements and proposes settings.
 pub fn advise(query: &CheckQuery) -> Advice {
-    let (run, required, protected) =
-        (&query.run(), RequiredValues::of(query), with_storage_check(query));
-    let proposed =
-        propose(&protected.run(), required).map(|it| with_settings_from(protected, it.params()));
-    let changed = proposed.filter(|it| it != query);
-    let assess = |&requirement: &Requirement| {
-        let finding = required.measure(requirement, run);
-        Assessment {
-            requirement,
-            current: finding,
-            proposed: changed
-                .map(|it| required.measure(requirement, &it.run()))
-                .or(proposed.map(|_| finding)),
-        }
-    };
-    let assessments: Vec<Assessment> =
-        Requirement::ALL.iter().filter(|it| it.applies_to(run.setup())).map(assess).collect();
-    let reason = primary_reason(query, &assessments, changed.is_some());
-    let protection = (query.protected_resource() != Resource::Work).then(|| {
-        let current = evidence::measure_protection(query);
-        ProtectionAssessment {
-            current,
-            proposed: changed
-                .as_ref()
-                .map(evidence::measure_protection)
-                .or(proposed.map(|_| current)),
-        }
-    });
-    let evidence = match (reason, protection) {
-        (Reason::Unmet(requirement), _) => evidence::worst_case_run(requirement, run, required),
-        (Reason::LowMargin(requirement), _) => {
-            let padded = required.with_margin();
-            evidence::worst_case_run(padded.first_unmet(run).unwrap_or(requirement), run, padded)
-        }
-        (Reason::Unprotected, Some(protection)) => protection
-            .current
-            .witness()
-            .map_or(Evidence::WithoutUrl(protection.current.limit.witness), Evidence::WithUrl),
-        (Reason::Unprotected | Reason::AllMet, _) => {
-            evidence::worst_case_run(Requirement::Pause, run, required)
-        }
-    };
-    let proposed_run = changed
-        .zip(evidence.resolved())
-        .map(|(it, evidence)| evidence::replay_with_settings(evidence, &it));
+    let current = Diagnosis::of(query);
+    if !current.questions.is_empty() {
+        return Advice { current, proposed: None, conflict: None };
+    }
+    let protected = with_storage_check(query);
+    let proposed = propose(&protected.run(), RequiredValues::of(query))
+        .map(|it| with_settings_from(protected, it.params()));
     Advice {
-        query: *query,
-        conflict: proposed.is_none().then(|| Conflict::of(query, &protected)),
-        has_margin: proposed.is_some_and(|it| has_margin(&it.run(), required)),
-        risks: proposed.map(|it| evidence::residual_risks(&it.run(), required)).unwrap_or_default(),
-        proposed,
-        reason,
-        assessments,
-        evidence,
-        proposed_run,
-        protection,
+        current,
+        conflict: proposed.is_none().then(|| Conflict::of(query)),
+        proposed: proposed.filter(|it| it != query).as_ref().map(Diagnosis::of),
     }
 }
 
@@ -177,13 +103,25 @@ pub fn round_up_with_margin(duration: Duration) -> Duration {
     rounding::round_up(requirement::with_margin(duration))
 }
 
-/// Returns `run` with the lock settings that the checker proposes for it. The storage check is left
-/// unchanged.
+/// Returns `run` with the lock settings that the checker proposes for the requirements of
+/// [`CheckQuery::of_run`]. The storage check is left unchanged.
 pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     let query = CheckQuery::of_run(run);
+    // Unlike a stated outage, the run's outage has a known form.
+    let is_refused = run
+        .setup()
+        .faults
+        .iter()
+        .any(|it| OutageMode::from_kind(it.kind).is_some_and(|it| it != OutageMode::Hang));
+    let required = RequiredValues::of(&query);
+    let required = if is_refused {
+        required
+    } else {
+        RequiredValues { outage_modes: &[OutageMode::Hang], ..required }
+    };
     // If the requirements conflict, accept a slower failover so that the lock still tolerates the
     // run's faults.
-    let lock = propose(&query.run(), RequiredValues::of(&query))
+    let lock = propose(&query.run(), required)
         .or_else(|| Some(conflict::relax_failover_time(&query)?.lock))?;
     let settings = changed_settings(query.run().params(), lock.params());
     Some(run.edit(|params| {
@@ -191,157 +129,96 @@ pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
     }))
 }
 
-/// Returns `query` with a storage check that protects its resource, or unchanged if it is already
-/// protected or no check helps.
+/// Returns `query` with a storage check that protects its resource, or unchanged if it needs none
+/// or no check helps.
 fn with_storage_check(query: &CheckQuery) -> CheckQuery {
     let with = |storage, fence_reads| CheckQuery {
         lock: Params { storage, fence_reads, ..query.lock },
         ..*query
     };
     let current = query.lock;
-    let candidates = match query.protected_resource() {
-        Resource::Effect => {
+    let candidates = match query.requirements.protects {
+        None | Some(Resource::Work) => return *query,
+        Some(Resource::Effect) => {
             [Some(with(StorageCheckKind::IdempotencyKey, current.fence_reads)), None]
         }
-        // A lock without a lease lives in a database, so the write can share its transaction.
-        Resource::Data | Resource::Work if !query.run().setup().profile().has_lease() => {
+        // If the data is in the lock's own database, the write can share its transaction.
+        Some(Resource::Data) if query.shares_database() => {
             [Some(with(StorageCheckKind::Transaction, current.fence_reads)), None]
         }
-        Resource::Data | Resource::Work => [
+        Some(Resource::Data) => [
             (current.storage == StorageCheckKind::Fencing)
                 .then(|| with(StorageCheckKind::Fencing, true)),
             Some(with(StorageCheckKind::Conditional, current.fence_reads)),
         ],
     };
-    [*query]
-        .into_iter()
-        .chain(candidates.into_iter().flatten())
-        .find(CheckQuery::is_protected)
-        .unwrap_or(*query)
+    let mut all = [*query].into_iter().chain(candidates.into_iter().flatten());
+    all.find(|it| it.is_protected() == Some(true)).unwrap_or(*query)
 }
 
-/// Returns `query` with the lock settings of `run`. The storage check and the work duration are
-/// left unchanged.
+/// Returns `query` with the lock settings of `run`. The storage check, the work duration and all
+/// unknown settings are left unchanged.
 fn with_settings_from(query: CheckQuery, run: &Params) -> CheckQuery {
     let Params { storage, work, .. } = query.lock;
-    CheckQuery { lock: Params { storage, work, ..*run }, ..query }
-}
-
-fn primary_reason(query: &CheckQuery, assessments: &[Assessment], is_changed: bool) -> Reason {
-    // Prefer to report a requirement that the user entered over one that uses our default estimate.
-    // A pause or outage is also reported last if the lock fails even without it.
-    let is_minor = |assessment: &&Assessment| {
-        let is_default =
-            assessment.requirement.key().is_some_and(|it| query.requirements.get(it).is_none());
-        match assessment.requirement {
-            Requirement::Skew => is_default,
-            Requirement::Pause | Requirement::Outage => {
-                is_default || assessment.current.limit.duration.is_err()
-            }
-            Requirement::LibraryRules
-            | Requirement::Work
-            | Requirement::Attempts
-            | Requirement::Period
-            | Requirement::FailoverTime
-            | Requirement::Partition => false,
-        }
-    };
-    let failing = assessments.iter().filter(|it| !it.current.is_met).min_by_key(is_minor);
-    match failing {
-        Some(assessment) => Reason::Unmet(assessment.requirement),
-        None if !query.is_protected() => Reason::Unprotected,
-        None if is_changed => RequiredValues::of(query)
-            .first_without_margin(&query.run())
-            .map_or(Reason::AllMet, Reason::LowMargin),
-        None => Reason::AllMet,
-    }
-}
-
-/// Returns the settings that differ between two locks. Each setting has the name that the library
-/// uses for it in `to`.
-pub fn changed_settings(from: &Params, to: &Params) -> Vec<Setting> {
-    let settings = relevant_settings(to);
-    let lock_keys = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
-    let keys = [&schema::STORAGE, &schema::FENCE_READS].into_iter().chain(lock_keys);
-    let differs = |it: &Setting| it.value(from) != it.value(to);
-    keys.map(|key| Setting::of(key, to)).filter(differs).collect()
+    let mut lock = Params { storage, work, ..*run };
+    query.unknown.keys().for_each(|key| lock.set(key, query.lock.get(key)));
+    CheckQuery { lock, ..query }
 }
 
 impl Advice {
-    /// Returns whether to keep the settings, change them, or relax the requirements.
+    /// Returns what the user should do with the settings.
     pub fn verdict(&self) -> Verdict {
-        match self.proposed {
-            None => Verdict::Conflict,
-            Some(proposed) if proposed == self.query => Verdict::Keep,
-            Some(_) => Verdict::Change,
+        match (&self.proposed, &self.conflict) {
+            _ if !self.current.questions.is_empty() => Verdict::Incomplete,
+            (_, Some(_)) => Verdict::Conflict,
+            (Some(_), None) => Verdict::Change,
+            (None, None) => Verdict::Keep,
+        }
+    }
+
+    /// Returns the diagnosis of the settings to use, whether proposed or current. Returns `None` if
+    /// the requirements conflict or a value is missing.
+    pub fn recommended(&self) -> Option<&Diagnosis> {
+        self.proposed.as_ref().or((self.verdict() == Verdict::Keep).then_some(&self.current))
+    }
+
+    /// Removes the findings that the user accepts, and the proposal too if none remain.
+    pub fn allow(&mut self, ids: &[FindingId]) {
+        for diagnosis in [&mut self.current].into_iter().chain(&mut self.proposed) {
+            diagnosis.findings.retain(|it| !ids.contains(&it.id));
+        }
+        if !ids.is_empty() && self.current.findings.is_empty() {
+            (self.proposed, self.conflict) = (None, None);
         }
     }
 
     /// Returns the settings to change, starting with the storage check.
     pub fn changes(&self) -> Vec<Setting> {
-        self.proposed.map(|it| changed_settings(&self.query.lock, &it.lock)).unwrap_or_default()
+        let changes = |it: &Diagnosis| changed_settings(&self.current.query.lock, &it.query.lock);
+        self.proposed.as_ref().map(changes).unwrap_or_default()
     }
 
-    /// Applies every fix that has no downside, such as using the database's clock. Returns the
-    /// resulting lock and the settings that changed. If the proposal changes the lock settings, it
-    /// already includes these fixes.
-    pub fn free_remedies(&self) -> (Resolved, Vec<Setting>) {
-        let lock = self.proposed.unwrap_or(self.query).run();
-        let safest = remedies::with_free_remedies(&lock);
-        (safest, changed_settings(lock.params(), safest.params()))
-    }
-
-    /// Replays `run` with the proposed settings. Returns `None` if the requirements conflict.
-    pub fn replay(&self, run: &Resolved) -> Option<Resolved> {
-        self.proposed.map(|it| evidence::replay_with_settings(run, &it))
-    }
-
-    /// Returns the assessment of `requirement`, or `None` if it does not apply to this lock.
-    pub fn assessment(&self, requirement: Requirement) -> Option<&Assessment> {
-        self.assessments.iter().find(|it| it.requirement == requirement)
-    }
-}
-
-/// The pause tolerance and failover time that result from one lease duration.
-#[derive(Clone, Copy, PartialEq, Debug, serde::Serialize, serde::Deserialize)]
-pub struct LeaseTradeoff {
-    /// The lease duration, in milliseconds.
-    pub lease_ms: u64,
-    /// The longest pause that the holder survives without losing the lock, in milliseconds.
-    pub pause_tolerance_ms: u64,
-    /// The worst-case failover time after a crash, in milliseconds.
-    pub failover_time_ms: u64,
-}
-
-/// Returns the pause tolerance and failover time for a range of leases, up to twice the current
-/// lease. The renewal deadline, if any, is scaled in proportion to the lease.
-pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
-    const POINT_COUNT: u64 = 8;
-    let (lock, required) = (query.run(), RequiredValues::of(query));
-    let Some(current) = lock.setup().granted_lease().finite() else { return Vec::new() };
-    let with = |point| {
-        let scaled = |duration: Duration| duration * 2 * point / POINT_COUNT;
-        let lock = lock.edit(|it| it.deadline = lock.setup().renewal_deadline().map(scaled));
-        sizing::with_lease(&lock, scaled(current).max(Duration::from_secs(1)))
-    };
-    let point = |lock: Resolved| {
-        Some(LeaseTradeoff {
-            lease_ms: lock.setup().granted_lease().as_millis(),
-            pause_tolerance_ms: pause_tolerance(required.base_run(&lock).setup())
-                .duration
-                .unwrap_or_default()
-                .as_millis(),
-            failover_time_ms: required
-                .measure(Requirement::FailoverTime, &lock)
-                .limit
-                .duration
-                .ok()?
-                .as_millis(),
+    /// Returns the run that best shows the advice: that of the worst finding that the proposal
+    /// removes, or else that of the worst finding.
+    pub fn example(&self) -> Option<Example> {
+        let is_fixed = |it: &Finding| {
+            self.proposed.as_ref().is_some_and(|proposed| proposed.finding(it.id).is_none())
+        };
+        let with_run = self
+            .current
+            .findings
+            .iter()
+            .filter_map(|it| Some((*it, *it.evidence.as_ref()?.resolved()?)));
+        let (finding, current) = with_run.min_by_key(|(it, _)| !is_fixed(it))?;
+        Some(Example {
+            finding,
+            current,
+            proposed: self.replay(&current).filter(|_| is_fixed(&finding)),
         })
-    };
-    (1..=POINT_COUNT)
-        .map(with)
-        .filter(|it| !has_too_many_renewals(it.setup()))
-        .filter_map(point)
-        .collect()
+    }
+
+    /// Replays `run` with the proposed settings. Returns `None` if no change is proposed.
+    pub fn replay(&self, run: &Resolved) -> Option<Resolved> {
+        self.proposed.as_ref().map(|it| evidence::replay_with_settings(run, &it.query))
+    }
 }

@@ -1,5 +1,4 @@
-//! The requirements, their thresholds, and the measurements that decide whether a lock meets
-//! them.
+//! The requirements, and the measurements that decide whether a lock meets them.
 
 use locksim_model::limits::{
     Disruption, Limit, NoLimit, ToleranceSearch, acquire_timeout, covers, failover_time,
@@ -7,10 +6,14 @@ use locksim_model::limits::{
     outage_tolerance, pause_tolerance, skew_tolerance, steps_down_in_time, unavoidable_overlap,
     with_skew,
 };
-use locksim_model::{ClientId, Duration, Fault, OutageMode, Protocol, Setup, Start, Time};
+use locksim_model::{Duration, JobTrigger, OutageMode, Setup};
 use locksim_params::{Resolved, keyword_enum, ranges};
 
 use crate::query::{CheckQuery, RequirementKey};
+
+/// The kinds of outage that the outage tolerance covers. No setting helps if a server loses its
+/// locks, so that is a finding of its own.
+const OUTAGE_MODES: &[OutageMode] = &[OutageMode::Hang, OutageMode::Refuse];
 
 keyword_enum! {
     /// A condition that the settings must satisfy. Each variant's string identifies it in the JSON
@@ -20,13 +23,13 @@ keyword_enum! {
         LibraryRules = "rules",
         /// The holder keeps the lock until its work is done.
         Work = "work",
-        /// A waiter has enough attempts and time to acquire the lock eventually.
+        /// A waiter keeps trying for long enough.
         Attempts = "tries",
         /// A job's minimum hold time ends before the next scheduled run.
         Period = "period",
-        /// Scheduler skew does not make a job run twice.
+        /// An instance that starts late, because of scheduler skew or a pause, does not repeat a job.
         Skew = "skew",
-        /// A process pause does not cost the holder its lock or make a job run twice.
+        /// The holder keeps the lock through a process pause.
         Pause = "pause",
         /// The holder keeps the lock through an outage.
         Outage = "outage",
@@ -38,18 +41,20 @@ keyword_enum! {
 }
 
 impl Requirement {
+    /// The tolerances that a proposal must not lower without need.
+    pub const TOLERANCES: [Requirement; 3] =
+        [Requirement::Work, Requirement::Pause, Requirement::Outage];
+
     /// Returns the URL parameter that sets the required value, if there is one.
     pub fn key(self) -> Option<RequirementKey> {
         match self {
             Requirement::Work => Some(RequirementKey::Work),
+            Requirement::Attempts => Some(RequirementKey::AcquireTime),
             Requirement::Skew => Some(RequirementKey::Skew),
             Requirement::Pause => Some(RequirementKey::Pause),
             Requirement::Outage => Some(RequirementKey::Outage),
             Requirement::FailoverTime => Some(RequirementKey::FailoverTime),
-            Requirement::LibraryRules
-            | Requirement::Attempts
-            | Requirement::Period
-            | Requirement::Partition => None,
+            Requirement::LibraryRules | Requirement::Period | Requirement::Partition => None,
         }
     }
 
@@ -68,7 +73,10 @@ impl Requirement {
             | Requirement::FailoverTime => true,
             Requirement::Work => !workload.is_leader(),
             Requirement::Attempts => lock.profile().has_bounded_wait() && !workload.repeats(),
-            Requirement::Period | Requirement::Skew => workload.is_scheduled(),
+            // With other triggers, the instances have no common schedule to be late for.
+            Requirement::Period | Requirement::Skew => {
+                lock.workload.trigger() == Some(JobTrigger::Cron)
+            }
             Requirement::Partition => workload.is_leader(),
         }
     }
@@ -76,23 +84,31 @@ impl Requirement {
 
 /// The result of checking one set of settings against one requirement.
 #[derive(Clone, Copy, PartialEq, Debug)]
-pub struct Finding {
-    /// The required value for these settings. `None` if the requirement has no duration or any
-    /// value is acceptable.
+pub struct Measurement {
+    /// The required duration, or `None` if none was stated or the requirement has no duration.
     pub required: Option<Duration>,
-    /// Whether the settings meet the requirement.
-    pub is_met: bool,
+    /// Whether the settings meet the requirement. `None` if nothing is required, so that the limit
+    /// is merely a fact.
+    pub is_met: Option<bool>,
     /// The worst-case duration that the settings achieve, such as their pause tolerance. For a
     /// pass/fail requirement, this is `Unbounded` if it is met and `Impossible` otherwise.
     pub limit: Limit,
+    /// For the outage tolerance, the form of outage that is tolerated least.
+    pub outage_mode: Option<OutageMode>,
     /// The fault-free run on which the example run in `limit` is based.
     base: Resolved,
 }
 
-impl Finding {
-    /// Returns the finding for a pass/fail requirement.
-    pub(super) fn pass_fail(is_met: bool, base: Resolved, witness: Setup) -> Finding {
-        Finding { required: None, is_met, limit: pass_fail_limit(is_met, witness), base }
+impl Measurement {
+    /// Returns the measurement for a pass/fail requirement.
+    pub(super) fn pass_fail(is_met: bool, base: Resolved, witness: Setup) -> Measurement {
+        let limit = pass_fail_limit(is_met, witness);
+        Measurement { required: None, is_met: Some(is_met), limit, outage_mode: None, base }
+    }
+
+    /// Returns whether the settings are known to miss the requirement.
+    pub fn fails(&self) -> bool {
+        self.is_met == Some(false)
     }
 
     /// Returns the URL parameters of the example run that demonstrates the limit, or `None` if that
@@ -106,73 +122,60 @@ fn pass_fail_limit(is_met: bool, witness: Setup) -> Limit {
     Limit { duration: Err(if is_met { NoLimit::Unbounded } else { NoLimit::Impossible }), witness }
 }
 
-/// The durations that a lock must tolerate or achieve. Tolerances that do not apply are zero.
+/// The durations that a lock must tolerate or achieve. `None` means that nothing is required.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct RequiredValues {
-    pub work: Duration,
-    pub pause: Duration,
-    pub skew: Duration,
-    pub outage: Duration,
-    /// The maximum failover time. `None` accepts any finite time.
+    pub work: Option<Duration>,
+    pub pause: Option<Duration>,
+    pub skew: Option<Duration>,
+    pub outage: Option<Duration>,
+    /// The forms that the outage can take. Never empty.
+    pub outage_modes: &'static [OutageMode],
+    pub acquire_time: Option<Duration>,
     pub failover_time: Option<Duration>,
 }
 
-/// Adds the 50% safety margin to `duration`, without exceeding the longest supported fault
-/// duration.
+/// Adds the safety margin to `duration`, without exceeding the longest supported fault duration.
+/// The margin is 49.5%, the least that rounds to 50%. Otherwise, the latency of its own requests
+/// would leave a 3 h lease short of the margin for 2 h of work.
 pub fn with_margin(duration: Duration) -> Duration {
-    (duration * 3 / 2).min(*ranges::FAULT.end())
-}
-
-/// Returns the kinds of outage that better settings can help the lock survive. No setting helps if
-/// the server restarts without its state, or if the client gives up the lock when requests are
-/// refused.
-fn relevant_outage_modes(lock: &Resolved) -> &'static [OutageMode] {
-    match loses_lock_when_refused(lock) {
-        true => &[OutageMode::Hang],
-        false => &[OutageMode::Hang, OutageMode::Refuse],
-    }
-}
-
-/// Returns whether refused requests quickly make the holder consider its lock lost, regardless of
-/// its settings.
-pub fn loses_lock_when_refused(lock: &Resolved) -> bool {
-    let setup = lock.setup();
-    let has_deadline =
-        lock.params().library.is_some_and(|it| it.default_params().deadline.is_some());
-    let is_suspended = setup.workload.kind().is_leader()
-        && setup.client_rules.sessions().suspends_leadership
-        && !has_deadline;
-    is_suspended
-        || matches!(setup.profile().protocol, Protocol::Sessions(rules) if rules.error_retry_window.is_some())
+    (duration * 299 / 200).round_up(Duration::from_millis(1)).min(*ranges::FAULT.end())
 }
 
 impl RequiredValues {
     pub fn of(query: &CheckQuery) -> RequiredValues {
-        let value = |it| query.required_value(it).unwrap_or_default();
         RequiredValues {
-            work: value(RequirementKey::Work),
-            pause: value(RequirementKey::Pause),
-            skew: value(RequirementKey::Skew),
-            outage: value(RequirementKey::Outage),
+            work: query.required_value(RequirementKey::Work),
+            pause: query.required_value(RequirementKey::Pause),
+            skew: query.required_value(RequirementKey::Skew),
+            outage: query.required_value(RequirementKey::Outage),
+            outage_modes: OUTAGE_MODES,
+            acquire_time: query.required_value(RequirementKey::AcquireTime),
             failover_time: query.required_value(RequirementKey::FailoverTime),
         }
     }
 
-    /// Adds the 50% safety margin to every value except the failover time.
+    /// Adds the safety margin to the work, pause, skew and outage.
     pub fn with_margin(self) -> RequiredValues {
         RequiredValues {
-            work: with_margin(self.work),
-            pause: with_margin(self.pause),
-            skew: with_margin(self.skew),
-            outage: with_margin(self.outage),
+            work: self.work.map(with_margin),
+            pause: self.pause.map(with_margin),
+            skew: self.skew.map(with_margin),
+            outage: self.outage.map(with_margin),
             ..self
         }
+    }
+
+    /// Returns how late an instance of a job can start. A pause delays its timer too.
+    pub fn late_start(self) -> Option<Duration> {
+        [self.skew, self.pause].into_iter().flatten().reduce(|skew, pause| skew + pause)
     }
 
     /// Returns the first requirement for which `lock` lacks the safety margin. Tries adding the
     /// margin to one requirement at a time, and then to all of them together.
     pub fn first_without_margin(self, lock: &Resolved) -> Option<Requirement> {
         let padded = self.with_margin();
+        let unmet = padded.first_unmet(lock).filter(|_| padded != self)?;
         let one_at_a_time = [
             (Requirement::Work, RequiredValues { work: padded.work, ..self }),
             (Requirement::Skew, RequiredValues { skew: padded.skew, ..self }),
@@ -180,39 +183,42 @@ impl RequiredValues {
             (Requirement::Outage, RequiredValues { outage: padded.outage, ..self }),
         ];
         let tight = one_at_a_time.into_iter().find(|(_, it)| *it != self && !it.is_met_by(lock));
-        tight.map(|(requirement, _)| requirement).or_else(|| padded.first_unmet(lock))
+        Some(tight.map_or(unmet, |(requirement, _)| requirement))
     }
 
-    /// Returns the required value, or `None` if the requirement has no duration or any value is
-    /// acceptable.
+    /// Returns the required duration, if there is one.
     fn value_for(self, requirement: Requirement, lock: &Setup) -> Option<Duration> {
         match requirement {
-            Requirement::Work => Some(self.work),
-            // If the holder crashes or its release is lost in an outage, the lock stays held until
-            // the lease expires.
-            Requirement::Attempts => {
-                let fault = self.pause.max(lock.profile().finite_lease() + self.outage);
-                Some(self.work * u64::from(lock.clients.count() - 1) + fault)
-            }
-            Requirement::Skew => Some(self.skew),
-            Requirement::Pause => Some(self.pause),
-            Requirement::Outage => Some(self.outage).filter(|it| !it.is_zero()),
+            Requirement::Work => self.work,
+            Requirement::Attempts => self.acquire_time,
+            Requirement::Skew => self.late_start(),
+            Requirement::Pause => self.pause,
+            Requirement::Outage => self.outage,
             Requirement::FailoverTime => self.failover_time,
             Requirement::Partition => Some(unavoidable_overlap(lock)),
             Requirement::LibraryRules | Requirement::Period => None,
         }
     }
 
-    /// Returns the run of `lock` with the required work duration.
+    /// Returns the run of `lock` with the required work duration. If that is unknown, a holder that
+    /// renews works through several renewals, so that the limits hold for any duration.
     pub fn base_run(self, lock: &Resolved) -> Resolved {
-        let is_leader = lock.setup().workload.kind().is_leader();
-        if is_leader { *lock } else { lock.edit(|params| params.work = self.work) }.to_custom()
+        let setup = lock.setup();
+        let work = match self.work {
+            _ if setup.workload.kind().is_leader() => None,
+            None if setup.has_renewals() => {
+                Some((setup.profile().finite_lease() * 2).min(*ranges::WORK.end()))
+            }
+            work => work,
+        };
+        work.map_or(*lock, |work| lock.edit(|params| params.work = work)).to_custom()
     }
 
     /// Checks `lock` against one requirement, with worst-case timing.
-    pub fn measure(self, requirement: Requirement, lock: &Resolved) -> Finding {
+    pub fn measure(self, requirement: Requirement, lock: &Resolved) -> Measurement {
         let base = self.base_run(lock);
         let run = base.setup();
+        let mut outage_mode = None;
         let limit = match requirement {
             Requirement::LibraryRules => {
                 pass_fail_limit(base.params().rule_violation().is_none(), *run)
@@ -226,69 +232,49 @@ impl RequiredValues {
                 pass_fail_limit(min_hold_ends_before_next_run(run), with_skew(run, Duration::ZERO))
             }
             Requirement::Skew => skew_tolerance(run),
-            Requirement::Pause => self.pause_limit(run),
+            Requirement::Pause => pause_tolerance(run),
             Requirement::Outage => {
                 let limits =
-                    relevant_outage_modes(&base).iter().map(|&mode| outage_tolerance(run, mode));
-                limits.min_by_key(Limit::rank).unwrap_or(pass_fail_limit(true, *run))
+                    self.outage_modes.iter().map(|&mode| (mode, outage_tolerance(run, mode)));
+                let worst = limits.min_by_key(|(_, limit)| limit.rank());
+                outage_mode = worst.map(|(mode, _)| mode);
+                worst.map_or(pass_fail_limit(true, *run), |(_, limit)| limit)
             }
             Requirement::FailoverTime => failover_time(run),
             Requirement::Partition => leader_overlap(run),
         };
         let required = self.value_for(requirement, run);
-        let is_met = match (required, requirement.is_upper_bound()) {
-            (max, true) => limit.duration.is_ok_and(|it| max.is_none_or(|max| it <= max)),
-            (Some(min), false) => covers(limit.duration, min),
-            (None, false) => {
-                requirement == Requirement::Outage || limit.duration == Err(NoLimit::Unbounded)
+        let is_met = match required {
+            Some(max) if requirement.is_upper_bound() => {
+                Some(limit.duration.is_ok_and(|it| it <= max))
             }
+            Some(min) => Some(covers(limit.duration, min)),
+            None if requirement.key().is_none() => Some(limit.duration == Err(NoLimit::Unbounded)),
+            None => is_broken(requirement, limit, run).then_some(false),
         };
-        Finding { required, is_met, limit, base }
-    }
-
-    /// Returns the pause tolerance. For a scheduled job, a pause can also delay the start, so the
-    /// pause plus the required skew must fit within the skew tolerance.
-    fn pause_limit(self, run: &Setup) -> Limit {
-        let holder_limit = pause_tolerance(run);
-        let Some(Ok(max_skew)) =
-            run.workload.kind().is_scheduled().then(|| skew_tolerance(run).duration)
-        else {
-            return holder_limit;
-        };
-        let duration = if max_skew < self.skew {
-            Err(NoLimit::Impossible)
-        } else {
-            Ok(max_skew.saturating_sub(self.skew))
-        };
-        let timer_limit =
-            Limit { duration, witness: self.with_paused_timer(run, duration.unwrap_or_default()) };
-        std::cmp::min_by_key(holder_limit, timer_limit, Limit::rank)
-    }
-
-    /// Returns `run` with a late start for client B. Its timer fires late by the required skew, and
-    /// at that instant B pauses for `duration`.
-    pub fn with_paused_timer(self, run: &Setup, duration: Duration) -> Setup {
-        let pause =
-            Fault::pause(ClientId::B, duration).with_start(Start::At(Time::ZERO + self.skew));
-        let run = with_skew(run, self.skew);
-        if duration.is_zero() { run } else { run.with_faults([pause]) }
+        Measurement { required, is_met, limit, outage_mode, base }
     }
 
     /// Returns the first requirement that `lock` does not meet.
     pub fn first_unmet(self, lock: &Resolved) -> Option<Requirement> {
-        let applies = |requirement: &Requirement| {
-            requirement.applies_to(lock.setup())
-                && (*requirement != Requirement::Outage || !self.outage.is_zero())
+        let can_fail = |requirement: &Requirement| match requirement {
+            Requirement::Attempts | Requirement::Skew | Requirement::Outage => {
+                self.value_for(*requirement, lock.setup()).is_some()
+            }
+            _ => true,
         };
-        Requirement::ALL
-            .iter()
-            .copied()
-            .filter(applies)
-            .find(|&requirement| !self.measure(requirement, lock).is_met)
+        let mut all = Requirement::ALL.iter().copied().filter(|it| it.applies_to(lock.setup()));
+        all.find(|requirement| can_fail(requirement) && self.measure(*requirement, lock).fails())
     }
 
     pub fn is_met_by(self, lock: &Resolved) -> bool {
         self.is_tolerated_by(lock) && self.first_unmet(lock).is_none()
+    }
+
+    /// Returns whether `lock` meets the requirements both as given and with the safety margin.
+    pub fn is_met_with_margin_by(self, lock: &Resolved) -> bool {
+        let padded = self.with_margin();
+        padded.is_met_by(lock) && (padded == self || self.is_met_by(lock))
     }
 
     /// Quickly tests whether the holder keeps the lock through the required pause and outage. The
@@ -298,27 +284,27 @@ impl RequiredValues {
         let run = *self.base_run(lock).setup();
         let survives =
             |disruption, duration| ToleranceSearch::new(&run, disruption).tolerates(duration);
-        let mut modes = relevant_outage_modes(lock).iter().filter(|_| !self.outage.is_zero());
+        let survives_outage = |outage: Duration| {
+            outage.is_zero()
+                || self.outage_modes.iter().all(|&mode| survives(Disruption::Outage(mode), outage))
+        };
         !has_too_many_renewals(&run)
-            && survives(Disruption::Pause, self.pause)
-            && modes.all(|&mode| survives(Disruption::Outage(mode), self.outage))
+            && survives(Disruption::Pause, self.pause.unwrap_or_default())
+            && self.outage.is_none_or(survives_outage)
     }
 
     /// Returns whether `lock` meets the required failover time.
     pub fn meets_failover_time(self, lock: &Resolved) -> bool {
-        self.measure(Requirement::FailoverTime, lock).is_met
+        !self.measure(Requirement::FailoverTime, lock).fails()
     }
 
     /// Returns these values, each lowered to what `lock` tolerates if that is less. The tolerances
-    /// are measured with the work duration and skew in `base`.
+    /// are measured with the work duration in `base`.
     pub fn achieved_by(self, lock: &Resolved, base: RequiredValues) -> RequiredValues {
-        let achieved = |requirement: Requirement, target: Duration| {
-            let applies = requirement.applies_to(lock.setup()) && !target.is_zero();
-            let limit = applies.then(|| base.measure(requirement, lock).limit.duration);
-            limit.map_or(
-                target,
-                |it| if covers(it, target) { target } else { it.unwrap_or_default() },
-            )
+        let achieved = |requirement: Requirement, target: Option<Duration>| {
+            let target = target.filter(|_| requirement.applies_to(lock.setup()))?;
+            let limit = base.measure(requirement, lock).limit.duration;
+            Some(if covers(limit, target) { target } else { limit.unwrap_or_default() })
         };
         RequiredValues {
             work: achieved(Requirement::Work, self.work),
@@ -329,9 +315,27 @@ impl RequiredValues {
         }
     }
 
-    /// Returns the work, pause, skew and outage durations.
+    /// Returns the work, pause, skew and outage durations, with zero for any that is not required.
     pub fn durations(self) -> [Duration; 4] {
-        [self.work, self.pause, self.skew, self.outage]
+        [self.work, self.pause, self.skew, self.outage].map(Option::unwrap_or_default)
+    }
+}
+
+/// Returns whether a limit shows that the lock is broken, whatever the user requires.
+fn is_broken(requirement: Requirement, limit: Limit, lock: &Setup) -> bool {
+    match requirement {
+        Requirement::Work => limit.duration == Err(NoLimit::Impossible),
+        // A leader has no work duration, so only this limit shows that it fails without a fault.
+        Requirement::Pause => {
+            limit.duration == Err(NoLimit::Impossible) && lock.workload.kind().is_leader()
+        }
+        Requirement::FailoverTime => limit.duration == Err(NoLimit::Unbounded),
+        Requirement::LibraryRules
+        | Requirement::Attempts
+        | Requirement::Period
+        | Requirement::Skew
+        | Requirement::Outage
+        | Requirement::Partition => false,
     }
 }
 

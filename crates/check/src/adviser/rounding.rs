@@ -40,6 +40,16 @@ impl DurationGrid {
         DurationGrid::from_scale(FINE_SCALE, step)
     }
 
+    /// Returns the multiples of `step` that lie within one step of the coarse scale from `center`.
+    /// A search uses them to refine a round value.
+    pub fn around(center: Duration, step: Duration) -> DurationGrid {
+        let scale = COARSE_SCALE.iter().find(|(end, _)| center < Duration::from_secs(*end));
+        let radius = Duration::from_secs(scale.map_or(SECS_PER_HOUR, |(_, by)| *by)).max(step);
+        let count = |it: Duration| it.as_millis() / step.as_millis();
+        let range = count(center.saturating_sub(radius)).max(1)..=count(center + radius);
+        DurationGrid(range.map(|it| step * it).collect())
+    }
+
     fn from_scale(scale: Scale, step: Duration) -> DurationGrid {
         let starts = [0].into_iter().chain(scale.iter().map(|(end, _)| *end));
         let seconds = starts

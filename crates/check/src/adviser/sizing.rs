@@ -1,211 +1,201 @@
-//! Chooses the lease, the renewal deadline and the number of attempts, once the renewal mode has
-//! been decided.
+//! Chooses the durations for one [`Strategy`].
 
 use locksim_model::{Duration, Setup};
-use locksim_params::library::Unit;
-use locksim_params::{Key, Resolved, ranges, schema};
+use locksim_params::{Resolved, schema};
 
-use super::requirement::{RequiredValues, Requirement, is_valid_config};
+use super::requirement::{RequiredValues, Requirement};
 use super::rounding::{DurationGrid, SECOND};
-use crate::query::{Setting, is_configurable};
+use super::strategy::{Strategy, configurable_deadline, with_deadline};
+use crate::query::{Setting, default_lock, is_configurable};
 
 /// The maximum number of candidates to check against all requirements. The full check is slow, so a
 /// quick test filters the candidates first.
 const MAX_EXACT_CHECKS: usize = 6;
 
-/// How the search may change a lock's current durations.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum ResizePolicy {
-    /// Durations may only grow.
-    GrowOnly,
-    /// Durations may grow or shrink.
-    AllowShrink,
-}
+/// The failover time above which the checker warns, if the user has stated no limit.
+pub const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
 
-/// Returns a few candidate settings, shortest lease first, with which the holder keeps the lock
-/// through the required pause and outage. See [`RequiredValues::is_tolerated_by`].
-pub fn shortest_tolerant_settings(
-    lock: Resolved,
+/// What a proposal must achieve, and what it should achieve if possible.
+#[derive(Clone, Copy)]
+pub struct Goal {
     required: RequiredValues,
-    scale: fn(Duration) -> DurationGrid,
-    policy: ResizePolicy,
-) -> impl Iterator<Item = Resolved> {
-    let grid = |key: &'static Key, current: Duration| {
-        let min = if policy == ResizePolicy::GrowOnly { current } else { Duration::ZERO };
-        let step = Setting::of(key, lock.params()).step();
-        scale(step).starting_at(min).up_to(max_useful_lease(lock.setup(), required))
-    };
-    // Choose the renewal deadline first. Use a generous lease so that it does not limit the choice.
-    let deadline = configurable_deadline(&lock).and_then(|current| {
-        let passes = |it| {
-            let lease = (it + lock.setup().nominal_interval(it)) * 2 + SECOND * 20;
-            let candidate = with_lease(&with_deadline(&lock, it), lease);
-            candidate.params().rule_violation().is_none() && required.is_tolerated_by(&candidate)
-        };
-        grid(&schema::DEADLINE, current).passing_suffix(passes).first().copied()
-    });
-    let lock = deadline.map_or(lock, |it| with_deadline(&lock, it));
-    let (profile, requested) = (lock.setup().profile(), lock.params().lease);
-    let leases = match profile.has_lease() {
-        true => {
-            grid(&schema::LEASE, profile.granted_lease.min(requested).finite().unwrap_or_default())
-        }
-        // The model sees no downside in a short keepalive, so this search never proposes a shorter
-        // keepalive than the current value.
-        false => scale(SECOND)
-            .starting_at(profile.keepalive())
-            .up_to(profile.keepalive().max(max_useful_lease(lock.setup(), required))),
-    };
-    // If the server caps the session timeout, raising the cap may be enough. Avoid lowering the
-    // timeout that the client requests.
-    let with_lease = move |duration| {
-        let next = with_lease(&lock, duration);
-        if policy == ResizePolicy::GrowOnly {
-            next.edit(|it| it.lease = it.lease.max(requested))
-        } else {
-            next
-        }
-    };
-    // Without renewal, a shorter lease would expire before the minimum hold ends.
-    let covers_hold = |it: &Resolved| {
-        let workload = it.setup().workload;
-        !workload.kind().is_scheduled()
-            || it.setup().has_renewals()
-            || workload.min_hold() <= it.params().lease
-    };
-    let passes = |lease| {
-        let it = with_lease(lease);
-        covers_hold(&it)
-            && it.params().rule_violation().is_none()
-            && required.is_tolerated_by(&it)
-            && is_valid_config(&it)
-    };
-    let found: Vec<Duration> =
-        leases.passing_suffix(passes).iter().copied().take(MAX_EXACT_CHECKS).collect();
-    found.into_iter().map(move |lease| with_enough_attempts(&with_lease(lease), required))
+    /// The requirements with their safety margin.
+    margin: RequiredValues,
+    /// The tolerances of the current settings, as far as they are finite.
+    floor: RequiredValues,
 }
 
-/// Returns `lock` with the longest durations that the required failover time allows.
-pub fn longest_within_failover_time(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
-    let step = Setting::of(&schema::LEASE, lock.params()).step();
-    let has_lease = lock.setup().profile().has_lease();
-    let grid = if has_lease { DurationGrid::fine(step) } else { DurationGrid::coarse(step) };
-    let grid = grid.up_to(max_useful_lease(lock.setup(), required));
-    let mut widest = with_lease(
-        lock,
-        grid.longest_passing(|it| required.meets_failover_time(&with_lease(lock, it)))?,
-    );
-    if configurable_deadline(lock).is_some() {
-        // The search needs a monotonic predicate. It looks for the longest valid deadline, so
-        // deadlines that are too short count as passing.
-        let is_too_short = |it: &Resolved| {
-            it.params().rule_violation().is_some_and(|it| {
-                it.field.key == &schema::DEADLINE
-                    && it.value <= it.bound
-                    && it.bound < widest.params().lease
-            })
-        };
-        let is_allowed = |deadline| {
-            let it = with_deadline(&widest, deadline);
-            is_too_short(&it) || is_valid_config(&it)
-        };
-        widest = with_deadline(&widest, DurationGrid::fine(SECOND).longest_passing(is_allowed)?);
+impl Goal {
+    /// Returns the goal of meeting `required` and nothing more.
+    pub fn bare(required: RequiredValues) -> Goal {
+        Goal { required, margin: required, floor: required }
     }
-    let widest = with_enough_attempts(&widest, required.with_margin());
-    // The longest durations may be longer than necessary, so look for shorter durations that are
-    // just as good.
-    let achieved = required.with_margin().achieved_by(&widest, required);
-    let policy = if required.meets_failover_time(lock) {
-        ResizePolicy::GrowOnly
-    } else {
-        ResizePolicy::AllowShrink
+
+    /// Returns the goal of meeting `required` with the safety margin.
+    pub fn with_margin(required: RequiredValues) -> Goal {
+        Goal { margin: required.with_margin(), ..Goal::bare(required) }
+    }
+
+    /// Adds the goal of tolerating whatever `current` tolerates.
+    pub fn keeping(self, current: &Resolved) -> Goal {
+        let tolerance = |it| self.required.measure(it, current).limit.duration.ok();
+        let (pause, outage) = (tolerance(Requirement::Pause), tolerance(Requirement::Outage));
+        Goal { floor: RequiredValues { pause, outage, ..self.required }, ..self }
+    }
+
+    /// Lowers the goal to what `lock` achieves.
+    fn limited_to(self, lock: &Resolved) -> Goal {
+        let [margin, floor] =
+            [self.margin, self.floor].map(|it| it.achieved_by(lock, self.required));
+        Goal { margin, floor, ..self }
+    }
+
+    /// Quickly tests whether `lock` reaches the goal, apart from its failover time.
+    fn seems_reached_by(&self, lock: &Resolved) -> bool {
+        self.margin.is_tolerated_by(lock)
+            && (self.floor == self.margin || self.floor.is_tolerated_by(lock))
+    }
+
+    fn is_reached_by(&self, lock: &Resolved) -> bool {
+        // The minimum hold does not depend on the strategy, so its margin is no reason to go on.
+        let margin = RequiredValues { skew: None, ..self.margin };
+        let has_margin = |requirement| !margin.measure(requirement, lock).fails();
+        self.seems_reached_by(lock)
+            && self.required.is_met_by(lock)
+            && (margin.pause.is_none() || has_margin(Requirement::Pause))
+            && (margin.outage.is_none() || has_margin(Requirement::Outage))
+    }
+}
+
+/// Returns the settings of `strategy` that come closest to `goal` within the required failover
+/// time. They may miss other requirements.
+pub fn size(strategy: &Strategy, goal: Goal) -> Option<Resolved> {
+    let (required, current) = (goal.required, strategy.lease().finite());
+    let is_too_slow = required.failover_time.is_some()
+        && current.is_none_or(|it| !required.meets_failover_time(&strategy.with_lease(it)));
+    let from = current.unwrap_or_default();
+    if !is_too_slow && let Some(lock) = shortest(strategy, goal, DurationGrid::coarse, from) {
+        return Some(trim(
+            strategy,
+            goal,
+            with_default_lease(strategy, goal, lock).unwrap_or(lock),
+        ));
+    }
+    let widest = strategy.fit(strategy.with_lease(longest_lease(strategy, required)?))?;
+    let goal = goal.limited_to(&widest);
+    // A lease that has to shrink stays as long as it can, but one that grows stops when it must.
+    let shorter = (!is_too_slow).then(|| shortest(strategy, goal, DurationGrid::fine, from));
+    Some(trim(strategy, goal, shorter.flatten().unwrap_or(widest)))
+}
+
+/// Returns the settings of `strategy` with the shortest lease that reaches `goal`, from `min` up.
+pub fn shortest(
+    strategy: &Strategy,
+    goal: Goal,
+    scale: fn(Duration) -> DurationGrid,
+    min: Duration,
+) -> Option<Resolved> {
+    let lease = Setting::of(&schema::LEASE, strategy.lock.params());
+    let max = max_useful_lease(strategy.lock.setup(), goal)
+        .min(goal.required.failover_time.unwrap_or(Duration::FOREVER));
+    let with = |it| strategy.fit(strategy.with_lease(it));
+    let passes = |it| {
+        let keeps_hold = |it: &Resolved| it.params().hold == strategy.lock.params().hold;
+        with(it).is_some_and(|it| keeps_hold(&it) && goal.seems_reached_by(&it))
     };
-    let is_as_good =
-        |it: &Resolved| required.is_met_by(it) && !has_more_margin(&widest, it, required);
-    let trimmed = has_lease
-        .then(|| shortest_tolerant_settings(*lock, achieved, DurationGrid::fine, policy).next())
-        .flatten();
-    Some(trimmed.filter(is_as_good).unwrap_or(widest)).filter(is_valid_config)
+    let mut grid = scale(lease.step()).starting_at(min).up_to(max.max(min));
+    if strategy.is_exact {
+        grid = DurationGrid::around(*grid.passing_suffix(passes).first()?, lease.resolution())
+            .starting_at(min);
+    }
+    let candidates = grid.passing_suffix(passes).iter().take(MAX_EXACT_CHECKS);
+    let within_time = candidates
+        .filter_map(|it| with(*it))
+        .take_while(|it| goal.required.meets_failover_time(it));
+    within_time.into_iter().find(|it| goal.is_reached_by(it))
 }
 
-/// Returns whether `left` has a larger safety margin than `right` for at least one requirement and
-/// a smaller margin for none. Any margin above 50% is ignored.
-pub fn has_more_margin(left: &Resolved, right: &Resolved, required: RequiredValues) -> bool {
-    let [left, right] =
-        [left, right].map(|it| required.with_margin().achieved_by(it, required).durations());
-    left != right && left.iter().zip(right).all(|(left, right)| *left >= right)
+/// Returns the longest useful lease that the required failover time allows.
+fn longest_lease(strategy: &Strategy, required: RequiredValues) -> Option<Duration> {
+    let lease = Setting::of(&schema::LEASE, strategy.lock.params());
+    let setup = strategy.lock.setup();
+    let Some(max) = required.failover_time else {
+        return Some(max_useful_lease(setup, Goal::with_margin(required)));
+    };
+    let fits = |it| required.meets_failover_time(&strategy.with_lease(it));
+    let scale = if setup.profile().has_lease() { DurationGrid::fine } else { DurationGrid::coarse };
+    let round = scale(lease.step()).up_to(max).longest_passing(fits);
+    match strategy.is_exact {
+        true => DurationGrid::around(round.unwrap_or_default(), lease.resolution())
+            .up_to(max)
+            .longest_passing(fits),
+        false => round,
+    }
 }
 
-/// Returns the longest lease worth trying. Failover takes at least one lease, and no library needs
-/// a lease of more than a few times the durations that it must tolerate.
-fn max_useful_lease(lock: &Setup, required: RequiredValues) -> Duration {
-    let RequiredValues { work, pause, outage, .. } = required.with_margin();
-    let slack = lock.interval.unwrap_or_default()
-        + lock.deadline.unwrap_or_default()
-        + lock.max_latency() * 8;
+/// Returns `lock` with the library's default lease, if the lease has to change anyway and the
+/// default is good enough.
+fn with_default_lease(strategy: &Strategy, goal: Goal, lock: Resolved) -> Option<Resolved> {
+    let params = lock.params();
+    params.library_field(&schema::LEASE).filter(|it| it.has_default)?;
+    let default = default_lock(params.library, params.service).lease;
+    let is_candidate = params.lease != strategy.lock.params().lease
+        && params.lease < default
+        && default < SLOW_FAILOVER;
+    let candidate = is_candidate
+        .then(|| strategy.with_schedule(strategy.lock.edit(|it| it.lease = default)))?;
+    strategy.fit(candidate).filter(|it| goal.is_reached_by(it))
+}
+
+/// Undoes as much of the changes to the renewal schedule as `goal` allows.
+pub fn trim(strategy: &Strategy, goal: Goal, mut lock: Resolved) -> Resolved {
+    let original = strategy.lock.params();
+    let seems_good = |it: &Resolved| {
+        it.params().rule_violation().is_none()
+            && strategy.keeps_drift_tolerance(it)
+            && goal.seems_reached_by(it)
+    };
+    let is_good = |it: &Resolved| seems_good(it) && goal.is_reached_by(it);
+    // Returns the settings with the shortest value from `from` to `to` that is good.
+    let shrink = |from: Duration, to: Duration, with: &dyn Fn(Duration) -> Resolved| {
+        let grid = DurationGrid::coarse(SECOND).starting_at(if from <= to {
+            from
+        } else {
+            Duration::ZERO
+        });
+        let grid = grid.up_to(to);
+        let candidates =
+            grid.passing_suffix(|it| seems_good(&with(it))).iter().take(MAX_EXACT_CHECKS);
+        candidates.map(|it| with(*it)).find(is_good)
+    };
+    if lock.params().interval != original.interval {
+        let restored = strategy.fit(lock.edit(|it| it.interval = original.interval));
+        lock = restored.filter(is_good).unwrap_or(lock);
+    }
+    if let Some((from, to)) =
+        configurable_deadline(&strategy.lock).zip(configurable_deadline(&lock))
+    {
+        let restored = Some(lock.edit(|it| it.deadline = original.deadline));
+        let shorter = || (from < to).then(|| shrink(from, to, &|it| with_deadline(&lock, it)))?;
+        lock = restored.filter(is_good).or_else(shorter).unwrap_or(lock);
+    }
+    if is_configurable(lock.params(), &schema::RENEW_THRESHOLD) {
+        let with = |threshold| lock.edit(|it| it.renew_threshold = threshold);
+        lock =
+            shrink(original.renew_threshold, lock.params().renew_threshold, &with).unwrap_or(lock);
+    }
+    lock
+}
+
+/// Returns the longest lease worth trying. No library needs a lease of more than a few times the
+/// durations that it must tolerate.
+fn max_useful_lease(lock: &Setup, goal: Goal) -> Duration {
+    let [work, pause, _, outage] = goal.margin.durations();
+    let floor = goal.floor.pause.max(goal.floor.outage).unwrap_or_default();
+    let slack = lock.interval.unwrap_or_default() + lock.max_latency() * 8;
     let enough = work * (u64::from(lock.clients.count()) + 1)
-        + (pause + outage + slack) * 4
+        + (pause + outage + floor + slack) * 6
         + lock.workload.min_hold()
         + SECOND * 120;
-    enough
-        .max(lock.profile().finite_lease())
-        .min(required.failover_time.unwrap_or(Duration::FOREVER))
-}
-
-/// Returns the renewal deadline, if the lock has one that the user can configure.
-fn configurable_deadline(lock: &Resolved) -> Option<Duration> {
-    lock.setup().renewal_deadline().filter(|_| is_configurable(lock.params(), &schema::DEADLINE))
-}
-
-fn with_deadline(lock: &Resolved, deadline: Duration) -> Resolved {
-    if configurable_deadline(lock) == Some(deadline) {
-        *lock
-    } else {
-        lock.edit(|it| it.deadline = Some(deadline))
-    }
-}
-
-/// Returns `lock` with the given lease, raising the server's session cap if necessary. For a lock
-/// without a lease, sets the TCP keepalive instead.
-pub fn with_lease(lock: &Resolved, duration: Duration) -> Resolved {
-    if !lock.setup().profile().has_lease() {
-        return lock.edit(|it| it.keepalive = duration);
-    }
-    if duration == lock.setup().granted_lease() {
-        return *lock;
-    }
-    let requested = lock.edit(|it| it.lease = duration);
-    let (lease, granted) = (requested.params().lease, requested.setup().granted_lease());
-    match granted < lease && is_configurable(requested.params(), &schema::MAX_SESSION) {
-        true => requested.edit(|it| it.max_session = Some(lease)),
-        false if lease == lock.params().lease => requested,
-        false => requested.edit(|it| it.lease = lease.max(granted)),
-    }
-}
-
-/// Returns `lock` with enough attempts and time for a waiter to acquire the lock. If a limit is
-/// too low, raises it to a round number such as 50 or 100, or removes it.
-fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
-    let is_enough = |it: &Resolved| {
-        !Requirement::Attempts.applies_to(it.setup())
-            || required.measure(Requirement::Attempts, it).is_met
-    };
-    let params = lock.params();
-    if let Some(current) = lock.setup().profile().max_wait().filter(|_| !is_enough(lock)) {
-        let with = |max_wait| lock.edit(|it| it.max_wait = max_wait);
-        let waits =
-            DurationGrid::coarse(SECOND).starting_at(current).up_to(*ranges::MAX_WAIT.end());
-        let enough = waits.passing_suffix(|it| is_enough(&with(Some(it)))).first().copied();
-        if enough.is_none() {
-            return with_enough_attempts(&with(None), required);
-        }
-        return with(enough);
-    }
-    let counts_retries =
-        params.library_field(&schema::TRIES).is_some_and(|it| it.unit == Unit::Retries);
-    let counts = [20, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 4_500]
-        .map(|it| Some(it + u32::from(counts_retries)));
-    let more = counts.into_iter().filter(|it| *it > params.tries);
-    let with = |tries| lock.edit(|it| it.tries = tries);
-    [params.tries].into_iter().chain(more).map(with).find(is_enough).unwrap_or_else(|| with(None))
+    enough.max(lock.profile().finite_lease()).min(*locksim_params::ranges::LEASE.end())
 }

@@ -7,7 +7,8 @@ use locksim_view::text::{
 };
 use serde::{Deserialize, Serialize};
 
-use super::{Benefit, ChangedKeys, NextStep, RemedyKind, Variation};
+use super::{Benefit, NextStep, RemedyKind, Variation};
+use crate::query::KeySet;
 use crate::text::{describe_change, duration_name};
 
 /// The label of the next-step button.
@@ -114,7 +115,7 @@ fn describe_remedy(kind: RemedyKind, run: &Resolved) -> String {
 
 /// Describes the changed settings. Durations are combined into one phrase, such as "use a lease of
 /// 30 s and a minimum hold of 5 s", and other changes follow after semicolons.
-fn describe_settings(changed: ChangedKeys, params: &Params) -> String {
+fn describe_settings(changed: KeySet, params: &Params) -> String {
     let describe_duration = |key: &Key| {
         Some(format!(
             "a {} of {}",

@@ -10,7 +10,7 @@ pub use follow_up::{FollowUp, FollowUpAction};
 use locksim_analysis::Run;
 use locksim_model::{ClientId, Duration, OutcomeClass, ServiceKind, StorageCheckKind};
 use locksim_params::{Params, Resolved, Scenario, presets};
-pub use remedies::{Benefit, ChangedKeys, RemedyKind};
+pub use remedies::{Benefit, RemedyKind};
 
 /// The suggestion that follows a run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

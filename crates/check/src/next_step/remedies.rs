@@ -8,9 +8,10 @@ use locksim_model::{
     ClientId, Duration, Fault, Outcome, OutcomeClass, ReleaseTiming, RunEndReason, Setup, Start,
     StorageCheck, StorageCheckKind,
 };
-use locksim_params::{KEYS, Key, Params, RenewalChoice, Resolved, ShutdownMode};
+use locksim_params::{Params, RenewalChoice, Resolved, ShutdownMode};
 
-use crate::adviser::{changed_settings, round_up_with_margin, with_proposed_settings};
+use crate::adviser::{round_up_with_margin, with_proposed_settings};
+use crate::query::{KeySet, changed_settings};
 
 /// The improvement that a suggested fix brings.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -54,7 +55,7 @@ pub enum RemedyKind {
         was_fenced: bool,
     },
     /// The lock uses the settings that the checker proposes.
-    Settings(ChangedKeys),
+    Settings(KeySet),
     /// The holder releases the lock only after the commit.
     ReleaseAfterCommit,
     /// A client releases its lock when it shuts down.
@@ -71,28 +72,6 @@ pub enum RemedyKind {
     LongerPeriod,
     /// A health check kills the client after it has hung for this long.
     HealthCheck(ClientId, Duration),
-}
-
-/// The set of URL parameters that a fix changes, as a bit mask over `KEYS`.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct ChangedKeys(u64);
-
-const _: () = assert!(KEYS.len() <= u64::BITS as usize);
-
-impl ChangedKeys {
-    fn between(from: &Params, to: &Params) -> ChangedKeys {
-        let changes = changed_settings(from, to);
-        let is_changed = |key: &Key| changes.iter().any(|it| it.key == key);
-        ChangedKeys(KEYS.iter().rev().fold(0, |bits, key| bits << 1 | u64::from(is_changed(key))))
-    }
-
-    /// Returns the changed parameters in the order in which they appear in a URL.
-    pub fn keys(self) -> impl Iterator<Item = &'static Key> {
-        KEYS.iter()
-            .enumerate()
-            .filter(move |(index, _)| self.0 >> index & 1 == 1)
-            .map(|(_, key)| *key)
-    }
 }
 
 /// A fix that improves the outcome, and the run with that fix applied.
@@ -151,9 +130,10 @@ pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
         OutcomeClass::Incomplete | OutcomeClass::Protected | OutcomeClass::Safe => return None,
     };
     let proposed = (benefit != Benefit::CommitFirst).then(|| with_proposed_settings(&run.resolved));
-    let proposed = proposed
-        .flatten()
-        .map(|it| (RemedyKind::Settings(ChangedKeys::between(&params, it.params())), *it.params()));
+    let proposed = proposed.flatten().map(|it| {
+        let changed = changed_settings(&params, it.params()).into_iter().map(|it| it.key);
+        (RemedyKind::Settings(changed.collect()), *it.params())
+    });
     let tried = proposed
         .into_iter()
         .chain(candidates)

@@ -2,32 +2,42 @@
 //!
 //! The query has the same lock settings as a run, but requirements replace the scenario and faults.
 
+mod key_set;
 mod requirements;
 mod setting;
 
+pub use key_set::KeySet;
 use locksim_model::{
     Duration, FaultKind, JobTrigger, OutageMode, ServiceKind, StorageCheckKind, StorageGuarantee,
     WorkloadKind,
 };
 use locksim_params::alias::Scope;
 use locksim_params::library::{LibraryId, SymptomId};
-use locksim_params::schema::{self, KEYS};
+use locksim_params::schema::{self, KEYS, name};
 use locksim_params::{
-    Key, Keyword, MAX_QUERY_LEN, Notice, Params, Query, QueryParser, Resolved, Scenario,
-    StartTimes, ThemeChoice, Value, ValueKind, presets,
+    Key, Keyword, MAX_QUERY_LEN, Notice, Params, Query, QueryParser, RenewalChoice, Resolved,
+    Scenario, StartTimes, ThemeChoice, Value, ValueKind, presets, ranges,
 };
 use locksim_view::Resource;
-pub use requirements::{RequirementKey, Requirements};
-pub use setting::{Setting, differs_from_default, is_configurable, relevant_settings};
+pub use requirements::{RequirementKey, Requirements, Store};
+pub use setting::{
+    Setting, changed_settings, differs_from_default, is_configurable, relevant_settings,
+};
 
 /// The name of the URL parameter for [`Requirements::protects`].
 pub const PROTECTS_KEY: &str = "protects";
 
+/// The name of the URL parameter for [`Requirements::store`].
+pub const STORE_KEY: &str = "store";
+
+/// The value of a lock setting that is not known.
+pub const UNKNOWN: &str = "unknown";
+
 /// The name of the URL parameter for [`CheckQuery::symptom`].
 const SYMPTOM_KEY: &str = "symptom";
 
-/// The maximum failover time that [`CheckQuery::of_run`] assumes for a lock without a lease.
-const DEFAULT_FAILOVER_TIME: Duration = Duration::from_secs(60);
+/// The maximum failover time that [`CheckQuery::of_run`] requires of a lock without a lease.
+const KEEPALIVE_FAILOVER_TIME: Duration = Duration::from_secs(60);
 
 /// The simulator's URL parameters that describe the scenario rather than the lock. The checker
 /// interprets `work` and `pause` as requirements instead.
@@ -53,12 +63,30 @@ fn lock_keys() -> impl Iterator<Item = &'static Key> {
     KEYS.iter().copied().filter(|key| key.affects_run() && !SCENARIO_KEYS.contains(key))
 }
 
+/// Returns the name that the checker uses for a URL parameter, which may be an older alias.
+fn canonical(name: &str) -> &str {
+    Scope::Requirement.canonical(Scope::Key.canonical(name))
+}
+
+/// Returns the lock settings that a query string mentions.
+pub fn keys_in(text: &str) -> KeySet {
+    let pairs = form_urlencoded::parse(text.trim_start_matches('?').as_bytes());
+    pairs.filter_map(|(name, _)| lock_keys().find(|it| it.name == canonical(&name))).collect()
+}
+
+/// Parses a URL parameter that is not in the schema and has one of the keywords of `T`.
+fn parse_keyword<T: Keyword>(parser: &mut QueryParser, key: &'static str, text: &str) -> Option<T> {
+    T::from_keyword(parser.parse_extra_key(key, &ValueKind::Choice(T::KEYWORDS), text)?.keyword()?)
+}
+
 /// The complete input of the checker, as encoded in its URL.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct CheckQuery {
     /// The lock settings. They may include a storage check that the model does not support for this
     /// workload; see [`CheckQuery::run`].
     pub lock: Params,
+    /// The settings whose values are not known. In `lock`, they have their defaults.
+    pub unknown: KeySet,
     /// The user's requirements.
     pub requirements: Requirements,
     /// The symptom that the user is investigating.
@@ -105,33 +133,33 @@ impl CheckQuery {
             default_lock(library, service.unwrap_or(Params::default().service)).into(),
         );
         let (mut requirements, mut symptom) = (Requirements::default(), None);
+        let mut unknown = KeySet::default();
         for (name, value) in pairs().filter(|(name, value)| !name.is_empty() || !value.is_empty()) {
-            let current = Scope::Requirement.canonical(Scope::Key.canonical(&name));
-            let mut keys = lock_keys().chain([&schema::LIBRARY, &schema::THEME]);
-            if let Some(key) = keys.find(|key| key.name == current) {
+            let current = canonical(&name);
+            let is_named = |key: &&Key| key.name == current;
+            let setting = lock_keys().find(is_named);
+            if let Some(key) = setting.filter(|it| value == UNKNOWN && *it != &schema::SERVICE) {
+                parser.mark_seen(key.name);
+                unknown = unknown.with(key);
+            } else if let Some(key) =
+                setting.or([&schema::LIBRARY, &schema::THEME].into_iter().find(is_named))
+            {
                 parser.parse_key(key, &value);
             } else if let Some(key) = RequirementKey::from_keyword(current) {
                 let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, &value);
                 requirements = requirements.with(key, parsed.and_then(Value::duration));
             } else if current == PROTECTS_KEY {
-                let parsed = parser.parse_extra_key(
-                    PROTECTS_KEY,
-                    &ValueKind::Choice(Resource::KEYWORDS),
-                    &value,
-                );
-                requirements.protects =
-                    parsed.and_then(Value::keyword).and_then(Resource::from_keyword);
-            } else if name == SYMPTOM_KEY {
-                let parsed = parser.parse_extra_key(
-                    SYMPTOM_KEY,
-                    &ValueKind::Choice(SymptomId::KEYWORDS),
-                    &value,
-                );
-                symptom = parsed.and_then(Value::keyword).and_then(SymptomId::from_keyword);
+                requirements.protects = parse_keyword(&mut parser, PROTECTS_KEY, &value);
+            } else if current == STORE_KEY {
+                requirements.store = parse_keyword(&mut parser, STORE_KEY, &value);
+            } else if current == SYMPTOM_KEY {
+                symptom = parse_keyword(&mut parser, SYMPTOM_KEY, &value);
             } else {
                 parser.notices.push(Notice::unknown_key(&name));
             }
         }
+        let implied = requirements.store.and_then(|it| it.resources().first().copied());
+        let requirements = requirements.protecting(requirements.protects.or(implied));
         if let Some(library) = library.map(LibraryId::spec).filter(|it| Some(it.service) != service)
         {
             let allowed =
@@ -150,6 +178,7 @@ impl CheckQuery {
         let QueryParser { query, mut notices, .. } = parser;
         let mut check = CheckQuery {
             lock: *query.params.resolve().params(),
+            unknown,
             requirements,
             symptom,
             theme: query.view.theme,
@@ -172,9 +201,12 @@ impl CheckQuery {
             Some(library) => pair(schema::LIBRARY.name, library.keyword()),
             None => pair(schema::SERVICE.name, self.lock.service.keyword()),
         };
-        let settings = lock_keys()
-            .filter(|key| (key.get)(&current) != (key.get)(&defaults))
-            .map(|key| pair(key.name, &key.kind.print((key.get)(&current))));
+        let settings = lock_keys().filter_map(|key| match (key.get)(&current) {
+            _ if self.unknown.contains(key) => Some(pair(key.name, UNKNOWN)),
+            value => {
+                (value != (key.get)(&defaults)).then(|| pair(key.name, &key.kind.print(value)))
+            }
+        });
         let durations = RequirementKey::ALL.iter().filter_map(|&it| {
             Some(pair(
                 it.keyword(),
@@ -183,6 +215,7 @@ impl CheckQuery {
         });
         let keywords = [
             (PROTECTS_KEY, self.requirements.protects.map(Resource::keyword)),
+            (STORE_KEY, self.requirements.store.map(Store::keyword)),
             (SYMPTOM_KEY, self.symptom.map(SymptomId::keyword)),
             (schema::THEME.name, (self.theme != ThemeChoice::Auto).then(|| self.theme.keyword())),
         ];
@@ -201,6 +234,7 @@ impl CheckQuery {
     pub fn of_lock(lock: Params) -> CheckQuery {
         CheckQuery {
             lock: without_scenario(&lock),
+            unknown: KeySet::default(),
             requirements: Requirements::default(),
             symptom: None,
             theme: ThemeChoice::Auto,
@@ -221,19 +255,30 @@ impl CheckQuery {
             .faults
             .iter()
             .any(|it| it.kind == FaultKind::Partition && it.extent.duration().is_none());
+        let has_crash = setup.faults.iter().any(|it| it.kind == FaultKind::Crash);
+        let pause = longest(|kind| kind == FaultKind::Pause);
+        // A waiter must outlast the work of all others, and the lease that a fault leaves behind.
+        let queue = setup.max_work_duration() * u64::from(setup.clients.count() - 1);
+        let blocked = (!setup.faults.is_empty()).then(|| setup.profile().finite_lease());
+        let wait = (queue + blocked.max(pause).unwrap_or_default()).min(*ranges::FAULT.end());
         let requirements = Requirements {
             protects: None,
+            store: None,
+            acquire_time: (setup.profile().has_bounded_wait() && !workload.repeats())
+                .then_some(wait),
             work: (!workload.is_leader()).then(|| setup.max_work_duration()),
-            pause: longest(|kind| kind == FaultKind::Pause),
+            pause,
             skew: (workload.is_scheduled() && has_own_timers).then_some(skew),
             // A holder cannot distinguish a partition from an outage.
             outage: longest(|kind| {
                 OutageMode::from_kind(kind).is_some() || kind == FaultKind::Partition
             }),
-            // If a host disappears, a lock without a lease stays held until TCP keepalive notices,
-            // so require a maximum failover time.
-            failover_time: (has_vanished && !setup.profile().has_lease())
-                .then_some(DEFAULT_FAILOVER_TIME),
+            failover_time: match setup.workload.period() {
+                // If a host disappears, a lock without a lease stays held until TCP keepalive notices.
+                _ if has_vanished && !setup.profile().has_lease() => Some(KEEPALIVE_FAILOVER_TIME),
+                // A crash should cost no more than the run that it interrupts, and the next.
+                period => period.filter(|_| has_crash).map(|it| (it * 2).min(*ranges::FAULT.end())),
+            },
         };
         CheckQuery { requirements, ..CheckQuery::of_lock(*params) }
     }
@@ -243,15 +288,12 @@ impl CheckQuery {
     #[must_use]
     pub fn with_lock(self, lock: Params) -> CheckQuery {
         let old_defaults = default_lock(self.lock.library, self.lock.service);
-        let mut next = CheckQuery { lock, ..self };
+        let mut next = CheckQuery { lock, unknown: KeySet::default(), ..self };
         // Keep the workload only if the user chose it, that is, if it is not the default single
         // update.
         if self.lock.workload.repeats() && next.supported_workloads().contains(&self.lock.workload)
         {
             next.lock.workload = self.lock.workload;
-        }
-        if lock.library().is_some_and(|it| it.manages_storage) {
-            next.requirements.protects = self.requirements.protects.or(Some(Resource::Work));
         }
         let mut query = Query::from(next.lock);
         for key in [
@@ -266,7 +308,55 @@ impl CheckQuery {
                 (key.set)(&mut query, current);
             }
         }
-        next.with_settings(Params { storage: self.lock.storage, ..query.params })
+        next = next.with_settings(Params { storage: self.lock.storage, ..query.params });
+        let is_kept = |it: &Setting| {
+            it.key == &schema::EVERY
+                && self.lock.workload.is_scheduled()
+                && !self.unknown.contains(it.key)
+        };
+        let open = next.settings().into_iter().filter(|it| !it.has_default() && !is_kept(it));
+        CheckQuery { unknown: open.map(|it| it.key).collect(), ..next }
+    }
+
+    /// Returns the query with one setting changed, which is then no longer unknown.
+    #[must_use]
+    pub fn with_value(self, key: &Key, value: Value) -> CheckQuery {
+        let mut lock = self.lock;
+        lock.set(key, value);
+        CheckQuery { unknown: self.unknown.without(key), ..self.with_settings(lock) }
+    }
+
+    /// Returns the settings that describe the lock, starting with the job's period.
+    pub fn settings(&self) -> Vec<Setting> {
+        let lock = &self.lock;
+        let period = lock.workload.is_scheduled().then(|| Setting::of(&schema::EVERY, lock));
+        period.into_iter().chain(relevant_settings(lock)).collect()
+    }
+
+    /// Returns the unknown settings that apply to this lock.
+    pub fn unknown_settings(&self) -> impl Iterator<Item = Setting> + use<> {
+        let (lock, unknown) = (self.lock, self.unknown);
+        let applies = move |it: &Setting| {
+            it.field.is_some() || it.key != &schema::RECHECK || lock.library.is_none()
+        };
+        let workload = Setting::of(&schema::WORKLOAD, &lock);
+        [workload]
+            .into_iter()
+            .chain(self.settings().into_iter().filter(applies))
+            .filter(move |it| unknown.contains(it.key))
+    }
+
+    /// Returns the unknown settings on which the limits depend. The others each decide a single
+    /// finding, which is then left open.
+    pub fn missing_settings(&self) -> impl Iterator<Item = &'static Key> + use<> {
+        let (is_job, Requirements { pause, outage, acquire_time, .. }) =
+            (self.lock.workload.is_scheduled(), self.requirements);
+        self.unknown_settings().map(|it| it.key).filter(move |key| match key.name {
+            name::DB_TIME | name::NODES | name::MANAGER | name::RECHECK => false,
+            name::TRIES | name::MAX_WAIT => is_job || acquire_time.is_some(),
+            name::ABORT => pause.is_some() || outage.is_some(),
+            _ => true,
+        })
     }
 
     /// Replaces the lock settings. Settings that do not apply to the new lock are reset to their
@@ -305,22 +395,28 @@ impl CheckQuery {
             || Params { workload: WorkloadKind::Update, ..self.lock }.supports_storage_check(policy)
     }
 
-    /// Returns the resource that the lock protects, or the workload's default if none was given.
-    pub fn protected_resource(&self) -> Resource {
-        let default =
-            if self.lock.workload.is_scheduled() { Resource::Effect } else { Resource::Data };
-        self.requirements.protects.unwrap_or(default)
-    }
-
-    /// Returns whether the resource stays safe even if two clients work at the same time.
-    pub fn is_protected(&self) -> bool {
+    /// Returns whether the data or side effect stays safe even if two clients work at the same time.
+    /// Returns `None` if the lock is not known to protect either.
+    pub fn is_protected(&self) -> Option<bool> {
         let has_key = self.lock.storage == StorageCheckKind::IdempotencyKey;
-        match self.protected_resource() {
-            Resource::Work => true,
+        Some(match self.requirements.protects? {
+            Resource::Work => return None,
             Resource::Effect => has_key,
             Resource::Data if has_key => self.lock.workload.is_scheduled(),
             Resource::Data => self.update_run().setup().guarantee() == StorageGuarantee::Always,
-        }
+        })
+    }
+
+    /// Returns whether the data is a row in the database that holds the lock, so that one
+    /// transaction can cover both.
+    pub fn shares_database(&self) -> bool {
+        self.requirements.store == Some(Store::Row) && !self.lock.profile().has_lease()
+    }
+
+    /// Returns the resource that the diagrams show: the one that the user has stated, or else what
+    /// the simulator shows for this workload.
+    pub fn drawn_resource(&self) -> Resource {
+        self.requirements.protects.unwrap_or(Resource::Data)
     }
 
     /// Returns the fault-free run of this lock.
@@ -329,7 +425,7 @@ impl CheckQuery {
     /// which has the same effect. For example, if two clients try to pay the same invoice, storage
     /// rejects the second payment.
     pub fn run(&self) -> Resolved {
-        let storage = match (self.protected_resource(), self.lock.storage) {
+        let storage = match (self.drawn_resource(), self.lock.storage) {
             (Resource::Effect, StorageCheckKind::IdempotencyKey)
                 if !self.lock.workload.is_scheduled() =>
             {
@@ -360,30 +456,33 @@ impl CheckQuery {
     pub fn is_applicable(&self, key: RequirementKey) -> bool {
         match key {
             RequirementKey::Work => !self.lock.workload.is_leader(),
-            RequirementKey::Skew => self.lock.workload.is_scheduled(),
+            // With other triggers, the instances have no common schedule to be late for.
+            RequirementKey::Skew => {
+                self.lock.workload.is_scheduled() && self.lock.schedule == JobTrigger::Cron
+            }
+            RequirementKey::AcquireTime => {
+                let is_bounded = self.lock.tries.is_some() || self.lock.max_wait.is_some();
+                let is_open =
+                    [&schema::TRIES, &schema::MAX_WAIT].iter().any(|it| self.unknown.contains(it));
+                !self.lock.workload.repeats() && (is_bounded || is_open)
+            }
             RequirementKey::Pause | RequirementKey::Outage | RequirementKey::FailoverTime => true,
         }
     }
 
-    /// Returns the required value or its default, or `None` if nothing is required.
+    /// Returns the required value, or `None` if none was stated or it does not apply.
     pub fn required_value(&self, key: RequirementKey) -> Option<Duration> {
-        let default = match key {
-            // Without cron, each instance fires at a time that depends on when it was started.
-            RequirementKey::Skew if self.lock.schedule != JobTrigger::Cron => {
-                Some(self.lock.every * 3 / 4)
-            }
-            RequirementKey::Pause | RequirementKey::Skew => Some(RequirementKey::DEFAULT_ESTIMATE),
-            RequirementKey::FailoverTime => {
-                self.lock.workload.is_scheduled().then(|| self.lock.every * 2)
-            }
-            RequirementKey::Work | RequirementKey::Outage => None,
-        };
-        self.requirements.get(key).or(default).filter(|_| self.is_applicable(key))
+        self.requirements.get(key).filter(|_| self.is_applicable(key))
     }
 
-    /// Returns whether the work duration is required but missing. A report is meaningless without
-    /// it.
-    pub fn is_work_missing(&self) -> bool {
-        self.is_applicable(RequirementKey::Work) && self.requirements.work.is_none()
+    /// Returns whether the work duration is unknown although the lease has to cover it.
+    pub fn lacks_work(&self) -> bool {
+        let lock = self.run();
+        self.is_applicable(RequirementKey::Work)
+            && self.requirements.work.is_none()
+            && lock.setup().profile().has_lease()
+            && !lock.setup().has_renewals()
+            && !self.unknown.contains(&schema::RENEW)
+            && !(self.unknown.contains(&schema::LEASE) && self.lock.renew == RenewalChoice::On)
     }
 }

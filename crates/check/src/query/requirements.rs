@@ -18,23 +18,53 @@ keyword_enum! {
         Outage = "outage",
         /// The longest acceptable failover time after a crash.
         FailoverTime = "wait",
+        /// The time for which a waiter must keep trying to acquire the lock.
+        AcquireTime = "acquire",
+    }
+}
+
+keyword_enum! {
+    /// The system that holds the protected data or receives the side effect. It selects the code
+    /// that the report shows.
+    Store {
+        /// One row of one SQL database, which can do its own locking.
+        Row = "row",
+        /// A SQL database.
+        Sql = "sql",
+        /// etcd.
+        Etcd = "etcd",
+        /// Amazon DynamoDB.
+        DynamoDb = "dynamodb",
+        /// Amazon S3.
+        S3 = "s3",
+        /// An HTTP API.
+        Http = "http",
+    }
+}
+
+impl Store {
+    /// Returns the resources that this system can hold, starting with the usual one.
+    pub fn resources(self) -> &'static [Resource] {
+        match self {
+            Store::Row | Store::Etcd | Store::DynamoDb | Store::S3 => &[Resource::Data],
+            Store::Sql => &[Resource::Data, Resource::Effect],
+            Store::Http => &[Resource::Effect],
+        }
     }
 }
 
 impl RequirementKey {
     /// The type and range of the value that each of these URL parameters accepts.
     pub const KIND: ValueKind = ValueKind::Seconds(ranges::FAULT);
-
-    /// The pause duration and scheduler skew to assume if the user enters none.
-    pub const DEFAULT_ESTIMATE: Duration = Duration::from_secs(5);
 }
 
-/// The requirements given in a URL. [`CheckQuery`](super::CheckQuery) supplies the defaults for
-/// missing values.
+/// The requirements given in a URL. `None` means that the user has not stated the value.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
 pub struct Requirements {
     /// The resource that the lock protects.
     pub protects: Option<Resource>,
+    /// The system that holds that resource.
+    pub store: Option<Store>,
     /// The longest time spent working while holding the lock.
     pub work: Option<Duration>,
     /// The longest process pause.
@@ -45,6 +75,8 @@ pub struct Requirements {
     pub outage: Option<Duration>,
     /// The longest acceptable failover time after a crash.
     pub failover_time: Option<Duration>,
+    /// The time for which a waiter must keep trying to acquire the lock.
+    pub acquire_time: Option<Duration>,
 }
 
 impl Requirements {
@@ -60,6 +92,13 @@ impl Requirements {
         self
     }
 
+    /// Returns a copy that protects `resource`. The store is kept if it can hold that resource.
+    #[must_use]
+    pub fn protecting(self, protects: Option<Resource>) -> Requirements {
+        let holds = |store: &Store| protects.is_some_and(|it| store.resources().contains(&it));
+        Requirements { protects, store: self.store.filter(holds), ..self }
+    }
+
     fn field_mut(&mut self, key: RequirementKey) -> &mut Option<Duration> {
         match key {
             RequirementKey::Work => &mut self.work,
@@ -67,6 +106,7 @@ impl Requirements {
             RequirementKey::Skew => &mut self.skew,
             RequirementKey::Outage => &mut self.outage,
             RequirementKey::FailoverTime => &mut self.failover_time,
+            RequirementKey::AcquireTime => &mut self.acquire_time,
         }
     }
 }

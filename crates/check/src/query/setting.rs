@@ -3,7 +3,7 @@
 use locksim_model::Duration;
 use locksim_params::library::Field;
 use locksim_params::schema::{self, name};
-use locksim_params::{Key, Params, Value};
+use locksim_params::{KEYS, Key, Params, Value};
 
 use super::{default_lock, lock_keys};
 
@@ -40,6 +40,17 @@ impl Setting {
     }
 
     /// Returns the smallest increment that the library accepts for this duration setting.
+    pub fn resolution(&self) -> Duration {
+        let finest = Duration::from_millis(100);
+        self.field.map_or(finest, |it| it.unit.resolution().max(finest))
+    }
+
+    /// Returns whether leaving the setting out has a meaning. Every job has its own schedule.
+    pub fn has_default(&self) -> bool {
+        self.key != &schema::EVERY && self.field.is_none_or(|it| it.has_default)
+    }
+
+    /// Returns the increment to which proposed values of this duration setting are rounded.
     pub fn step(&self) -> Duration {
         self.field.map_or(Duration::from_secs(1), |it| it.unit.step())
     }
@@ -54,6 +65,18 @@ pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
     let fields = lock.library().map_or(&[][..], |it| it.fields);
     all.sort_by_key(|it| fields.iter().position(|field| field.key == it.key).unwrap_or(usize::MAX));
     all
+}
+
+/// Returns the settings that differ between two locks. Each setting has the name that the library
+/// uses for it in `to`.
+pub fn changed_settings(from: &Params, to: &Params) -> Vec<Setting> {
+    let settings = relevant_settings(to);
+    let lock_keys = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
+    let keys = [&schema::STORAGE, &schema::FENCE_READS].into_iter().chain(lock_keys);
+    // The same lease can move to another option, as from Redisson's lease time to its watchdog.
+    let is_replaced = |it: &Setting| it.key == &schema::LEASE && *it != Setting::of(it.key, from);
+    let differs = |it: &Setting| it.value(from) != it.value(to) || is_replaced(it);
+    keys.map(|key| Setting::of(key, to)).filter(differs).collect()
 }
 
 /// Returns whether the parameter `key` differs from the library's or service's default.

@@ -8,11 +8,10 @@ use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::settings::choice_label;
 use locksim_view::text::{server_software_name, service_name};
 
-use super::symptoms::symptom_info;
-use crate::adviser::Requirement;
+use crate::input::{Input, Source};
 use crate::query::{
-    CheckQuery, PROTECTS_KEY, RequirementKey, Setting, default_lock, differs_from_default,
-    is_configurable, relevant_settings,
+    CheckQuery, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, Store, UNKNOWN, default_lock,
+    differs_from_default, is_configurable, relevant_settings,
 };
 
 /// The prefix that distinguishes services from libraries in the "Library" drop-down list. It is
@@ -30,16 +29,18 @@ pub enum FormField {
     Setting(Setting),
     /// The resource that the lock protects.
     Resource,
+    /// The system that holds that resource.
+    Store,
     /// The check that storage (or the receiver of a payment or message) applies to each request.
     Storage,
     /// A requirement.
     Requirement(RequirementKey),
 }
 
-/// The form's fields, grouped by section.
+/// The form's fields after [`FormField::Lock`], grouped by section.
 #[derive(Clone, PartialEq, Debug)]
 pub struct CheckForm {
-    /// The lock and its commonly used settings.
+    /// The commonly used lock settings.
     pub lock: Vec<FormField>,
     /// The remaining lock settings.
     pub advanced: Vec<FormField>,
@@ -67,12 +68,13 @@ impl CheckForm {
         let (basic, advanced): (Vec<Setting>, Vec<Setting>) =
             relevant_settings(lock).into_iter().partition(is_basic);
         let workload = (query.supported_workloads().len() > 1).then_some(FormField::Workload);
-        let has_storage = query.protected_resource() != Resource::Work;
-        let reads = (query.protected_resource() == Resource::Data
+        let has_store = query.is_protected().is_some();
+        let has_storage = query.drawn_resource() != Resource::Work;
+        let reads = (query.drawn_resource() == Resource::Data
             && lock.storage == StorageCheckKind::Fencing)
             .then(|| FormField::Setting(Setting::of(&schema::FENCE_READS, lock)));
         CheckForm {
-            lock: [Some(FormField::Lock), workload, key(&schema::EVERY)]
+            lock: [workload, key(&schema::EVERY)]
                 .into_iter()
                 .flatten()
                 .chain(basic.into_iter().map(FormField::Setting))
@@ -80,6 +82,7 @@ impl CheckForm {
             advanced: advanced.into_iter().map(FormField::Setting).collect(),
             protection: [
                 Some(FormField::Resource),
+                has_store.then_some(FormField::Store),
                 has_storage.then_some(FormField::Storage),
                 reads,
             ]
@@ -100,9 +103,19 @@ impl CheckForm {
         let mut all = [&self.lock, &self.advanced, &self.protection, &self.requirements]
             .into_iter()
             .flatten()
-            .copied();
+            .copied()
+            .chain([FormField::Lock]);
         all.find(|it| it.key() == key || *it == FormField::Lock && key == schema::SERVICE.name)
     }
+}
+
+/// A value for an unknown setting that the user can accept.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Offer {
+    /// The text of the button, such as "Use the default, 30 s".
+    pub label: String,
+    /// The value.
+    pub value: Value,
 }
 
 /// An option in a drop-down list.
@@ -119,19 +132,27 @@ fn select_option(value: impl Into<String>, label: impl Into<String>) -> SelectOp
 }
 
 /// Returns the display name of a service that is used without one of the supported libraries.
-pub(super) fn generic_client_name(service: ServiceKind) -> String {
+fn generic_client_name(service: ServiceKind) -> String {
     format!("{}, other client", service_name(service))
 }
 
+/// Returns the display name of a lock's library, or of its service if it has none.
+pub fn lock_name(lock: &Params) -> String {
+    lock.library().map_or_else(|| generic_client_name(lock.service), |it| it.name.into())
+}
+
 /// Formats a setting's value and unit the way its library expects them.
-pub(super) fn format_setting(setting: &Setting, lock: &Params) -> String {
+fn format_setting(setting: &Setting, lock: &Params) -> String {
     let (input, query) = (FormField::Setting(*setting), CheckQuery::of_lock(*lock));
+    if setting.key == &schema::WORKLOAD {
+        return workload_label(lock.workload).into();
+    }
     [input.value(&query), input.unit(&query, None).into()].join(" ").trim_end().into()
 }
 
 /// Formats a setting's value for use in a sentence. ISO 8601 durations and milliseconds are
 /// converted to a more readable form.
-pub(super) fn format_setting_for_prose(setting: &Setting, lock: &Params) -> String {
+pub fn format_setting_for_prose(setting: &Setting, lock: &Params) -> String {
     match (setting.field.map(|it| it.unit), setting.value(lock).duration()) {
         (None | Some(Unit::Iso8601 | Unit::Millis), Some(duration)) => {
             format_exact_nowrap(duration)
@@ -148,6 +169,7 @@ impl FormField {
             FormField::Workload => schema::WORKLOAD.name,
             FormField::Setting(setting) => setting.key.name,
             FormField::Resource => PROTECTS_KEY,
+            FormField::Store => STORE_KEY,
             FormField::Storage => schema::STORAGE.name,
             FormField::Requirement(key) => key.keyword(),
         }
@@ -165,7 +187,9 @@ impl FormField {
             FormField::Workload => "Used for",
             FormField::Setting(setting) => setting.name(),
             FormField::Resource => "It protects",
-            FormField::Storage if query.protected_resource() == Resource::Effect => {
+            FormField::Store if query.requirements.protects == Some(Resource::Effect) => "Sent to",
+            FormField::Store => "Stored in",
+            FormField::Storage if query.requirements.protects == Some(Resource::Effect) => {
                 "The receiver checks"
             }
             FormField::Storage => "Storage checks",
@@ -176,55 +200,73 @@ impl FormField {
                 return format!("Longest {} outage", server_software_name(query.lock.service));
             }
             FormField::Requirement(RequirementKey::FailoverTime) => "Max failover time",
+            FormField::Requirement(RequirementKey::AcquireTime) => "A waiter must try for",
         }
         .into()
     }
 
-    /// Returns a hint that explains the field or its default.
-    pub fn hint(self, query: &CheckQuery) -> &'static str {
-        let FormField::Requirement(key) = self else { return "" };
-        match (key, query.requirements.get(key)) {
-            (RequirementKey::Work, _) => "while holding the lock",
-            (RequirementKey::Pause, None) => "our estimate for a GC pause",
-            (RequirementKey::Pause, Some(_)) => "a GC pause or a stalled VM",
-            (RequirementKey::Skew, None) => "our estimate for your servers",
-            (RequirementKey::Skew, Some(_)) => "between your servers",
-            (RequirementKey::Outage, _) => "if the lock must survive one",
-            (RequirementKey::FailoverTime, None) if query.lock.workload.is_scheduled() => {
-                "default: 2 job periods"
-            }
-            (RequirementKey::FailoverTime, _) => query
-                .lock
-                .notes_on(NoteTopic::FailoverField)
-                .next()
-                .unwrap_or("from a crash to the takeover"),
+    /// Returns the lock setting that the field edits, if it edits one.
+    pub fn setting_key(self) -> Option<&'static Key> {
+        match self {
+            FormField::Setting(setting) => Some(setting.key),
+            FormField::Workload => Some(&schema::WORKLOAD),
+            FormField::Lock
+            | FormField::Resource
+            | FormField::Store
+            | FormField::Storage
+            | FormField::Requirement(_) => None,
         }
     }
 
-    /// Returns the default to show while the field is empty.
-    pub fn placeholder(self, query: &CheckQuery) -> String {
+    /// Returns whether the field's value is not known.
+    pub fn is_unknown(self, query: &CheckQuery) -> bool {
+        self.setting_key().is_some_and(|it| query.unknown.contains(it))
+    }
+
+    /// Returns a hint that explains a requirement, or says where a setting's value comes from.
+    pub fn hint(self, input: &Input) -> String {
+        let lock = &input.query.lock;
         match self {
-            FormField::Requirement(RequirementKey::FailoverTime)
-                if query.required_value(RequirementKey::FailoverTime).is_none() =>
-            {
-                "any".into()
+            FormField::Requirement(RequirementKey::Work) => "while holding the lock",
+            FormField::Requirement(RequirementKey::Pause) => "a GC pause or a blocked event loop",
+            FormField::Requirement(RequirementKey::Skew) => "between your servers",
+            FormField::Requirement(RequirementKey::Outage) => "that the lock must survive",
+            FormField::Requirement(RequirementKey::AcquireTime) => "before it gives up",
+            FormField::Requirement(RequirementKey::FailoverTime) => lock
+                .notes_on(NoteTopic::FailoverField)
+                .next()
+                .unwrap_or("from a crash to the takeover"),
+            _ => {
+                return self.setting_key().map(|it| describe_source(input, it)).unwrap_or_default();
             }
-            FormField::Requirement(key) => query
-                .required_value(key)
-                .map(|it| RequirementKey::KIND.display_text(Value::Duration(it)))
-                .unwrap_or_default(),
-            FormField::Lock
-            | FormField::Workload
-            | FormField::Setting(_)
-            | FormField::Resource
-            | FormField::Storage => String::new(),
         }
+        .into()
+    }
+
+    /// Returns a value that the user may accept for an unknown setting: the fallback in their text,
+    /// or else the default if the text does not mention the setting.
+    pub fn offer(self, input: &Input) -> Option<Offer> {
+        let FormField::Setting(setting) = self else { return None };
+        let is_offered = self.is_unknown(&input.query) && self.choices(&input.query).is_empty();
+        let (kind, value) = match input.reading(setting.key) {
+            Some(reading) => ("fallback", setting.key.kind.parse(reading.fallback.as_ref()?)?),
+            None => setting.has_default().then(|| ("default", setting.value(&input.query.lock)))?,
+        };
+        let query = input.query.with_value(setting.key, value);
+        let label = format!("Use the {kind}, {}", format_setting_for_prose(&setting, &query.lock));
+        is_offered.then_some(Offer { label, value })
+    }
+
+    /// Returns the text to show while the field is empty.
+    pub fn placeholder(self) -> &'static str {
+        if self.setting_key().is_some() { UNKNOWN } else { "not stated" }
     }
 
     /// Returns the field's text, or the value of its selected option.
     pub fn value(self, query: &CheckQuery) -> String {
         let lock = &query.lock;
         match self {
+            _ if self.is_unknown(query) => String::new(),
             FormField::Lock => {
                 lock.library().map_or([SERVICE_PREFIX, lock.service.keyword()].concat(), |it| {
                     it.id.keyword().into()
@@ -233,7 +275,8 @@ impl FormField {
             FormField::Workload => lock.workload.keyword().into(),
             FormField::Setting(Setting { field: Some(field), .. }) => field.print(lock),
             FormField::Setting(setting) => setting.key.kind.display_text(setting.value(lock)),
-            FormField::Resource => query.protected_resource().keyword().into(),
+            FormField::Resource => query.requirements.protects.map_or("", Resource::keyword).into(),
+            FormField::Store => query.requirements.store.map_or("", Store::keyword).into(),
             FormField::Storage if applicable_policies(query).any(|it| it == lock.storage) => {
                 lock.storage.keyword().into()
             }
@@ -250,7 +293,6 @@ impl FormField {
     /// Returns an empty string if the text already includes a unit.
     pub fn unit(self, query: &CheckQuery, typed: Option<&str>) -> &'static str {
         let text = typed.map_or_else(|| self.value(query), String::from);
-        let text = if text.is_empty() { self.placeholder(query) } else { text };
         match self {
             _ if text.contains(char::is_alphabetic) => "",
             FormField::Setting(Setting { field: Some(field), .. }) => field.unit.symbol(),
@@ -260,13 +302,17 @@ impl FormField {
                 _ => "",
             },
             FormField::Requirement(_) => "s",
-            FormField::Lock | FormField::Workload | FormField::Resource | FormField::Storage => "",
+            FormField::Lock
+            | FormField::Workload
+            | FormField::Resource
+            | FormField::Store
+            | FormField::Storage => "",
         }
     }
 
-    /// Returns whether the field is a setting that differs from the lock's default.
+    /// Returns whether the field is a setting that is unknown or differs from the lock's default.
     pub fn is_changed(self, query: &CheckQuery) -> bool {
-        matches!(self, FormField::Setting(it) if differs_from_default(&query.lock, it.key))
+        matches!(self, FormField::Setting(it) if differs_from_default(&query.lock, it.key) || self.is_unknown(query))
     }
 
     /// Returns the field's options, or an empty list for a text field.
@@ -300,10 +346,17 @@ impl FormField {
                 ValueKind::Switch => vec![select_option("off", "No"), select_option("on", "Yes")],
                 _ => Vec::new(),
             },
-            FormField::Resource => Resource::ALL
-                .iter()
-                .map(|it| select_option(it.keyword(), resource_label(*it)))
-                .collect(),
+            FormField::Resource => {
+                let all =
+                    Resource::ALL.iter().map(|it| select_option(it.keyword(), resource_label(*it)));
+                [select_option("", self.placeholder())].into_iter().chain(all).collect()
+            }
+            FormField::Store => {
+                let stores =
+                    Store::ALL.iter().filter(|it| it.resources().contains(&query.drawn_resource()));
+                let all = stores.map(|it| select_option(it.keyword(), store_label(*it)));
+                [select_option("", self.placeholder())].into_iter().chain(all).collect()
+            }
             FormField::Storage => applicable_policies(query)
                 .map(|it| select_option(it.keyword(), policy_label(it)))
                 .collect(),
@@ -321,9 +374,7 @@ impl FormField {
             let value = key.kind.parse_user_input(text).map_err(|_| {
                 format!("Invalid value: “{text}”. Expected {}.", key.kind.describe_allowed())
             })?;
-            let mut run = query.lock.into();
-            (key.set)(&mut run, value);
-            let next = query.with_settings(run.params);
+            let next = query.with_value(key, value);
             let is_accepted = (key.get)(&next.lock.into()) == value;
             is_accepted.then_some(next).ok_or_else(|| {
                 format!(
@@ -334,6 +385,11 @@ impl FormField {
         };
         let mut next = *query;
         match self {
+            FormField::Setting(setting) if text.trim().is_empty() => {
+                let default = setting.value(&default_lock(query.lock.library, query.lock.service));
+                next = query.with_value(setting.key, default);
+                next.unknown = next.unknown.with(setting.key);
+            }
             FormField::Lock => {
                 let library = LibraryId::from_keyword(text);
                 let bare = text.strip_prefix(SERVICE_PREFIX).and_then(ServiceKind::from_keyword);
@@ -345,10 +401,14 @@ impl FormField {
             FormField::Workload => return with_key(&schema::WORKLOAD),
             FormField::Storage => return with_key(&schema::STORAGE),
             FormField::Setting(Setting { field: Some(field), .. }) => {
-                next = query.with_settings(field.apply_input(text, &query.lock)?)
+                next = query
+                    .with_value(field.key, field.apply_input(text, &query.lock)?.get(field.key))
             }
             FormField::Setting(setting) => return with_key(setting.key),
-            FormField::Resource => next.requirements.protects = Resource::from_keyword(text),
+            FormField::Resource => {
+                next.requirements = query.requirements.protecting(Resource::from_keyword(text))
+            }
+            FormField::Store => next.requirements.store = Store::from_keyword(text),
             FormField::Requirement(key) if text.trim().is_empty() => {
                 next.requirements = query.requirements.with(key, None)
             }
@@ -363,44 +423,27 @@ impl FormField {
     }
 }
 
-/// A duration that the user must enter before a report is useful.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct MissingInput {
-    /// The missing requirement.
-    pub key: RequirementKey,
-    /// The question shown in place of the report.
-    pub question: &'static str,
-    /// The prompt shown next to the field.
-    pub prompt: &'static str,
-}
-
-impl MissingInput {
-    /// Returns the missing input, if any: the work duration, or the outage duration if an outage is
-    /// the most common cause of the user's symptom.
-    pub fn of(query: &CheckQuery) -> Option<MissingInput> {
-        let is_about_outage = query
-            .symptom
-            .is_some_and(|it| symptom_info(it).primary_requirement() == Some(Requirement::Outage));
-        if query.is_work_missing() {
-            let prompt = "Enter your longest work duration: 0 to 48h, in seconds or with a unit, such as 20m.";
-            return Some(MissingInput {
-                key: RequirementKey::Work,
-                question: "How long does your work take?",
-                prompt,
-            });
+/// Says where the value of a setting comes from, such as "read from line 3".
+pub fn describe_source(input: &Input, key: &'static Key) -> String {
+    let place = input.reading(key).map(|it| match it.remark.as_str() {
+        "" => format!("line {}", it.line),
+        remark => format!("line {}: {remark}", it.line),
+    });
+    match (input.source(key), place) {
+        (Source::Read, Some(place)) => format!("read from {place}"),
+        (Source::Unknown, Some(place)) => format!("unknown; {place}"),
+        (Source::Unknown, None) if input.found.is_some() => "unknown; not in your text".into(),
+        (Source::Default, _) if !Setting::of(key, &input.query.lock).has_default() => {
+            "the simulator’s default".into()
         }
-        (is_about_outage && query.requirements.outage.is_none()).then_some(MissingInput {
-            key: RequirementKey::Outage,
-            question: "How long can the service be unavailable?",
-            prompt: "Enter your longest outage: 0 to 48h, in seconds or with a unit, such as 2m.",
-        })
+        (source, _) => source.keyword().into(),
     }
 }
 
 /// Returns the storage checks that apply to the protected resource.
 fn applicable_policies(query: &CheckQuery) -> impl Iterator<Item = StorageCheckKind> {
     StorageCheckKind::ALL.iter().copied().filter(move |&policy| {
-        match (query.protected_resource(), policy) {
+        match (query.drawn_resource(), policy) {
             (_, StorageCheckKind::Unchecked)
             | (Resource::Effect, StorageCheckKind::IdempotencyKey) => true,
             (Resource::Data, StorageCheckKind::IdempotencyKey) => {
@@ -425,6 +468,17 @@ fn resource_label(resource: Resource) -> &'static str {
         Resource::Data => "data I write",
         Resource::Effect => "a payment or a message",
         Resource::Work => "against duplicate work",
+    }
+}
+
+fn store_label(store: Store) -> &'static str {
+    match store {
+        Store::Row => "one row of a SQL database",
+        Store::Sql => "a SQL database",
+        Store::Etcd => "etcd",
+        Store::DynamoDb => "DynamoDB",
+        Store::S3 => "S3",
+        Store::Http => "an HTTP API",
     }
 }
 

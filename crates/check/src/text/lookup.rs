@@ -2,30 +2,41 @@
 
 use locksim_model::ServiceKind;
 use locksim_params::library::{LibrarySpec, SymptomId};
-use locksim_params::{Keyword, Params, RenewalChoice};
-use locksim_view::Resource;
+use locksim_params::{Keyword, Params, schema};
 use locksim_view::text::service_name;
 
-use super::form::generic_client_name;
-use super::symptoms::symptom_info;
-use crate::adviser::Requirement;
+use super::form::lock_name;
 use crate::query::{CheckQuery, default_lock};
+use crate::symptoms::symptom_info;
 
-/// Tools that the simulator does not model, and the lock service that each tool uses.
-const OTHER_TOOLS: [(&str, ServiceKind); 12] = [
-    ("kazoo", ServiceKind::ZooKeeper),
-    ("jetcd", ServiceKind::Etcd),
-    ("python-etcd3", ServiceKind::Etcd),
-    ("Sidekiq", ServiceKind::Redis),
-    ("Celery", ServiceKind::Redis),
-    ("RedBeat", ServiceKind::Redis),
-    ("BullMQ", ServiceKind::Redis),
-    ("redlock-rb", ServiceKind::Redlock),
-    ("RedLock.net", ServiceKind::Redlock),
-    ("fabric8", ServiceKind::Kubernetes),
-    ("with_advisory_lock", ServiceKind::Postgres),
-    ("GoodJob", ServiceKind::Postgres),
+/// Tools that the simulator does not model, and the lock service that each tool usually uses.
+const OTHER_TOOLS: [(&str, Option<ServiceKind>); 19] = [
+    ("kazoo", Some(ServiceKind::ZooKeeper)),
+    ("jetcd", Some(ServiceKind::Etcd)),
+    ("python-etcd3", Some(ServiceKind::Etcd)),
+    ("Sidekiq", Some(ServiceKind::Redis)),
+    ("Celery", Some(ServiceKind::Redis)),
+    ("RedBeat", Some(ServiceKind::Redis)),
+    ("BullMQ", Some(ServiceKind::Redis)),
+    ("redlock-rb", Some(ServiceKind::Redlock)),
+    ("RedLock.net", Some(ServiceKind::Redlock)),
+    ("fabric8", Some(ServiceKind::Kubernetes)),
+    ("with_advisory_lock", Some(ServiceKind::Postgres)),
+    ("GoodJob", Some(ServiceKind::Postgres)),
+    ("Vault", Some(ServiceKind::Consul)),
+    ("SQS", None),
+    ("VisibilityTimeout", None),
+    ("DynamoDB", None),
+    ("Hazelcast", None),
+    ("Service Bus", None),
+    ("Quartz", None),
 ];
+
+/// The lock that stands for any lease with a timeout: a server expires it, and nothing renews it.
+const GENERIC_LEASE: &str = "service=etcd&renew=off";
+
+/// The number of bytes of a text that are searched.
+const MAX_SEARCHED_LEN: usize = 20_000;
 
 /// The maximum number of fuzzy matches to list.
 const MAX_FUZZY_MATCHES: usize = 3;
@@ -52,19 +63,10 @@ pub struct Match {
 
 impl Match {
     fn new(lock: Params, symptom: Option<SymptomId>) -> Match {
-        let name =
-            lock.library().map_or_else(|| generic_client_name(lock.service), |it| it.name.into());
+        let name = lock_name(&lock);
         let label =
             symptom.map_or(name.clone(), |it| format!("{name}: {}", symptom_info(it).title));
-        // Prefill the form with settings under which the symptom's most common cause can occur.
-        let is_overrun = symptom
-            .is_some_and(|it| symptom_info(it).primary_requirement() == Some(Requirement::Work));
-        let renew = if is_overrun && lock.renewal() != RenewalChoice::Off {
-            RenewalChoice::Off
-        } else {
-            lock.renew
-        };
-        Match { label, lock: Params { renew, ..lock }, symptom }
+        Match { label, lock, symptom }
     }
 
     /// Returns `query` with this lock and symptom. If `query` already uses the lock, its settings
@@ -72,21 +74,15 @@ impl Match {
     pub fn apply_to(&self, query: &CheckQuery) -> CheckQuery {
         let is_same =
             (query.lock.library, query.lock.service) == (self.lock.library, self.lock.service);
-        let mut next = if is_same { *query } else { query.with_lock(self.lock) };
-        // If the symptom is that work has stopped, focus the report on that rather than on data
-        // loss.
-        let is_liveness_symptom = matches!(
-            self.symptom,
-            Some(
-                SymptomId::LeaderElectionLost
-                    | SymptomId::PrimaryDemoted
-                    | SymptomId::JobStopped
-                    | SymptomId::Stuck
-                    | SymptomId::WaiterGivesUp
-            )
-        );
-        next.requirements.protects =
-            next.requirements.protects.or(is_liveness_symptom.then_some(Resource::Work));
+        if is_same {
+            return CheckQuery { symptom: self.symptom, ..*query };
+        }
+        let mut next = query.with_lock(self.lock);
+        // A message or a name says nothing about the lease, or about how the lock is acquired.
+        next.unknown = next.unknown.with(&schema::LEASE);
+        if self.lock.library_field(&schema::RENEW).is_some() && self.symptom.is_some() {
+            next.unknown = next.unknown.with(&schema::RENEW);
+        }
         CheckQuery { symptom: self.symptom, ..next }
     }
 }
@@ -116,9 +112,21 @@ fn known_messages() -> impl Iterator<Item = (&'static str, Match)> {
     library_messages.chain(others)
 }
 
+fn searched_part(text: &str) -> String {
+    normalize(&text[..text.floor_char_boundary(MAX_SEARCHED_LEN)])
+}
+
+/// Returns the first tool that `text` mentions and that is not modeled, and the query string of the
+/// lock beneath it.
+pub fn unsupported_tool(text: &str) -> Option<(&'static str, String)> {
+    let words = searched_part(text);
+    let (tool, service) = OTHER_TOOLS.iter().find(|(tool, _)| words.contains(&normalize(tool)))?;
+    Some((tool, service.map_or(GENERIC_LEASE.into(), |it| format!("service={}", it.keyword()))))
+}
+
 /// Looks up a log line or tool name. Returns `None` if `text` is too short to match.
 pub fn look_up(text: &str) -> Option<LookupResult> {
-    let typed = normalize(text);
+    let typed = searched_part(text);
     if typed.trim().len() < 3 {
         return None;
     }
@@ -137,11 +145,15 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
     if let Some(found) = found("We recognize this message.", quoted) {
         return Some(LookupResult { is_certain: found.matches.len() == 1, ..found });
     }
-    if let Some((tool, service)) = OTHER_TOOLS.iter().find(|(tool, _)| has(tool)) {
-        let message = format!(
-            "We don’t model {tool}, but you can check your settings against the service it uses."
-        );
-        return found(&message, vec![Match::new(default_lock(None, *service), None)]);
+    let generic = Match {
+        label: "Any other lease with a timeout".into(),
+        lock: parse_lock(GENERIC_LEASE),
+        symptom: None,
+    };
+    if let Some((tool, query)) = unsupported_tool(text) {
+        let beneath = (query != GENERIC_LEASE).then(|| Match::new(parse_lock(&query), None));
+        let message = format!("We do not model {tool}, but you can check the lease beneath it.");
+        return found(&message, beneath.into_iter().chain([generic]).collect());
     }
     // Match name prefixes too, so that results appear while the user is typing.
     let is_named = |name: &str| has(name) || normalize(name).starts_with(typed.trim_end());
@@ -170,14 +182,13 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
     found("Choose the best match.", named.flat_map(with_symptom).collect())
         .or_else(|| {
             found(
-                "We don’t recognize this message. These results only share some words with it.",
+                "We do not recognize this message. These results only share some words with it.",
                 fuzzy_matches(&typed),
             )
         })
         .or(Some(LookupResult {
-            message: "We don’t recognize this message or tool. Choose your lock service below."
-                .into(),
-            matches: Vec::new(),
+            message: "We found no lock, message or tool that we know. Choose your library or lock service below.".into(),
+            matches: vec![generic],
             is_certain: false,
         }))
 }

@@ -3,40 +3,42 @@
 //! A [`Report`] contains only preformatted data, so a web worker can send it to the page and the
 //! CLI can print the same text.
 
-mod consequences;
+mod conflict;
+pub mod excerpt;
+mod findings;
 pub mod form;
 mod headline;
 pub mod lookup;
+mod recipes;
 mod recommendations;
-pub mod symptoms;
 mod table;
+mod tradeoffs;
 
-pub use consequences::describe_risk;
-use locksim_view::text::library::{LibraryConfig, library_config};
+pub use findings::FindingText;
+pub use headline::{Headline, QuestionText};
+use locksim_params::Resolved;
+use locksim_view::text::join_with_and;
+use locksim_view::text::library::{LibraryConfig, child_process_caveat, library_config};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
 pub use recommendations::{CodeSnippet, Recommendation};
 pub(super) use recommendations::{describe_change, duration_name};
 use serde::{Deserialize, Serialize};
 pub use table::{Cell, Row};
 
-use crate::adviser::{Advice, Reason, Verdict};
+use crate::adviser::{Advice, Diagnosis};
+use crate::query::CheckQuery;
+use crate::reader::FoundLock;
+use crate::symptoms::{Likelihood, likelihoods};
 
 /// The checker's full report. The fields are in the order in which the page shows them.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Report {
-    /// The main finding: the first unmet requirement, or that the settings are sufficient.
-    pub headline: String,
-    /// The explanation of the headline.
-    pub explanation: String,
-    /// Whether the current settings fail a requirement or the requirements conflict.
-    pub is_failure: bool,
-    /// The likelihood of each cause of the user's symptom, given the user's values.
-    pub causes: Vec<symptoms::Likelihood>,
-    /// The caption of the timelines. Empty if there are none.
-    pub caption: String,
-    /// The title and query string of each timeline. Runs that cannot be expressed as a URL are
-    /// omitted.
-    pub figures: Vec<LinkedText>,
+    /// The main message.
+    pub headline: Headline,
+    /// The findings about the current settings, starting with the worst.
+    pub findings: Vec<FindingText>,
+    /// The values that the user must enter before there is a complete answer.
+    pub questions: Vec<QuestionText>,
     /// The ways to relax conflicting requirements, each with a link that checks the relaxed
     /// requirements.
     pub relaxations: Vec<LinkedText>,
@@ -45,13 +47,19 @@ pub struct Report {
     /// The checker's query string with the recommended changes applied, or `None` if there are no
     /// changes.
     pub proposed: Option<String>,
-    /// The rows of the requirements table.
-    pub rows: Vec<Row>,
-    /// The trade-offs of the recommended changes.
+    /// What the recommended changes cost.
     pub tradeoffs: Vec<String>,
-    /// The risks that remain after the changes, each with a link to an example run if there is one.
-    pub risks: Vec<LinkedText>,
-    /// The complete example code with the proposed settings.
+    /// The rows of the table of limits.
+    pub rows: Vec<Row>,
+    /// A sentence about the unknown inputs that were left unchecked, if there are any.
+    pub unchecked: Option<String>,
+    /// The title and query string of each timeline.
+    pub figures: Vec<LinkedText>,
+    /// The caption of the timelines. Empty if there are none.
+    pub caption: String,
+    /// The likelihood of each cause of the user's symptom, given the user's values.
+    pub causes: Vec<Likelihood>,
+    /// The complete example code with the recommended settings.
     pub example_code: Option<LibraryConfig>,
     /// The assumptions behind the numbers.
     pub assumptions: Vec<String>,
@@ -69,57 +77,86 @@ pub struct LinkedText {
 impl Report {
     /// Builds the report for `advice`.
     pub fn of(advice: &Advice) -> Report {
-        let (headline, explanation) = headline::headline(advice);
-        let lock = advice.proposed.unwrap_or(advice.query).run();
-        let figures =
-            [("Now", advice.evidence.resolved()), ("Proposed", advice.proposed_run.as_ref())];
-        let margin = "The safety margin adds 50% to your work, pause, skew and outage durations.";
-        let network = format!(
-            "There are {} clients, and each message takes {} ms.",
-            lock.setup().clients.count(),
-            lock.setup().max_latency().as_millis()
-        );
-        let risks = consequences::describe_risks(advice);
-        let others = caveats(lock.setup())
-            .filter(|caveat| risks.iter().all(|risk| risk.text != *caveat))
-            .chain(lock.params().library().map(|it| it.behavior));
-        let unmodeled = lock.params().library().map(|it| {
+        let (current, query) = (&advice.current, &advice.current.query);
+        let findings: Vec<FindingText> =
+            current.findings.iter().map(|it| FindingText::of(it, current)).collect();
+        let questions: Vec<QuestionText> =
+            current.questions.iter().map(|it| QuestionText::of(*it, query)).collect();
+        let relaxations = advice.conflict.iter().flat_map(|it| &it.relaxations);
+        let example = advice.example();
+        let figure = |title: &str, run: &Resolved| LinkedText {
+            text: title.into(),
+            query: Some(run.print_minimal()),
+        };
+        let figures = example.iter().flat_map(|it| {
+            [Some(figure("Now", &it.current)), it.proposed.map(|run| figure("Proposed", &run))]
+        });
+        let caption = example.map(|it| {
             format!(
-                "These options are not modeled, and are assumed to have their defaults or the \
-                 values in our example: {}.",
-                it.unmodeled_options().join(", ")
+                "{} {}",
+                FindingText::of(&it.finding, current).title(),
+                headline::caption(query, it.current.setup())
             )
         });
         Report {
-            headline,
-            explanation,
-            is_failure: advice.verdict() == Verdict::Conflict
-                || matches!(advice.reason, Reason::Unmet(_)),
-            causes: symptoms::likelihoods(advice),
-            caption: advice
-                .evidence
-                .resolved()
-                .map(|run| headline::caption(advice, run.setup()))
-                .unwrap_or_default(),
-            figures: figures
-                .into_iter()
-                .filter_map(|(title, run)| {
-                    Some(LinkedText { text: title.into(), query: Some(run?.print_minimal()) })
-                })
-                .collect(),
-            relaxations: consequences::describe_relaxations(advice),
+            headline: headline::headline(advice, &findings, &questions),
+            findings,
+            questions,
+            relaxations: relaxations.map(|it| conflict::describe_relaxation(it, query)).collect(),
             recommendations: recommendations::recommendations(advice),
-            proposed: advice.proposed.filter(|it| *it != advice.query).map(|it| it.print()),
+            proposed: advice.proposed.as_ref().map(|it| it.query.print()),
+            tradeoffs: tradeoffs::describe_tradeoffs(advice),
             rows: table::rows(advice),
-            tradeoffs: consequences::describe_tradeoffs(advice),
-            example_code: advice.proposed.and_then(|_| library_config(&lock)),
-            assumptions: [ASSUMPTIONS, margin, &network]
-                .into_iter()
-                .map(String::from)
-                .chain(others.map(String::from))
-                .chain(unmodeled)
-                .collect(),
-            risks,
+            unchecked: describe_unchecked(current),
+            figures: figures.flatten().collect(),
+            caption: caption.unwrap_or_default(),
+            causes: likelihoods(current),
+            example_code: advice.recommended().and_then(|it| library_config(&it.query.run())),
+            assumptions: assumptions(advice.recommended().unwrap_or(current)),
         }
     }
+
+    /// Returns the report with its changes shown as edits of `text`, in which `lock` was found.
+    #[must_use]
+    pub fn with_edits(mut self, text: &str, lock: &FoundLock) -> Report {
+        let proposed = self.proposed.as_ref().map(|it| CheckQuery::parse(it).0.lock);
+        if let Some(proposed) = proposed.filter(|it| it.library == Some(lock.library)) {
+            self.recommendations.iter_mut().for_each(|it| it.show_as_edit(text, lock, &proposed));
+        }
+        self
+    }
+}
+
+fn describe_unchecked(diagnosis: &Diagnosis) -> Option<String> {
+    let query = &diagnosis.query;
+    let settings = query.unknown_settings().map(|it| format!("“{}”", it.name()));
+    let resource = query.requirements.protects.is_none().then(|| "what the lock protects".into());
+    let names: Vec<String> = settings.chain(resource).collect();
+    (diagnosis.questions.is_empty() && !names.is_empty())
+        .then(|| format!("Unknown, and therefore not checked: {}.", join_with_and(&names)))
+}
+
+fn assumptions(diagnosis: &Diagnosis) -> Vec<String> {
+    let run = diagnosis.query.run();
+    let (lock, setup) = (run.params(), run.setup());
+    let margin = "The safety margin adds 50% to the work, pause, skew and outage that you state.";
+    let network = format!(
+        "There are {} clients, and each message takes {} ms.",
+        setup.clients.count(),
+        setup.max_latency().as_millis()
+    );
+    // The caveat about a child process is a finding.
+    let caveats = caveats(setup).filter(|it| Some(*it) != child_process_caveat(lock));
+    let unmodeled = lock.library().map(|it| {
+        format!(
+            "These options are not modeled, and are assumed to have their defaults or the values in our example: {}.",
+            it.unmodeled_options().join(", ")
+        )
+    });
+    let specific = caveats.chain(lock.library().map(|it| it.behavior)).map(String::from);
+    [ASSUMPTIONS.into(), margin.into(), network]
+        .into_iter()
+        .chain(specific)
+        .chain(unmodeled)
+        .collect()
 }

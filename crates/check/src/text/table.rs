@@ -1,25 +1,22 @@
-//! The requirements table, which compares each required value with what the current and the
-//! proposed settings achieve.
+//! The table of limits, which compares each required value with what the current and the proposed
+//! settings achieve.
 
 use locksim_model::StorageCheckKind;
 use locksim_model::limits::NoLimit;
 use locksim_params::Resolved;
 use locksim_params::library::NoteTopic;
 use locksim_view::Resource;
-use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
+use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
-use crate::adviser::{
-    Advice, Assessment, Finding, ProtectionAssessment, Requirement, Verdict,
-    loses_lock_when_refused,
-};
+use crate::adviser::{Advice, Diagnosis, Measurement, Requirement};
 
 /// The table row for one requirement.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Row {
     /// The requirement's name.
     pub name: String,
-    /// The required value.
+    /// The required value. Empty if none was stated.
     pub required: String,
     /// The result for the current settings, followed by the result for the proposed settings if
     /// they differ.
@@ -33,52 +30,40 @@ pub struct Row {
 pub struct Cell {
     /// A conservatively rounded duration, or a short phrase.
     pub text: String,
-    /// Whether the result meets the requirement.
-    pub is_met: bool,
+    /// The form of outage to which the duration applies, such as "if requests hang".
+    pub condition: Option<String>,
+    /// Whether the result meets the requirement, or `None` if nothing is required.
+    pub is_met: Option<bool>,
     /// The query string of a run that demonstrates the result, or `None` if that run cannot be
     /// expressed as a URL.
     pub run: Option<String>,
 }
 
 impl Cell {
-    fn new(finding: Finding, text: String) -> Cell {
-        Cell {
-            text,
-            is_met: finding.is_met,
-            run: finding.witness().as_ref().map(Resolved::print_minimal),
-        }
+    fn new(measurement: &Measurement, text: String) -> Cell {
+        let run = measurement.witness().as_ref().map(Resolved::print_minimal);
+        Cell { text, condition: None, is_met: measurement.is_met, run }
     }
 }
 
 pub fn rows(advice: &Advice) -> Vec<Row> {
-    let is_shown = |assessment: &&Assessment| match assessment.requirement {
-        Requirement::LibraryRules | Requirement::Period => !assessment.current.is_met,
-        Requirement::Outage => assessment.current.required.is_some(),
-        Requirement::Work
-        | Requirement::Attempts
-        | Requirement::Skew
-        | Requirement::Pause
-        | Requirement::FailoverTime
-        | Requirement::Partition => true,
+    let is_shown = |(requirement, measurement): &&(Requirement, Measurement)| {
+        !matches!(requirement, Requirement::LibraryRules | Requirement::Period)
+            || measurement.fails()
     };
-    let rows = advice
-        .assessments
-        .iter()
-        .filter(is_shown)
-        .map(|assessment| requirement_row(advice, assessment));
-    rows.chain(advice.protection.map(|it| protection_row(advice, it))).collect()
+    let shown = advice.current.measurements.iter().filter(is_shown);
+    shown
+        .map(|(requirement, it)| requirement_row(advice, *requirement, it))
+        .chain(protection_row(advice))
+        .collect()
 }
 
-fn findings(
-    advice: &Advice,
-    current: Finding,
-    proposed: Option<Finding>,
-) -> impl Iterator<Item = Finding> {
-    [current].into_iter().chain(proposed.filter(|_| advice.verdict() == Verdict::Change))
+fn columns(advice: &Advice) -> impl Iterator<Item = &Diagnosis> {
+    [&advice.current].into_iter().chain(&advice.proposed)
 }
 
-fn requirement_row(advice: &Advice, assessment: &Assessment) -> Row {
-    let name = match assessment.requirement {
+fn requirement_row(advice: &Advice, requirement: Requirement, current: &Measurement) -> Row {
+    let name = match requirement {
         Requirement::LibraryRules => "Accepted by the library",
         Requirement::Work => "Longest work",
         Requirement::Attempts => "Acquire timeout",
@@ -89,34 +74,46 @@ fn requirement_row(advice: &Advice, assessment: &Assessment) -> Row {
         Requirement::FailoverTime => "Failover time",
         Requirement::Partition => "Split brain in partition",
     };
-    let required = match (assessment.requirement, assessment.current.required) {
+    let required = match (requirement, current.required) {
         (Requirement::LibraryRules | Requirement::Period, _) => "yes".into(),
         (Requirement::Partition, Some(duration)) if duration.is_zero() => "never".into(),
-        // The required value depends on the lease, so it differs between the columns.
-        (Requirement::Attempts, _) => "until acquired".into(),
         (Requirement::Partition, _) => "as short as possible".into(),
-        (Requirement::FailoverTime, None) => "finite".into(),
         (Requirement::FailoverTime, Some(duration)) => {
             format!("at most {}", format_exact_nowrap(duration))
         }
-        (_, duration) => format_exact_nowrap(duration.unwrap_or_default()),
+        (_, duration) => duration.map(format_exact_nowrap).unwrap_or_default(),
     };
-    let cell = |it: Finding| Cell::new(it, format_limit(assessment.requirement, it));
+    let cell = |diagnosis: &Diagnosis| match diagnosis.measurement(requirement) {
+        Some(it) => {
+            let mode = it.outage_mode.filter(|_| it.limit.duration.is_ok());
+            Cell {
+                condition: mode.map(|it| outage_condition(it).into()),
+                ..Cell::new(it, format_limit(requirement, it))
+            }
+        }
+        // Only a waiter's time limit can disappear in a proposal.
+        None => Cell {
+            text: "forever".into(),
+            condition: None,
+            is_met: current.is_met.map(|_| true),
+            run: None,
+        },
+    };
     Row {
         name: name.into(),
         required,
-        cells: findings(advice, assessment.current, assessment.proposed).map(cell).collect(),
-        note: note(advice, assessment),
+        cells: columns(advice).map(cell).collect(),
+        note: note(advice, requirement, current),
     }
 }
 
-fn format_limit(requirement: Requirement, finding: Finding) -> String {
+fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
     // Rounding must not make a met requirement look unmet.
-    let required = finding.required.filter(|_| finding.is_met);
-    match (requirement, finding.limit.duration) {
+    let required = measurement.required.filter(|_| !measurement.fails());
+    match (requirement, measurement.limit.duration) {
         (_, Err(NoLimit::Unknown)) => "unknown".into(),
         (Requirement::LibraryRules | Requirement::Period, _) => {
-            if finding.is_met { "yes" } else { "no" }.into()
+            if measurement.fails() { "no" } else { "yes" }.into()
         }
         (Requirement::Partition, Ok(duration)) if duration.is_zero() => "never".into(),
         (Requirement::FailoverTime | Requirement::Partition, Ok(duration)) => format_exact_nowrap(
@@ -134,23 +131,22 @@ fn format_limit(requirement: Requirement, finding: Finding) -> String {
     }
 }
 
-fn note(advice: &Advice, assessment: &Assessment) -> String {
-    let run = advice.proposed.unwrap_or(advice.query).run();
+fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> String {
+    let run = advice.proposed.as_ref().unwrap_or(&advice.current).query.run();
     let (lock, setup) = (run.params(), run.setup());
-    let notes: Vec<&str> = match assessment.requirement {
+    // Advice about a limit would be noise to someone who has not asked for that limit.
+    let notes_on = |topic| lock.notes_on(topic).filter(|_| current.required.is_some());
+    let notes: Vec<&str> = match requirement {
         Requirement::Outage => {
             let restart = (!setup.profile().persists_locks()).then_some(
                 "This excludes restarts and failovers in which the service loses the lock.",
             );
-            let refused = loses_lock_when_refused(&run).then_some(
-                "This assumes that requests hang. If they are refused, the client gives up within seconds.",
-            );
-            restart.into_iter().chain(refused).chain(lock.notes_on(NoteTopic::Outage)).collect()
+            restart.into_iter().chain(notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
             vec!["This includes waiting up to one job period for the next scheduled run."]
         }
-        Requirement::FailoverTime => lock.notes_on(NoteTopic::Failover).collect(),
+        Requirement::FailoverTime => notes_on(NoteTopic::Failover).collect(),
         Requirement::Pause
             if setup.check.kind() == StorageCheckKind::Transaction
                 && !setup.profile().has_lease() =>
@@ -158,28 +154,35 @@ fn note(advice: &Advice, assessment: &Assessment) -> String {
             vec!["This ignores any transaction timeout, which would abort longer work or pauses."]
         }
         Requirement::Skew => {
-            let short = "A job can finish much sooner than its longest duration. A late or paused client then finds the lock free.";
+            let short = "This assumes a very short run. A pause delays a timer too, so it adds to the skew.";
             [short]
                 .into_iter()
                 .chain(lock.notes_on(NoteTopic::Skew).filter(|_| lock.once))
                 .collect()
         }
-        Requirement::Partition => lock.notes_on(NoteTopic::Partition).collect(),
-        _ => Vec::new(),
+        Requirement::Partition => notes_on(NoteTopic::Partition).collect(),
+        Requirement::LibraryRules
+        | Requirement::Work
+        | Requirement::Attempts
+        | Requirement::Period
+        | Requirement::Pause => Vec::new(),
     };
     notes.join(" ")
 }
 
-fn protection_row(advice: &Advice, protection: ProtectionAssessment) -> Row {
-    let name = match advice.query.protected_resource() {
-        Resource::Effect => "Duplicate payment",
+fn protection_row(advice: &Advice) -> Option<Row> {
+    let name = match advice.current.query.requirements.protects? {
+        Resource::Effect => "Duplicate side effect",
         Resource::Data | Resource::Work => "Lost update",
     };
-    let cell = |it: Finding| Cell::new(it, if it.is_met { "ruled out" } else { "possible" }.into());
-    Row {
+    let cell = |it: &Diagnosis| {
+        it.protection
+            .map(|it| Cell::new(&it, if it.fails() { "possible" } else { "ruled out" }.into()))
+    };
+    Some(Row {
         name: name.into(),
         required: "never".into(),
-        cells: findings(advice, protection.current, protection.proposed).map(cell).collect(),
+        cells: columns(advice).map(cell).collect::<Option<_>>()?,
         note: String::new(),
-    }
+    })
 }

@@ -1,7 +1,7 @@
 //! Tests the checker's advice for common real-world problems.
 
 use locksim_check::adviser::{
-    Reason, Requirement, Risk, Verdict, advise, lease_tradeoffs, with_proposed_settings,
+    Example, FindingId, Requirement, Verdict, advise, lease_tradeoffs, with_proposed_settings,
 };
 use locksim_check::text::Report;
 use locksim_model::limits::NoLimit;
@@ -9,53 +9,29 @@ use locksim_model::{Duration, Outcome, OutcomeClass, Setup, StorageCheckKind, Tr
 use locksim_params::{Params, Query, RenewalChoice};
 use locksim_test_support::{millis, run, run_query, seconds};
 
-use crate::support::{advice, proposed, query, report_text};
-
-/// Returns the proposed changes as a query string.
-fn changes(input: &str) -> String {
-    let advice = advice(input);
-    let lock = advice.proposed.expect(input).lock;
-    let pairs = advice
-        .changes()
-        .into_iter()
-        .map(|it| format!("{}={}", it.key.name, it.key.kind.print(it.value(&lock))));
-    pairs.collect::<Vec<String>>().join("&")
-}
+use crate::support::{advice, assert_report_contains, changes, findings, proposed, query};
 
 fn achieved(input: &str, requirement: Requirement) -> Duration {
-    advice(input)
-        .assessment(requirement)
-        .and_then(|it| it.proposed?.limit.duration.ok())
+    let advice = advice(input);
+    advice
+        .recommended()
+        .and_then(|it| it.measurement(requirement)?.limit.duration.ok())
         .expect(input)
 }
 
-fn assert_report_contains(input: &str, parts: &[&str]) {
-    let report = report_text(input);
-    let mut rest = report.as_str();
-    for part in parts {
-        rest = rest
-            .split_once(part)
-            .unwrap_or_else(|| panic!("{part} not found in order in {report}"))
-            .1;
-    }
+fn example(input: &str) -> Example {
+    advice(input).example().expect(input)
 }
 
 #[test]
-fn recommends_idempotency_key_and_watchdog_when_payment_outlasts_lease() {
-    let input = "library=redisson&renew=off&lease=10&work=25&protects=effect";
+fn recommends_watchdog_and_idempotency_key_when_payment_outlasts_lease() {
+    let input = "library=redisson&renew=off&lease=10&work=25&store=http";
     assert_eq!(changes(input), "storage=idempotent&lease=30&renew=on");
-    let trace = Trace::of(*advice(input).evidence.setup());
+    let trace = Trace::of(*example(input).current.setup());
     assert!(trace.setup.faults.is_empty() && trace.outcome.lost_updates > 0);
     assert_report_contains(
         input,
-        &[
-            "expires 15 s before your work",
-            "even without a fault",
-            "Idempotency-Key",
-            "lock.lock(10000",
-            "lock.lock();",
-            "up to 30.1 s",
-        ],
+        &["expires 15 s before your work", ".lock()", "Idempotency-Key", "up to 30.1 s"],
     );
 }
 
@@ -69,35 +45,34 @@ fn redisson_watchdog_tolerates_12_second_pause() {
 
 #[test]
 fn recommends_manual_unlock_and_shorter_lease_for_stuck_laravel_task() {
-    let input = "library=laravel&every=5m&work=40&protects=work";
-    assert_eq!(changes(input), "lease=120&once=on");
+    let input = "library=laravel&every=5m&work=40&wait=10m&skew=5&symptom=job-stopped";
+    assert_eq!(changes(input), "lease=240&once=on");
     assert_report_contains(
         input,
         &[
-            "does not run for 24 h",
+            "does not run for up to 24 h",
             "schedule:clear-cache",
-            "withoutOverlapping: 1440 min",
-            "withoutOverlapping: 2 min",
-            "onOneServer()",
+            "withoutOverlapping(4)",
+            "->onOneServer()",
         ],
     );
 }
 
 #[test]
 fn recommends_longer_lease_and_minimum_hold_for_long_shedlock_job() {
-    let input = "library=shedlock&every=24h&work=20m&protects=work";
-    assert_eq!(changes(input), "lease=35m&hold=20&db-time=on");
-    assert_report_contains(input, &["PT10M", "PT35M", "PT20S", ".usingDbTime()"]);
+    let input = "library=shedlock&every=24h&work=20m&pause=5&skew=5";
+    assert_eq!(changes(input), "lease=35m&hold=15&db-time=on");
+    assert_report_contains(input, &["PT35M", "PT15S", ".usingDbTime()"]);
 }
 
 #[test]
 fn recommends_timeout_when_redis_py_lock_never_expires() {
-    let input = "library=redis-py&work=40&protects=work";
+    let input = "library=redis-py&work=40&pause=5";
     assert_eq!(
-        (advice(input).reason, changes(input).as_str()),
-        (Reason::Unmet(Requirement::FailoverTime), "lease=70")
+        (findings(input)[0], changes(input).as_str()),
+        (FindingId::LockNeverExpires, "lease=70")
     );
-    assert_report_contains(input, &["stuck forever", "timeout=None", "timeout=70"]);
+    assert_report_contains(input, &["stuck forever", "timeout=70"]);
 }
 
 #[test]
@@ -109,7 +84,7 @@ fn long_pause_requires_raising_zookeeper_session_cap() {
         &[
             "caps your session timeout at 40 s",
             "sessionTimeoutMs(75000)",
-            "maxSessionTimeout: 75000 ms",
+            "maxSessionTimeout=75000",
         ],
     );
 }
@@ -118,12 +93,12 @@ fn long_pause_requires_raising_zookeeper_session_cap() {
 fn proposed_client_go_settings_survive_any_90_second_outage() {
     let input = "library=client-go&outage=60&protects=work";
     // A request that hangs uses up half of the renewal deadline.
-    assert_eq!(changes(input), "lease=190&deadline=180");
+    assert_eq!(changes(input), "lease=270&deadline=180");
     assert_report_contains(
         input,
         &["Every rollout causes the same delay unless you set ReleaseOnCancel"],
     );
-    assert!((seconds(190)..seconds(200)).contains(&achieved(input, Requirement::FailoverTime)));
+    assert!((seconds(270)..seconds(280)).contains(&achieved(input, Requirement::FailoverTime)));
     let lock = *proposed(input).params();
     for (seed, mode) in (0..1_000).zip(["outage", "refuse"].into_iter().cycle()) {
         let Params { scenario, faults, .. } = Query::parse(&format!(
@@ -141,7 +116,7 @@ fn proposed_client_go_settings_survive_any_90_second_outage() {
 #[test]
 fn outage_conflicts_with_failover_time_and_either_can_be_relaxed() {
     let advice = advice("library=client-go&outage=60&wait=60&protects=work");
-    assert_eq!((advice.verdict(), advice.proposed), (Verdict::Conflict, None));
+    assert_eq!((advice.verdict(), &advice.proposed), (Verdict::Conflict, &None));
     let conflict = advice.conflict.expect("requirements should conflict");
     assert_eq!(
         (conflict.requirement, conflict.conflicts_with),
@@ -154,22 +129,20 @@ fn outage_conflicts_with_failover_time_and_either_can_be_relaxed() {
         .collect();
     assert_eq!(
         relaxations,
-        [(60, 200), (23, 60)]
+        [(60, 280), (60, 130), (16, 60)]
             .map(|(outage, failover_time)| (Some(seconds(outage)), Some(seconds(failover_time))))
     );
 }
 
 #[test]
 fn tight_deadline_causes_split_brain_on_partition() {
-    let advice = advice("library=client-go&lease=60&deadline=55&interval=10&protects=work");
-    assert_eq!(
-        (advice.verdict(), advice.reason),
-        (Verdict::Change, Reason::Unmet(Requirement::Partition))
-    );
+    let Example { finding, current, proposed } =
+        example("library=client-go&lease=60&deadline=55&interval=10");
     let overlap = |setup: &Setup| Outcome::of(*setup).work_overlap;
+    assert_eq!(finding.id, FindingId::SplitBrain);
     assert!(
-        !overlap(advice.evidence.setup()).is_zero()
-            && advice.proposed_run.is_some_and(|it| overlap(it.setup()).is_zero())
+        !overlap(current.setup()).is_zero()
+            && proposed.is_some_and(|it| overlap(it.setup()).is_zero())
     );
 }
 
@@ -180,67 +153,60 @@ fn patroni_report_mentions_failsafe_mode_and_small_safety_margin() {
     assert_report_contains(
         input,
         &[
+            "watchdog.mode",
             "Turn on failsafe_mode",
             "ttl: 56",
             "retry_timeout: 23",
-            "failsafe_mode",
-            "no room for the usual 50% margin",
-            "watchdog.mode",
+            "The safety margin is small",
         ],
     );
 }
 
 #[test]
 fn recommends_row_lock_when_data_and_lock_share_database() {
-    assert_eq!(proposed("service=postgres&work=1").params().storage, StorageCheckKind::Transaction);
+    let input = "service=postgres&work=1&store=row";
+    assert_eq!(proposed(input).params().storage, StorageCheckKind::Transaction);
     assert_report_contains(
-        "service=postgres&work=1",
-        &["need a separate lock", "a single UPDATE", "FOR UPDATE"],
+        input,
+        &["do not need a distributed lock", "a single conditional UPDATE", "FOR UPDATE"],
     );
 }
 
 #[test]
 fn recommends_adding_or_strengthening_storage_check_when_unprotected() {
     for (input, change) in [
-        ("service=etcd&lease=30&work=1", "storage=conditional"),
-        ("service=etcd&lease=30&work=1&storage=fencing", "fence-reads=on"),
+        ("service=etcd&lease=30&work=1&protects=data", "storage=conditional"),
+        ("service=etcd&lease=30&work=1&storage=fencing&protects=data", "fence-reads=on"),
         (
-            "service=redis&lease=30&work=1&token=incr&storage=fencing&fence-reads=on",
+            "service=redis&lease=30&work=1&token=incr&storage=fencing&fence-reads=on&protects=data",
             "storage=conditional",
         ),
-        ("library=shedlock&work=1&hold=30&db-time=on", "storage=idempotent"),
+        ("library=shedlock&work=1&hold=30&db-time=on&protects=effect", "storage=idempotent"),
         ("library=client-go&protects=effect", "storage=idempotent"),
     ] {
-        let advice = advice(input);
-        assert_eq!(
-            (advice.reason, changes(input).as_str()),
-            (Reason::Unprotected, change),
+        let Example { finding, current, proposed } = example(input);
+        assert!(
+            matches!(finding.id, FindingId::UnfencedWrites | FindingId::NotIdempotent),
             "{input}"
         );
+        assert_eq!(changes(input), change, "{input}");
+        assert!(Outcome::of(*current.setup()).class() <= OutcomeClass::Duplicated, "{input}");
         assert!(
-            Outcome::of(*advice.evidence.setup()).class() <= OutcomeClass::Duplicated,
-            "{input}"
-        );
-        assert!(
-            advice
-                .proposed_run
-                .is_some_and(|it| Outcome::of(*it.setup()).class() > OutcomeClass::Duplicated),
+            proposed.is_some_and(|it| Outcome::of(*it.setup()).class() > OutcomeClass::Duplicated),
             "{input}"
         );
     }
 }
 
 #[test]
-fn late_etcd_step_down_is_reported_as_risk_not_failure() {
+fn late_etcd_step_down_is_a_warning() {
     for lock in ["library=etcd", "service=etcd&lease=15"] {
-        let advice = advice(&format!("{lock}&workload=leader&protects=work"));
-        assert_eq!(advice.verdict(), Verdict::Keep);
-        assert!(
-            advice
-                .risks
-                .iter()
-                .any(|(it, _)| matches!(it, Risk::LateStepDown(late) if *late <= millis(1_100)))
+        let input = format!("{lock}&workload=leader");
+        assert_eq!(
+            (advice(&input).verdict(), findings(&input)[0]),
+            (Verdict::Keep, FindingId::LateStepDown)
         );
+        assert!(achieved(&input, Requirement::Partition) <= millis(1_100));
     }
 }
 
@@ -286,30 +252,31 @@ fn proposal_prevents_split_brain_on_partition() {
 #[test]
 fn proposes_enough_attempts_for_every_waiter_to_acquire_lock() {
     for input in [
-        "library=node-redlock&work=3",
-        "library=redsync&work=7&clients=4",
-        "library=redsync&work=1h",
+        "library=node-redlock&work=3&acquire=4",
+        "library=redsync&work=7&clients=4&acquire=22",
+        "library=redsync&work=1h&acquire=61m",
     ] {
         assert_eq!(Outcome::of(*proposed(input).setup()).class(), OutcomeClass::Safe, "{input}");
     }
 }
 
 #[test]
-fn proposes_renewal_if_library_prefers_it_or_failover_time_requires_it() {
-    assert_eq!(proposed("library=redis-py&work=10m").params().renewal(), RenewalChoice::Off);
-    // node-redlock prefers renewal, but renews too late to tolerate any pause.
-    assert_eq!(
-        proposed("library=node-redlock&work=20&pause=0").params().renewal(),
-        RenewalChoice::On
-    );
-    assert!(proposed("library=node-redlock&work=20").setup().granted_lease() >= seconds(38));
-    assert_eq!(proposed("library=redis-py&work=10m&wait=30").params().renewal(), RenewalChoice::On);
+fn proposes_renewal_only_if_failover_time_requires_it() {
+    for library in ["redis-py", "node-redlock", "shedlock&db-time=on&every=10"] {
+        let renewal =
+            |wait| proposed(&format!("library={library}&work=20m{wait}")).params().renewal();
+        assert_eq!(
+            [renewal(""), renewal("&wait=2m")],
+            [RenewalChoice::Off, RenewalChoice::On],
+            "{library}"
+        );
+    }
 }
 
 #[test]
 fn minimum_hold_fits_within_lease_and_job_period() {
     for input in [
-        "service=redis&workload=cron&hold=30&work=1",
+        "service=redis&workload=cron&hold=30&work=1&skew=20",
         "library=shedlock&every=60&work=1&skew=20",
         "library=shedlock&every=60&hold=5m&work=1",
     ] {
@@ -333,7 +300,7 @@ fn settings_with_too_many_renewals_are_not_approved() {
     let advice = advice("service=kubernetes&lease=48h&interval=0.1&protects=work");
     assert_ne!(advice.verdict(), Verdict::Keep);
     assert_eq!(
-        advice.assessment(Requirement::Pause).map(|it| it.current.limit.duration),
+        advice.current.measurement(Requirement::Pause).map(|it| it.limit.duration),
         Some(Err(NoLimit::Unknown))
     );
 }
@@ -342,7 +309,10 @@ fn settings_with_too_many_renewals_are_not_approved() {
 fn next_step_button_and_checker_propose_same_settings() {
     for (input, check) in [
         ("library=client-go&scenario=outage&pause=60", "library=client-go&outage=60"),
-        ("library=laravel&scenario=crash&every=5m&work=40", "library=laravel&every=5m&work=40"),
+        (
+            "library=laravel&scenario=crash&every=5m&work=40",
+            "library=laravel&every=5m&work=40&wait=10m",
+        ),
         ("library=shedlock&scenario=late&pause=2", "library=shedlock&work=0.5&skew=2"),
     ] {
         let timing = |it: Params| (it.lease, it.deadline, it.hold, it.once);
@@ -396,7 +366,8 @@ fn longer_lease_increases_pause_tolerance_and_failover_time() {
 #[test]
 fn checking_proposed_settings_again_recommends_no_changes() {
     let first = advice("library=redisson&renew=off&lease=10&work=25&protects=effect");
-    let second = Report::of(&advise(&first.proposed.expect("should have a proposal")));
+    let second =
+        Report::of(&advise(&first.proposed.as_ref().expect("should have a proposal").query));
     assert_eq!(
         (second.recommendations, second.example_code),
         (Vec::new(), Report::of(&first).example_code)
@@ -406,25 +377,26 @@ fn checking_proposed_settings_again_recommends_no_changes() {
 #[test]
 fn row_lock_timeout_covers_work_and_pause() {
     assert_report_contains(
-        "service=postgres&work=60&pause=60",
+        "service=postgres&work=60&pause=60&store=row",
         &["idle_in_transaction_session_timeout = '180s'"],
     );
 }
 
 #[test]
 fn relaxed_failover_time_is_minimal() {
-    for (input, failover_time) in
-        [("library=laravel&every=5m&work=20m", 45 * 60), ("library=laravel&work=100", 250)]
-    {
+    for (input, failover_time) in [
+        ("library=laravel&every=5m&work=20m&wait=10m", 40 * 60),
+        ("library=laravel&work=100&wait=2m", 250),
+    ] {
         let conflict = advice(input).conflict.expect(input);
         assert_eq!(
             conflict.relaxations[0].query.requirements.failover_time,
             Some(seconds(failover_time))
         );
     }
-    let conflict = advice("library=shedlock&every=2&work=1")
+    let conflict = advice("library=shedlock&every=2&work=1&pause=5&skew=5&wait=4")
         .conflict
-        .expect("default estimates should exceed the period");
+        .expect("the skew should exceed the period");
     assert!(
         conflict.relaxations.iter().all(|it| it.query.requirements.work != Some(Duration::ZERO))
     );
@@ -432,25 +404,21 @@ fn relaxed_failover_time_is_minimal() {
 
 #[test]
 fn sufficient_durations_are_kept_when_other_settings_change() {
-    assert_eq!(changes("library=curator&workload=cron&work=10&protects=work"), "hold=15");
-    assert_eq!(
-        changes("service=postgres&workload=leader&keepalive=5&protects=work"),
-        "keepalive=15"
-    );
+    assert_eq!(changes("library=curator&workload=cron&work=10&pause=5&skew=5"), "hold=15");
+    assert_eq!(changes("service=postgres&workload=leader&keepalive=5&outage=5"), "keepalive=15");
 }
 
 #[test]
 fn outage_tolerance_accounts_for_session_time_spent_waiting() {
-    let limit = advice("library=etcd&work=45&outage=10m&protects=work")
-        .assessment(Requirement::Outage)
-        .expect("outage requirement should apply")
-        .current;
-    assert!(!limit.is_met && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
+    let advice = advice("library=etcd&work=45&outage=10m");
+    let limit =
+        advice.current.measurement(Requirement::Outage).expect("outage requirement should apply");
+    assert!(limit.fails() && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
 }
 
 #[test]
 fn proposed_attempts_suffice_after_crash_or_lost_release() {
-    let lock = *proposed("library=redsync&lease=100&work=10&outage=5&protects=work").params();
+    let lock = *proposed("library=redsync&lease=100&work=10&outage=5&acquire=115").params();
     for fault in ["crash:A:9", "refuse:service:9:5"] {
         let Params { scenario, faults, .. } =
             Query::parse(&format!("scenario=custom&faults={fault}")).0.params;
@@ -461,12 +429,12 @@ fn proposed_attempts_suffice_after_crash_or_lost_release() {
 #[test]
 fn report_warns_about_fragile_renewal_and_unsafe_release() {
     assert_report_contains(
-        "library=shedlock&work=5m&every=60&protects=work",
-        &["KeepAliveLockProvider", "Any outage during a renewal"],
+        "library=shedlock&work=5m&every=60&wait=2m",
+        &["KeepAliveLockProvider", "An outage of any duration can now cost you the lock"],
     );
     assert_report_contains(
         "service=redis&work=5&lease=30&release=naive&protects=work",
-        &["Your settings work", "only if you still own it"],
+        &["No errors, but a client can release another", "only if you still own it"],
     );
 }
 
@@ -481,8 +449,8 @@ fn job_on_redis_library_gets_one_key_per_period_with_tested_code() {
 
 #[test]
 fn proposes_longer_wait_if_waiter_gives_up_too_early() {
-    let lock = *proposed("library=redis-py&lease=20&work=3&max-wait=1").params();
-    assert!(lock.max_wait > Some(seconds(23)), "{:?}", lock.max_wait);
+    let lock = *proposed("library=redis-py&lease=20&work=3&max-wait=1&acquire=23").params();
+    assert!(lock.max_wait >= Some(seconds(23)), "{:?}", lock.max_wait);
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Tests the timelines in the checker's report.
 
 use locksim_analysis::Run;
+use locksim_check::adviser::Finding;
 use locksim_check::diagram::draw_timelines;
 use locksim_view::Resource;
 use locksim_view::diagram::Shape;
@@ -12,15 +13,13 @@ use crate::properties::ADVICE;
 fn timelines_label_payments_and_have_no_overlapping_labels() {
     let mut defects = Vec::new();
     for advice in ADVICE.iter() {
-        let runs: Vec<Run> = advice
-            .evidence
-            .resolved()
-            .into_iter()
-            .chain(&advice.proposed_run)
-            .map(Run::of)
-            .collect();
-        assert!(advice.evidence.resolved().is_some(), "{}", advice.query.print());
-        let resource = advice.query.protected_resource();
+        let findings = &advice.current.findings;
+        let has_url = |it: &Finding| it.evidence.as_ref().is_none_or(|it| it.resolved().is_some());
+        assert!(findings.iter().all(has_url), "{}", advice.current.query.print());
+        let Some(example) = advice.example() else { continue };
+        let runs: Vec<Run> =
+            [example.current].iter().chain(&example.proposed).map(Run::of).collect();
+        let resource = advice.current.query.drawn_resource();
         for diagram in [288.0, 336.0, 700.0]
             .into_iter()
             .flat_map(|width| draw_timelines(&runs, resource, width))
@@ -36,11 +35,12 @@ fn timelines_label_payments_and_have_no_overlapping_labels() {
             assert!(
                 resource != Resource::Effect || has_label("Payments") && !is_file,
                 "{}",
-                advice.query.print()
+                advice.current.query.print()
             );
             defects.extend(
-                find_layout_defect(&diagram, true)
-                    .map(|it| format!("{}, {} px: {it}", advice.query.print(), diagram.width)),
+                find_layout_defect(&diagram, true).map(|it| {
+                    format!("{}, {} px: {it}", advice.current.query.print(), diagram.width)
+                }),
             );
         }
     }

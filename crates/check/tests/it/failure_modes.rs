@@ -33,7 +33,13 @@ fn suggests_fencing_for_leader_pause_and_longer_deadline_for_outage() {
         |rest| remedy(&run_query(&format!("service=kubernetes&workload=leader&lease=15&{rest}")));
     assert_eq!(remedy_for("pause=30").storage, StorageCheckKind::Fencing);
     let better = remedy_for("scenario=outage&pause=14");
-    assert!(better.deadline.is_some_and(|it| it > seconds(14) && it < better.lease));
+    assert!(
+        better
+            .resolve()
+            .setup()
+            .renewal_deadline()
+            .is_some_and(|it| it > seconds(14) && it < better.lease)
+    );
 }
 
 #[test]
@@ -76,7 +82,7 @@ fn leaked_lock_expires_once_renewal_is_off() {
 #[test]
 fn suggests_minimum_hold_when_job_runs_twice() {
     let trace = run_query("service=redis&workload=cron&scenario=normal&starts=0,2&lease=30");
-    assert_eq!(remedy(&trace).hold, seconds(15));
+    assert_eq!(remedy(&trace).hold, seconds(3));
 }
 
 #[test]
@@ -84,7 +90,7 @@ fn suggests_shorter_lease_when_crash_blocks_job_for_24_hours() {
     let trace = run_query(
         "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2",
     );
-    assert_eq!(remedy(&trace).lease, seconds(15));
+    assert_eq!(remedy(&trace).lease, seconds(590));
 }
 
 #[test]

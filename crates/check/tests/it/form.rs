@@ -1,10 +1,10 @@
 //! Tests the checker's URL query, its form, and the message lookup.
 
-use locksim_check::query::{CheckQuery, RequirementKey};
+use locksim_check::query::CheckQuery;
+use locksim_check::symptoms::{Likelihood, symptom_info};
 use locksim_check::text::Report;
-use locksim_check::text::form::{CheckForm, FormField, MissingInput};
+use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
-use locksim_check::text::symptoms::{Likelihood, symptom_info};
 use locksim_params::library::{LibrarySpec, SymptomId};
 use locksim_params::{KEYS, Key, Keyword, Query};
 use locksim_test_support::sweep;
@@ -13,7 +13,7 @@ use crate::support::{advice, checks, query};
 
 fn inputs(query: &CheckQuery) -> Vec<FormField> {
     let CheckForm { lock, advanced, protection, requirements } = CheckForm::of(query);
-    [lock, advanced, protection, requirements].concat()
+    [vec![FormField::Lock], lock, advanced, protection, requirements].concat()
 }
 
 #[test]
@@ -111,14 +111,14 @@ fn switching_library_keeps_requirements_and_system_settings() {
 }
 
 #[test]
-fn requirement_defaults_depend_on_workload() {
-    assert!(
-        query("library=redisson").is_work_missing() && !query("library=patroni").is_work_missing()
-    );
-    assert_eq!(
-        query("library=laravel&every=5m").required_value(RequirementKey::FailoverTime),
-        Some(locksim_test_support::seconds(600))
-    );
+fn setting_without_default_is_unknown_until_it_is_entered() {
+    let job =
+        FormField::Lock.apply_input("shedlock", &query("work=3")).expect("library should be known");
+    assert_eq!(job.print(), "library=shedlock&lease=unknown&every=unknown&work=3");
+    let lease = CheckForm::of(&job).find("lease").expect("the form should have a lease");
+    let entered = lease.apply_input("PT2M", &job).expect("the duration should be valid");
+    assert_eq!(entered.print(), "library=shedlock&lease=120&every=unknown&work=3");
+    assert_eq!(lease.apply_input("", &entered), Ok(job));
 }
 
 fn lookup_queries(text: &str) -> (String, Vec<String>) {
@@ -143,7 +143,7 @@ fn known_message_in_log_line_matches_library_and_symptom() {
     }
     assert_eq!(
         lookup_queries("error: leader election lost").1,
-        ["library=client-go&work=3&protects=work&symptom=leader-election-lost"]
+        ["library=client-go&lease=unknown&work=3&symptom=leader-election-lost"]
     );
 }
 
@@ -152,9 +152,10 @@ fn lookup_matches_names_and_flags_fuzzy_or_unknown_input() {
     for (text, expected, first) in [
         ("Larav", "Choose", Some("library=laravel")),
         ("controller-runtime", "Choose", Some("library=client-go")),
-        ("we use Sidekiq", "We don’t model Sidekiq", Some("service=redis")),
+        ("we use Sidekiq", "We do not model Sidekiq", Some("service=redis")),
+        ("SQS VisibilityTimeout=30", "We do not model SQS", Some("service=etcd")),
         ("invoices were sent twice", "only share some words", Some("library=shedlock")),
-        ("Hazelcast", "this message or tool", None),
+        ("xyzzy", "no lock, message or tool", Some("service=etcd")),
     ] {
         let (message, queries) = lookup_queries(text);
         assert!(
@@ -174,25 +175,25 @@ fn user_values_identify_likely_cause() {
         let causes = symptom_info(SymptomId::LockNotOwned).causes.iter().zip(report.causes);
         causes
             .filter(|(_, it)| *it == Likelihood::Likely)
-            .filter_map(|(it, _)| Some(it.requirement?.keyword()))
+            .filter_map(|(it, _)| Some(it.findings.first()?.keyword()))
             .collect::<Vec<_>>()
     };
-    assert_eq!(likely_causes("renew=off&lease=10"), ["work"]);
-    assert_eq!(likely_causes("pause=40"), ["pause"]);
-    assert_eq!(likely_causes("outage=40"), ["outage"]);
+    assert_eq!(likely_causes("renew=off&lease=10"), ["lease-shorter-than-work"]);
+    assert_eq!(likely_causes("pause=40"), ["pause-not-tolerated"]);
+    assert_eq!(likely_causes("outage=40"), ["outage-not-tolerated"]);
 }
 
 #[test]
-fn symptom_prefills_form_and_prompts_for_missing_duration() {
+fn message_selects_lock_but_leaves_its_settings_unknown() {
     let lease_time = lookup_queries("attempt to unlock lock, not locked by current thread").1;
-    assert_eq!(lease_time, ["library=redisson&renew=off&work=3&symptom=lock-not-owned"]);
-    let described = lookup_queries("My Laravel task has not run since the deployment").1;
-    assert_eq!(described[0], "library=laravel&work=3&protects=work&symptom=job-stopped");
-    let missing = |text| MissingInput::of(&query(text)).map(|it| it.key);
-    assert_eq!(missing("library=patroni&symptom=primary-demoted"), Some(RequirementKey::Outage));
     assert_eq!(
-        (missing("library=patroni"), missing("library=patroni&outage=0&symptom=primary-demoted")),
-        (None, None)
+        lease_time,
+        ["library=redisson&lease=unknown&renew=unknown&work=3&symptom=lock-not-owned"]
+    );
+    let described = lookup_queries("My Laravel task has not run since the deployment").1;
+    assert_eq!(
+        described[0],
+        "library=laravel&lease=unknown&every=unknown&work=3&symptom=job-stopped"
     );
 }
 

@@ -57,12 +57,12 @@ fn pause_during_renewal_must_end_before_client_go_deadline() {
 }
 
 #[test]
-fn surviving_child_process_is_listed_once_as_residual_risk() {
+fn surviving_child_process_is_listed_once_as_warning() {
     for query in ["service=consul&workload=leader&lease=15", "library=patroni"] {
         let caveat = child_process_caveat(&parse_query(query).params).expect(query);
         let report = Report::of(&advice(&format!("{query}&wait=10m&protects=work")));
-        let risks = report.risks.iter().filter(|it| it.text.starts_with(caveat));
-        assert_eq!(risks.count(), 1, "{query}: {:?}", report.risks);
-        assert!(report.assumptions.iter().all(|it| it != caveat), "{query}");
+        let risks = report.findings.iter().filter(|it| it.explanation.starts_with(caveat));
+        assert_eq!(risks.count(), 1, "{query}: {:?}", report.findings);
+        assert!(report.assumptions.iter().all(|it| !it.contains(caveat)), "{query}");
     }
 }

@@ -3,10 +3,12 @@
 mod cases;
 mod diagram;
 mod failure_modes;
+mod findings;
 mod form;
 mod libraries;
 mod next_step;
 mod properties;
+mod reader;
 mod remedies;
 mod support;
 

@@ -121,7 +121,7 @@ fn verdicts_and_fixes_mention_service_specific_behavior() {
             "service=consul&workload=cron&scenario=crash&lease=60",
             "The lock-delay kept the lock unavailable for 15 s.",
         ),
-        ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 10"),
+        ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 22"),
         (
             "service=consul&workload=leader&scenario=outage&lease=15&pause=400",
             "too late to be safe",

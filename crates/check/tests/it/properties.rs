@@ -2,18 +2,23 @@
 
 use std::sync::LazyLock;
 
-use locksim_check::adviser::{Advice, Reason, Requirement, Verdict, advise};
-use locksim_check::query::{CheckQuery, RequirementKey};
+use locksim_check::adviser::{Advice, Diagnosis, FindingId, Requirement, Verdict, advise};
+use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configurable};
 use locksim_check::text::Report;
-use locksim_check::text::form::FormField;
-use locksim_model::limits::covers;
+use locksim_check::text::form::{FormField, format_setting_for_prose};
+use locksim_model::OutcomeClass;
+use locksim_model::limits::{
+    Limits, NoLimit, covers, failover_time, min_hold_ends_before_next_run, skew_tolerance,
+    steps_down_in_time,
+};
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageMode, Outcome, Property, Start,
     StorageCheckKind, Time, Trace, WorkloadKind,
 };
-use locksim_params::{Params, PoolMode, Query, parse_duration};
-use locksim_test_support::{B, run, seconds, start_search, sweep};
+use locksim_params::library::LibrarySpec;
+use locksim_params::{KEYS, Params, PoolMode, RenewalChoice, parse_duration, schema};
+use locksim_test_support::{B, millis, run, seconds, start_search, sweep};
 use locksim_view::Resource;
 
 use crate::support::checks;
@@ -22,9 +27,9 @@ use crate::support::checks;
 pub static ADVICE: LazyLock<Vec<Advice>> =
     LazyLock::new(|| checks().take(sweep::input_count(19 * 20)).map(|it| advise(&it)).collect());
 
-/// Returns the entries of `ADVICE` that propose settings, each paired with its proposed query.
+/// Returns the entries of `ADVICE` that recommend settings, each paired with its proposed query.
 fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
-    ADVICE.iter().filter_map(|it| Some((it, it.proposed?)))
+    ADVICE.iter().filter_map(|it| Some((it, it.recommended()?.query)))
 }
 
 /// Asserts that `holds` is true for every case, and lists all failing queries.
@@ -33,14 +38,14 @@ fn assert_all<T>(
     holds: impl Fn(&Advice, T) -> bool,
 ) {
     let broken: Vec<String> = cases
-        .filter_map(|(advice, it)| (!holds(advice, it)).then(|| advice.query.print()))
+        .filter_map(|(advice, it)| (!holds(advice, it)).then(|| advice.current.query.print()))
         .collect();
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
 #[test]
 fn sample_covers_every_verdict() {
-    for verdict in Verdict::ALL {
+    for verdict in &[Verdict::Keep, Verdict::Change, Verdict::Conflict] {
         assert!(
             ADVICE.iter().filter(|it| it.verdict() == *verdict).count()
                 >= sweep::min_hits(15).max(1),
@@ -51,9 +56,9 @@ fn sample_covers_every_verdict() {
 
 #[test]
 fn query_and_proposal_round_trip() {
-    let all = ADVICE
-        .iter()
-        .flat_map(|it| [it.query].into_iter().chain(it.proposed).map(move |query| (it, query)));
+    let all = ADVICE.iter().flat_map(|it| {
+        [&it.current].into_iter().chain(&it.proposed).map(move |diagnosis| (it, diagnosis.query))
+    });
     assert_all(all, |_, query| CheckQuery::parse(&query.print()) == (query, Vec::new()));
 }
 
@@ -61,13 +66,7 @@ fn query_and_proposal_round_trip() {
 fn checking_proposal_again_keeps_settings_and_limits() {
     assert_all(proposals(), |advice, proposed| {
         let again = advise(&proposed);
-        let same = |requirement| {
-            advice
-                .assessment(requirement)
-                .and_then(|it| it.proposed)
-                .is_none_or(|it| again.assessment(requirement).is_none_or(|row| row.current == it))
-        };
-        again.verdict() == Verdict::Keep && Requirement::ALL.iter().copied().all(same)
+        again.verdict() == Verdict::Keep && advice.recommended() == Some(&again.current)
     });
 }
 
@@ -113,13 +112,19 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
             results.push(("outage", is_exclusive(&trace.outcome)));
         }
         if let Some(longest) = required(RequirementKey::FailoverTime) {
-            let next = acquisition(&inject(lock, Fault::crash(holder)), at);
+            // The failover time is that of a waiter that keeps trying.
+            let patient = if workload.is_scheduled() {
+                lock
+            } else {
+                Params { tries: None, max_wait: None, ..lock }
+            };
+            let next = acquisition(&inject(patient, Fault::crash(holder)), at);
             results
                 .push(("failover time", next.is_some_and(|(_, next)| next.since(at) <= longest)));
         }
         // The resource must stay safe even in a pause that outlasts the lease.
         let outcome = || inject(protected, Fault::pause(holder, lease * 3)).outcome;
-        let is_protected = match query.protected_resource() {
+        let is_protected = match query.requirements.protects.unwrap_or(Resource::Work) {
             Resource::Work => true,
             Resource::Effect if workload.is_scheduled() => outcome().duplicates == 0,
             Resource::Data if protected.storage == StorageCheckKind::IdempotencyKey => {
@@ -135,13 +140,9 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
 #[test]
 fn proposal_meets_all_requirements_and_library_rules() {
     assert_all(proposals(), |advice, proposed| {
-        let mut findings = advice
-            .assessments
-            .iter()
-            .map(|it| it.proposed)
-            .chain(advice.protection.map(|it| it.proposed));
         proposed.run().params().rule_violation().is_none()
-            && findings.all(|it| it.is_some_and(|it| it.is_met))
+            && proposed.is_protected() != Some(false)
+            && advice.recommended().is_some_and(|it| !it.has_errors())
     });
     let violations: Vec<_> = proposals()
         .map(|(_, it)| (it.print(), violated_requirements(&it)))
@@ -152,39 +153,206 @@ fn proposal_meets_all_requirements_and_library_rules() {
 }
 
 #[test]
-fn listed_changes_are_complete_and_reason_matches_verdict() {
+fn listed_steps_applied_to_input_give_proposal() {
     assert_all(proposals(), |advice, proposed| {
-        let mut changed = Query::from(advice.query.lock);
-        advice.changes().iter().for_each(|it| (it.key.set)(&mut changed, it.value(&proposed.lock)));
-        advice.query.with_settings(changed.params) == proposed
-            && (advice.reason == Reason::AllMet) == (advice.verdict() == Verdict::Keep)
+        let steps = Report::of(advice).recommendations;
+        let is_listed = |name: &str| steps.iter().any(|it| it.keys.iter().any(|key| key == name));
+        let has_storage_step = steps.iter().any(|it| it.keys.is_empty());
+        let storage =
+            [&schema::STORAGE, &schema::FENCE_READS].into_iter().filter(|_| has_storage_step);
+        let mut changed = advice.current.query.lock;
+        for key in KEYS.iter().copied().filter(|it| is_listed(it.name)).chain(storage) {
+            changed.set(key, proposed.lock.get(key));
+        }
+        let has_reason = advice.proposed.is_none() || !advice.current.findings.is_empty();
+        advice.current.query.with_settings(changed) == proposed && has_reason
     });
 }
 
 #[test]
-fn lease_is_shortened_only_to_meet_failover_time() {
-    let shortened = proposals().filter(|(advice, it)| {
-        it.lock.lease < advice.query.lock.lease && it.run().setup().profile().has_lease()
-    });
-    assert_all(shortened, |advice, _| {
-        let relaxed = CheckQuery {
-            requirements: advice
-                .query
-                .requirements
-                .with(RequirementKey::FailoverTime, Some(seconds(48 * 3_600))),
-            ..advice.query
+fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
+    assert_all(proposals(), |advice, proposed| {
+        let [before, after] =
+            [advice.current.query, proposed].map(|it| Limits::of(it.run().setup()));
+        let outage = |it: &Limits| {
+            it.outage(OutageMode::Hang).rank().min(it.outage(OutageMode::Refuse).rank())
         };
-        let lease = advice.query.lock.lease.finite();
-        lease.is_none_or(|current| {
-            advise(&relaxed).proposed.is_none_or(|it| it.lock.lease >= current)
+        let has_fallen =
+            after.pause.rank() < before.pause.rank() || outage(&after) < outage(&before);
+        // These are fixed by giving up the lock sooner, or by holding it for less time.
+        let forcing = [
+            FindingId::FailoverTooSlow,
+            FindingId::LockNeverExpires,
+            FindingId::SplitBrain,
+            FindingId::InvalidSettings,
+            FindingId::TooManyRenewals,
+        ];
+        let is_forced = forcing.iter().any(|it| advice.current.finding(*it).is_some())
+            || advice.current.has_errors() && proposed.requirements.failover_time.is_some();
+        !has_fallen
+            || is_forced
+                && Report::of(advice)
+                    .tradeoffs
+                    .iter()
+                    .any(|it| it.contains("can now cost you the lock"))
+    });
+}
+
+#[test]
+fn removing_requirement_never_adds_error() {
+    let stated = ADVICE.iter().flat_map(|it| {
+        let keys = RequirementKey::ALL
+            .iter()
+            .filter(|key| it.current.query.required_value(**key).is_some());
+        keys.map(move |&key| (it, key))
+    });
+    assert_all(stated, |advice, key| {
+        let (before, query) = (&advice.current, advice.current.query);
+        let after = Diagnosis::of(&CheckQuery {
+            requirements: query.requirements.with(key, None),
+            ..query
+        });
+        // An error that merely follows from another is left out, so compare the limits instead.
+        let failed_before =
+            |requirement| before.measurement(requirement).is_some_and(|it| it.fails());
+        let mut errors = after.findings.iter().filter(|it| it.is_error());
+        errors
+            .all(|it| before.finding(it.id).is_some() || it.requirement.is_some_and(failed_before))
+    });
+}
+
+#[test]
+fn check_and_limits_give_same_numbers() {
+    assert_all(ADVICE.iter().map(|it| (it, &it.current)), |_, current| {
+        let limits = Limits::of(current.query.run().setup());
+        let outage = std::cmp::min_by_key(
+            limits.outage(OutageMode::Hang),
+            limits.outage(OutageMode::Refuse),
+            |it| it.rank(),
+        );
+        [
+            (Requirement::Pause, limits.pause),
+            (Requirement::Outage, outage),
+            (Requirement::FailoverTime, limits.failover),
+        ]
+        .into_iter()
+        .all(|(requirement, limit)| {
+            current.measurement(requirement).is_some_and(|it| it.limit.duration == limit.duration)
         })
     });
+}
+
+/// Returns a grid of the settings that the user can configure, regardless of the adviser's choices.
+fn settings_grid(query: &CheckQuery) -> Vec<Params> {
+    let current = *query.run().params();
+    let max = query.required_value(RequirementKey::FailoverTime).unwrap_or(seconds(400));
+    let leases = [
+        1, 2, 3, 4, 5, 6, 7, 10, 12, 15, 18, 20, 22, 24, 30, 40, 50, 55, 59, 60, 90, 120, 180, 190,
+        199, 400,
+    ]
+    .map(seconds);
+    let mut grid: Vec<Params> = leases
+        .into_iter()
+        .filter(|it| *it <= max)
+        .map(|lease| Params { lease, keepalive: lease, ..current })
+        .collect();
+    let mut vary = |key, variants: &dyn Fn(Params) -> Vec<Params>| {
+        let expand = |it: Params| if is_configurable(&it, key) { variants(it) } else { vec![it] };
+        grid = grid.drain(..).flat_map(expand).collect();
+    };
+    vary(&schema::RENEW, &|it| {
+        [RenewalChoice::On, RenewalChoice::Off].map(|renew| Params { renew, ..it }).into()
+    });
+    vary(&schema::ABORT, &|it| {
+        [false, true].map(|abort_on_lease_loss| Params { abort_on_lease_loss, ..it }).into()
+    });
+    vary(&schema::INTERVAL, &|it| {
+        [seconds(1), it.lease / 3].map(|interval| Params { interval: Some(interval), ..it }).into()
+    });
+    vary(&schema::DEADLINE, &|it| {
+        [3, 4, 6, 8, 9].map(|tenths| Params { deadline: Some(it.lease * tenths / 10), ..it }).into()
+    });
+    vary(&schema::RENEW_THRESHOLD, &|it| {
+        vec![Params { renew_threshold: it.lease.saturating_sub(millis(200)), ..it }]
+    });
+    vary(&schema::LOCK_DELAY, &|it| vec![Params { lock_delay: Some(Duration::ZERO), ..it }]);
+    vary(&schema::MAX_SESSION, &|it| vec![Params { max_session: Some(it.lease), ..it }]);
+    vary(&schema::HOLD, &|it| {
+        [it.lease.min(it.every * 9 / 10), Duration::ZERO].map(|hold| Params { hold, ..it }).into()
+    });
+    vary(&schema::ONCE, &|it| vec![Params { once: true, ..it }]);
+    let is_representable = |it: &Params| {
+        it.library_field(&schema::LEASE)
+            .is_none_or(|field| it.lease.round_up(field.unit.resolution()) == it.lease)
+    };
+    grid.into_iter()
+        .filter(is_representable)
+        .map(|it| Params { pool: PoolMode::Session, ..it })
+        .collect()
+}
+
+/// Returns whether `lock` meets the requirements of `query`, according to the model's own limits.
+fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
+    let (run, required) = (lock.resolve(), |key| query.required_value(key));
+    let setup = run.setup();
+    let is_in_time = |it: Result<Duration, NoLimit>| {
+        it.is_ok_and(|time| required(RequirementKey::FailoverTime).is_none_or(|max| time <= max))
+    };
+    if run.params().rule_violation().is_some() || !is_in_time(failover_time(setup).duration) {
+        return false;
+    }
+    let pause = required(RequirementKey::Pause);
+    let late = [
+        required(RequirementKey::Skew),
+        pause.filter(|_| query.is_applicable(RequirementKey::Skew)),
+    ]
+    .into_iter()
+    .flatten()
+    .reduce(|skew, pause| skew + pause);
+    let limits = Limits::of(setup);
+    limits.tolerates_pause(pause.unwrap_or_default())
+        && required(RequirementKey::Outage).is_none_or(|it| {
+            [OutageMode::Hang, OutageMode::Refuse]
+                .iter()
+                .all(|mode| covers(limits.outage(*mode).duration, it))
+        })
+        && late.is_none_or(|it| {
+            covers(skew_tolerance(setup).duration, it) && min_hold_ends_before_next_run(setup)
+        })
+        && (!lock.workload.is_leader() || steps_down_in_time(setup))
+}
+
+#[test]
+fn grid_search_finds_no_settings_for_conflicting_requirements() {
+    let conflicts = ADVICE.iter().filter(|it| it.conflict.is_some()).map(|it| it.current.query);
+    let found = conflicts.filter_map(|query| {
+        let lock = settings_grid(&query).into_iter().find(|it| meets_requirements(*it, &query))?;
+        Some(format!("{} has {}", query.print(), lock.resolve().print()))
+    });
+    assert_eq!(found.collect::<Vec<String>>(), [""; 0]);
+}
+
+#[test]
+fn default_settings_have_only_errors_that_their_runs_show() {
+    for library in LibrarySpec::all() {
+        for finding in advise(&CheckQuery::of_lock(default_lock(Some(library.id), library.service)))
+            .current
+            .findings
+        {
+            let outcome = finding.evidence.map(|it| Outcome::of(*it.setup()).class());
+            assert!(
+                !finding.is_error() || outcome.is_some_and(OutcomeClass::is_violation),
+                "{}",
+                library.name
+            );
+        }
+    }
 }
 
 #[test]
 fn check_fails_when_work_outlasts_lease_without_renewal() {
     let outlasts = |it: &&Advice| {
-        let lock = *it.query.run().setup();
+        let lock = *it.current.query.run().setup();
         !lock.has_renewals()
             && lock.max_work_duration()
                 > lock.profile().granted_lease
@@ -194,49 +362,23 @@ fn check_fails_when_work_outlasts_lease_without_renewal() {
     assert!(cases.len() >= sweep::min_hits(15).max(1));
     assert_all(cases.into_iter().map(|it| (it, ())), |advice, ()| {
         advice.verdict() != Verdict::Keep
-            && advice.assessment(Requirement::Work).is_some_and(|it| !it.current.is_met)
+            && advice.current.finding(FindingId::LeaseShorterThanWork).is_some()
     });
 }
 
 #[test]
-fn stricter_requirement_never_gives_milder_verdict() {
-    let severity = |it: &Advice| Verdict::ALL.iter().position(|verdict| *verdict == it.verdict());
-    let stricter = ADVICE.iter().flat_map(|it| {
-        RequirementKey::ALL
-            .iter()
-            .filter(|key| it.query.is_applicable(**key))
-            .map(move |&key| (it, key))
-    });
-    assert_all(stricter.step_by(2), |advice, key| {
-        let value = match (key, advice.query.required_value(key)) {
-            (RequirementKey::FailoverTime, current) => current.unwrap_or(seconds(120)) / 2,
-            (_, current) => current.unwrap_or_default() * 5 / 4 + seconds(1),
-        };
-        let after = advise(&CheckQuery {
-            requirements: advice.query.requirements.with(key, Some(value)),
-            ..advice.query
-        });
-        // If the settings already meet all requirements, a larger safety margin is proposed only if
-        // the failover time allows it.
-        let has_lost_margin = key == RequirementKey::FailoverTime
-            && matches!(advice.reason, Reason::LowMargin(_))
-            && !after.has_margin;
-        severity(&after) >= severity(advice)
-            || has_lost_margin && advice.verdict() == Verdict::Change
-    });
-}
-
-#[test]
-fn every_conflict_has_satisfiable_relaxations() {
+fn every_conflict_has_error_and_satisfiable_relaxations() {
     assert_all(
         ADVICE.iter().filter_map(|it| Some((it, it.conflict.as_ref()?))),
         |advice, conflict| {
             let is_satisfiable = |query: &CheckQuery| {
                 advise(&CheckQuery::parse(&query.print()).0).verdict() != Verdict::Conflict
             };
-            !conflict.relaxations.is_empty()
+            advice.current.has_errors()
+                && !conflict.relaxations.is_empty()
                 && conflict.relaxations.iter().all(|it| {
-                    is_satisfiable(&it.query) && it.query.lock.storage == advice.query.lock.storage
+                    is_satisfiable(&it.query)
+                        && it.query.lock.storage == advice.current.query.lock.storage
                 })
         },
     );
@@ -246,106 +388,91 @@ fn every_conflict_has_satisfiable_relaxations() {
 fn report_shows_proposed_values_consistently() {
     assert_all(proposals(), |advice, proposed| {
         let report = Report::of(advice);
-        let lines = report.recommendations.iter().flat_map(|it| {
-            it.code.iter().filter(|code| !code.old.is_empty()).flat_map(|code| &code.new)
-        });
-        let diff = lines.map(String::as_str).collect::<Vec<&str>>().join("\n");
-        let titles: String =
-            report.recommendations.iter().map(|it| it.title.replace('\u{a0}', " ")).collect();
-        let example = report.example_code.map(|it| it.text).unwrap_or_default();
-        let is_reported = advice.changes().into_iter().all(|setting| {
-            let Some(duration) = setting.value(&proposed.lock).duration() else { return true };
-            let printed = FormField::Setting(setting).value(&proposed);
-            let is_in_code =
-                setting.field.is_none() || diff.contains(&printed) && example.contains(&printed);
-            is_in_code
-                && [printed, locksim_view::text::format_exact(duration)]
-                    .iter()
-                    .any(|it| titles.contains(&format!("to {it}")))
-        });
-        // Table values are rounded conservatively, by less than a minute.
-        let listed = advice
-            .assessments
+        let steps: String = report
+            .recommendations
             .iter()
-            .filter(|it| it.requirement != Requirement::Outage || it.current.required.is_some());
-        let is_in_table =
-            listed.filter_map(|row| Some((row, row.proposed?))).all(|(row, finding)| {
-                let (limit, witness) =
-                    (finding.limit, finding.witness().map(|it| it.print_minimal()));
-                let Some(exact) = limit.duration.ok().filter(|it| !it.is_zero()) else {
-                    return true;
-                };
-                let cells = report
-                    .rows
-                    .iter()
-                    .filter_map(|it| it.cells.last())
-                    .filter(|it| witness.is_some() && it.run == witness);
-                cells.filter_map(|it| parse_duration(&it.text)).any(|shown| {
-                    let (low, high) = if row.requirement.is_upper_bound() {
-                        (exact, shown)
-                    } else {
-                        (shown, exact)
-                    };
-                    low <= high && high < low + seconds(60)
-                })
+            .flat_map(|it| [it.title.as_str(), &it.explanation])
+            .collect();
+        let example = report.example_code.map(|it| it.text).unwrap_or_default();
+        let is_reported = advice
+            .changes()
+            .into_iter()
+            .filter(|it| it.value(&proposed.lock).duration().is_some())
+            .all(|setting| {
+                let is_in_code = setting.field.is_none()
+                    || example.contains(&FormField::Setting(setting).value(&proposed));
+                is_in_code
+                    && steps.contains(&format!(
+                        "to {}",
+                        format_setting_for_prose(&setting, &proposed.lock)
+                    ))
             });
+        // Table values are rounded conservatively, by less than a minute.
+        let mut measurements = advice.recommended().into_iter().flat_map(|it| &it.measurements);
+        let is_in_table = measurements.all(|(requirement, measurement)| {
+            let witness = measurement.witness().map(|it| it.print_minimal());
+            let Some(exact) = measurement.limit.duration.ok().filter(|it| !it.is_zero()) else {
+                return true;
+            };
+            let cells = report
+                .rows
+                .iter()
+                .filter_map(|it| it.cells.last())
+                .filter(|it| witness.is_some() && it.run == witness);
+            cells.filter_map(|it| parse_duration(&it.text)).any(|shown| {
+                let (low, high) =
+                    if requirement.is_upper_bound() { (exact, shown) } else { (shown, exact) };
+                low <= high && high < low + seconds(60)
+            })
+        });
         is_reported && is_in_table
     });
 }
 
 #[test]
-fn headline_quotes_limit_from_table() {
-    let failing = proposals().filter_map(|(it, _)| {
-        if let Reason::Unmet(requirement) = it.reason { Some((it, requirement)) } else { None }
+fn error_quotes_limit_from_table() {
+    let errors = ADVICE
+        .iter()
+        .flat_map(|it| it.current.findings.iter().enumerate().map(move |finding| (it, finding)));
+    let quoting = [
+        Requirement::Outage,
+        Requirement::FailoverTime,
+        Requirement::Partition,
+        Requirement::Attempts,
+    ];
+    assert_all(errors, |advice, (index, finding)| {
+        let requirement =
+            finding.requirement.filter(|it| finding.is_error() && quoting.contains(it));
+        let Some(measurement) = requirement.and_then(|it| advice.current.measurement(it)) else {
+            return true;
+        };
+        let (report, witness) =
+            (Report::of(advice), measurement.witness().map(|it| it.print_minimal()));
+        let text = &report.findings[index];
+        let mut cells = report
+            .rows
+            .iter()
+            .map(|it| &it.cells[0])
+            .filter(|it| witness.is_some() && it.run == witness);
+        !measurement.limit.duration.is_ok_and(|it| it >= millis(100))
+            || cells
+                .any(|it| text.summary.contains(&it.text) || text.explanation.contains(&it.text))
     });
-    assert_all(
-        failing.filter(|(_, requirement)| {
-            matches!(
-                requirement,
-                Requirement::Outage
-                    | Requirement::FailoverTime
-                    | Requirement::Partition
-                    | Requirement::Attempts
-            )
-        }),
-        |advice, requirement| {
-            let (report, finding) = (
-                Report::of(advice),
-                advice
-                    .assessment(requirement)
-                    .expect("unmet requirement should be assessed")
-                    .current,
-            );
-            let (limit, witness) = (finding.limit, finding.witness().map(|it| it.print_minimal()));
-            let mut cells = report
-                .rows
-                .iter()
-                .map(|it| &it.cells[0])
-                .filter(|it| witness.is_some() && it.run == witness);
-            limit.duration.is_err()
-                || cells.any(|it| {
-                    [&report.headline, &report.explanation]
-                        .iter()
-                        .any(|text| text.contains(&it.text))
-                })
-        },
-    );
 }
 
 #[test]
 fn proposed_run_has_same_fault_and_no_violation() {
-    let changed = ADVICE
-        .iter()
-        .filter(|it| matches!(it.reason, Reason::Unmet(_)))
-        .filter_map(|it| Some((it, it.proposed_run?)));
-    assert_all(changed, |advice, replay| {
-        let outcome = Outcome::of(*replay.setup());
-        // A partitioned leader is expected to step down.
-        let stays =
-            outcome.stepdowns == 0 || advice.reason == Reason::Unmet(Requirement::Partition);
-        replay.setup().faults == advice.evidence.setup().faults
-            && outcome.lost_updates + outcome.duplicates == 0
-            && stays
+    let examples =
+        ADVICE.iter().filter_map(|it| Some((it, it.example().filter(|it| it.finding.is_error())?)));
+    assert_all(examples, |_, example| {
+        example.proposed.is_none_or(|replay| {
+            let outcome = Outcome::of(*replay.setup());
+            // A partitioned leader is expected to step down.
+            let stays = outcome.stepdowns == 0 || example.finding.id == FindingId::SplitBrain;
+            replay.setup().faults == example.current.setup().faults
+                && outcome.lost_updates + outcome.duplicates == 0
+                && stays
+        })
     });
 }
 
@@ -375,8 +502,8 @@ fn search_finds_no_violation_within_reported_tolerances() {
         .into_iter()
         .all(|(requirement, kinds)| {
             let limit = advice
-                .assessment(requirement)
-                .and_then(|it| it.proposed)
+                .recommended()
+                .and_then(|it| it.measurement(requirement))
                 .expect("proposal should be measured")
                 .limit
                 .duration;
@@ -389,8 +516,15 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 .with_budget(200_000)
                 .finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
+            // A pause also delays a job's timer, and so adds to the skew.
+            let skew = advice.recommended().and_then(|it| it.measurement(Requirement::Skew));
             found.counterexample.is_none_or(|it| {
-                !covers(limit, it.faults.first().map_or(Duration::ZERO, |it| it.duration()))
+                let duration = it.faults.first().map_or(Duration::ZERO, |it| it.duration());
+                let late =
+                    duration + proposed.required_value(RequirementKey::Skew).unwrap_or_default();
+                let is_too_late = requirement == Requirement::Pause
+                    && skew.is_some_and(|it| !covers(it.limit.duration, late));
+                !covers(limit, duration) || is_too_late
             })
         })
     });

@@ -14,10 +14,10 @@ pub fn remedy(query: &str) -> Option<Params> {
 
 #[test]
 fn suggested_lease_is_long_enough_for_minimum_hold() {
-    let held = remedy("service=redis&workload=cron&scenario=late&pause=3")
+    let held = remedy("service=redis&workload=cron&scenario=late&pause=9")
         .expect("run should have a remedy");
-    assert_eq!(held.hold, seconds(15));
-    assert_eq!(run(Params { pause: seconds(9), ..held }).outcome.duplicates, 0);
+    assert_eq!(held.hold, seconds(14));
+    assert_eq!(run(Params { pause: seconds(13), ..held }).outcome.duplicates, 0);
 }
 
 #[test]

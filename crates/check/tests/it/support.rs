@@ -1,7 +1,7 @@
 //! Helpers and random inputs for the checker's tests.
 
-use locksim_check::adviser::{Advice, advise};
-use locksim_check::query::{CheckQuery, Requirements, default_lock};
+use locksim_check::adviser::{Advice, FindingId, advise};
+use locksim_check::query::{CheckQuery, Requirements, Setting, default_lock};
 use locksim_check::text::Report;
 use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::LibraryId;
@@ -22,9 +22,34 @@ pub fn advice(text: &str) -> Advice {
     advise(&query(text))
 }
 
-/// Returns the fault-free run with the proposed settings.
+/// Returns the fault-free run with the recommended settings.
 pub fn proposed(text: &str) -> Resolved {
-    advice(text).proposed.expect(text).run()
+    advice(text).recommended().expect(text).query.run()
+}
+
+/// Returns the proposed changes as a query string.
+pub fn changes(input: &str) -> String {
+    let advice = advice(input);
+    let lock = advice.recommended().expect(input).query.lock;
+    let pair = |it: Setting| format!("{}={}", it.key.name, it.key.kind.print(it.value(&lock)));
+    advice.changes().into_iter().map(pair).collect::<Vec<String>>().join("&")
+}
+
+/// Returns the kinds of the findings about the current settings, starting with the worst.
+pub fn findings(input: &str) -> Vec<FindingId> {
+    advice(input).current.findings.iter().map(|it| it.id).collect()
+}
+
+/// Asserts that the report contains all `parts`, in this order.
+pub fn assert_report_contains(input: &str, parts: &[&str]) {
+    let report = report_text(input);
+    let mut rest = report.as_str();
+    for part in parts {
+        rest = rest
+            .split_once(part)
+            .unwrap_or_else(|| panic!("{part} not found in order in {report}"))
+            .1;
+    }
 }
 
 /// Returns the full report as JSON, with non-breaking spaces replaced by regular ones.
@@ -59,12 +84,13 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
         option::of(durations(&[0, 2_000, 20_000])),
         option::weighted(0.4, durations(&[1_000, 7_000, 20_000])),
         option::weighted(0.4, durations(&[8_000, 25_000, 60_000, 200_000])),
+        option::weighted(0.3, durations(&[3_000, 45_000])),
     );
     locks.cycle().zip(sample((settings, requirements))).map(
         |(defaults, (settings, requirements))| {
             let (lease, interval, deadline, hold, renew, every, (workload, storage, switches)) =
                 settings;
-            let (protects, work, pause, skew, outage, failover_time) = requirements;
+            let (protects, work, pause, skew, outage, failover_time, acquire_time) = requirements;
             let base = CheckQuery::of_lock(defaults);
             let workload = if base.supported_workloads().contains(&workload) {
                 workload
@@ -97,8 +123,16 @@ pub fn checks() -> impl Iterator<Item = CheckQuery> {
                 storage,
                 ..defaults
             };
-            let requirements =
-                Requirements { protects, work: Some(work), pause, skew, outage, failover_time };
+            let requirements = Requirements {
+                protects,
+                store: None,
+                work: Some(work),
+                pause,
+                skew,
+                outage,
+                failover_time,
+                acquire_time,
+            };
             CheckQuery { requirements, ..base.with_settings(lock) }
         },
     )

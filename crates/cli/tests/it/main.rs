@@ -12,7 +12,13 @@ const BINARY: &str = env!("CARGO_BIN_EXE_locksim");
 
 fn locksim(command: &str, arguments: &[&str]) -> Output {
     let mut process = Command::new(BINARY);
-    process.arg(command).args(arguments).env("NO_COLOR", "1").output().expect("locksim starts")
+    process
+        .current_dir("tests/files")
+        .arg(command)
+        .args(arguments)
+        .env("NO_COLOR", "1")
+        .output()
+        .expect("locksim starts")
 }
 
 fn text(bytes: &[u8]) -> &str {

@@ -24,7 +24,7 @@ impl Unit {
     }
 
     /// Returns the smallest increment that the library can represent in this unit.
-    fn resolution(self) -> Duration {
+    pub fn resolution(self) -> Duration {
         match self {
             Unit::Minutes | Unit::WholeSeconds => self.step(),
             _ => Duration::from_millis(1),
@@ -101,7 +101,7 @@ impl Field {
     }
 
     /// Returns the setting's value as a source code expression.
-    pub(super) fn expression(&self, params: &Params) -> String {
+    pub fn expression(&self, params: &Params) -> String {
         let value = self.print(params);
         match (self.unit, self.value(params).duration()) {
             // Go cannot multiply a `time.Duration` by a fractional constant.

@@ -4,7 +4,7 @@ use locksim_model::{Duration, Setup};
 
 use super::settings::Rule;
 use super::{Field, LibraryId, LibrarySpec, NoteTopic, Relation};
-use crate::{Key, Keyword, Params, Query, schema};
+use crate::{Key, Keyword, Params, Query};
 
 impl LibraryId {
     /// Returns the parameters for this library with its defaults.
@@ -31,16 +31,6 @@ impl LibrarySpec {
     /// such setting in this run.
     pub fn field(&self, key: &Key, params: &Params) -> Option<&'static Field> {
         self.fields.iter().find(|field| field.key == key && field.applies(params))
-    }
-
-    /// Returns whether the library's documentation recommends renewing the lease before it
-    /// recommends a longer lease.
-    pub fn prefers_renewal(&self) -> bool {
-        let position = |key: &Key| {
-            self.remedies.iter().position(|it| it.change.iter().any(|(changed, _)| *changed == key))
-        };
-        let lease = position(&schema::LEASE);
-        position(&schema::RENEW).is_some_and(|renewal| lease.is_none_or(|it| renewal < it))
     }
 }
 

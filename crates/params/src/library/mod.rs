@@ -1,5 +1,5 @@
-//! The catalog of client libraries. Each library has a folder with its settings, its spec and its
-//! example client.
+//! The catalog of client libraries. Each library has a folder with its settings, its spec, its
+//! configuration [`syntax`] and its example client.
 //!
 //! A library's `Settings` type holds its values under the library's own names. `from_params` reads
 //! them from the URL parameters, and `rules` validates them. `configure` applies them to the
@@ -14,6 +14,7 @@ mod lookup;
 mod settings;
 mod snippet;
 mod spec;
+pub mod syntax;
 
 mod client_go;
 mod curator;
@@ -81,6 +82,23 @@ impl LibrarySpec {
             LibraryId::Redsync => redsync::UNMODELED_OPTIONS,
             LibraryId::Laravel => laravel::UNMODELED_OPTIONS,
             LibraryId::Curator => curator::UNMODELED_OPTIONS,
+        }
+    }
+
+    /// Returns how the library is configured in code. Like the example client, this is not a field,
+    /// so that only the checker downloads it.
+    pub fn syntax(&self) -> &'static syntax::ConfigSyntax {
+        match self.id {
+            LibraryId::ClientGo => &client_go::syntax::SYNTAX,
+            LibraryId::Etcd => &etcd::syntax::SYNTAX,
+            LibraryId::Patroni => &patroni::syntax::SYNTAX,
+            LibraryId::ShedLock => &shedlock::syntax::SYNTAX,
+            LibraryId::Redisson => &redisson::syntax::SYNTAX,
+            LibraryId::RedisPy => &redis_py::syntax::SYNTAX,
+            LibraryId::NodeRedlock => &node_redlock::syntax::SYNTAX,
+            LibraryId::Redsync => &redsync::syntax::SYNTAX,
+            LibraryId::Laravel => &laravel::syntax::SYNTAX,
+            LibraryId::Curator => &curator::syntax::SYNTAX,
         }
     }
 

@@ -60,28 +60,6 @@ impl Params {
         })
     }
 
-    /// Returns the lines of the example code that configure the URL parameters `keys`, or `None` if
-    /// no tested variant matches the run.
-    pub fn code_lines_for(&self, keys: &[&Key]) -> Option<Vec<String>> {
-        // No tested variant uses a lock without an expiry, but the same code supports such a lock.
-        // Look for a match with a finite lease instead.
-        let finite =
-            Params { lease: self.lease.finite().unwrap_or(self.profile().finite_lease()), ..*self };
-        let (library, example, variant) = finite.matching_variant()?;
-        let fields = || keys.iter().filter_map(|key| library.field(key, self));
-        let has_field = |line: &str| {
-            let has_marker = |marker: &&str| line.contains(marker);
-            !line.starts_with(['/', '#'])
-                && fields().any(|it| {
-                    line.contains(&placeholder(it.key)) || it.line_markers.iter().any(has_marker)
-                })
-        };
-        let [template, code] = [example.template, &library.render_example(example, self)]
-            .map(|it| extract_regions(it, variant.name));
-        let lines = template.lines().zip(code.lines()).filter(|(line, _)| has_field(line.trim()));
-        Some(lines.map(|(_, line)| line.trim().into()).collect())
-    }
-
     fn matching_variant(
         &self,
     ) -> Option<(&'static LibrarySpec, &'static ExampleClient, &'static Variant)> {

@@ -45,8 +45,8 @@ pub struct LibrarySpec {
     /// The fixes for common problems, in the order in which the library's documentation suggests
     /// them.
     ///
-    /// The order decides whether the checker first tries renewal or a longer lease. The harness
-    /// also verifies the checker's advice for the first entry's problem against the real library.
+    /// The harness also verifies the checker's advice for the first entry's problem against the real
+    /// library.
     pub remedies: &'static [Remedy],
     /// A fix for outages that the checker recommends, although the model cannot simulate it.
     pub outage_remedy: Option<ManualRemedy>,
@@ -74,15 +74,15 @@ pub struct Field {
     pub unit: Unit,
     /// The condition under which the library uses the setting.
     pub condition: FieldCondition,
-    /// Substrings that identify the setting's lines of code in the example client. They are needed
-    /// for lines that have no placeholder.
-    pub line_markers: &'static [&'static str],
+    /// Whether the library has a default for the setting. If not, a URL that omits the setting uses
+    /// the simulator's value.
+    pub has_default: bool,
 }
 
 impl Field {
     /// Creates a setting that the library uses whenever its URL parameter affects the run.
     pub(super) const fn new(name: &'static str, key: &'static Key, unit: Unit) -> Field {
-        Field { name, key, unit, condition: FieldCondition::Always, line_markers: &[] }
+        Field { name, key, unit, condition: FieldCondition::Always, has_default: true }
     }
 
     /// The choice of a job that also sets one key for each scheduled run. Every Redis library can
@@ -94,8 +94,8 @@ impl Field {
         Field { condition, ..self }
     }
 
-    pub(super) const fn with_line_markers(self, line_markers: &'static [&'static str]) -> Field {
-        Field { line_markers, ..self }
+    pub(super) const fn without_default(self) -> Field {
+        Field { has_default: false, ..self }
     }
 }
 
@@ -204,6 +204,8 @@ pub enum NoteTopic {
     Change(&'static Key),
     /// The outage tolerance.
     Outage,
+    /// The trade-offs of a change that is made to tolerate an outage.
+    OutageAlternative,
     /// The duration of a split brain after a network partition.
     Partition,
     /// The hint for the failover time input field. The note must be only a few words long.
@@ -214,8 +216,8 @@ pub enum NoteTopic {
     Skew,
     /// The instructions for releasing a crashed client's lock manually.
     ManualUnlock,
-    /// The risks that remain with any of the settings that the model simulates.
-    ResidualRisk,
+    /// The remedy for a child process that outlives the lock holder.
+    ChildProcess,
 }
 
 /// A fix for a problem, expressed as a change of settings. The harness reproduces the problem with

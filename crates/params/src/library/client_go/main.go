@@ -15,6 +15,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/leaderelection"
 	"k8s.io/client-go/tools/leaderelection/resourcelock"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	metrics "sigs.k8s.io/controller-runtime/pkg/metrics/server"
 )
@@ -83,9 +84,9 @@ func runManager(ctx context.Context, config *rest.Config, name string,
 		LeaderElection:          true,
 		LeaderElectionID:        name,
 		LeaderElectionNamespace: "default",
-		LeaseDuration:           new(__LEASE__),
-		RenewDeadline:           new(__DEADLINE__),
-		RetryPeriod:             new(__INTERVAL__),
+		LeaseDuration:           ptr.To(__LEASE__),
+		RenewDeadline:           ptr.To(__DEADLINE__),
+		RetryPeriod:             ptr.To(__INTERVAL__),
 		// If true, failover after a shutdown is fast. However, a leader that cannot renew
 		// tries to release before it stops, so add RenewDeadline / 2 to LeaseDuration.
 		LeaderElectionReleaseOnCancel: __SHUTDOWN__,

@@ -3,6 +3,8 @@
 //! The model's Kubernetes service is based on this library, so the timing is implemented in
 //! `crates/model/src/service/kubernetes.rs`. The validation rules come from `NewLeaderElector`.
 
+pub(super) mod syntax;
+
 use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup, Transport};
 
 use super::settings::{Relation, Rule, abort_on};
@@ -123,12 +125,16 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Note {
             topic: NoteTopic::Change(&STORAGE),
             text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
-                you write nothing else, set “It protects” to “data I write” and “Storage checks” to “a version”.",
+                you write nothing else, set “Storage checks” to “a version”.",
         },
         Note {
             topic: NoteTopic::Change(&LEASE),
-            text: "In controller-runtime, these are manager options with the same names. Use the \
-                same values on all replicas.",
+            text: "Use the same values on all replicas. In Go, ptr.To is in k8s.io/utils/ptr.",
+        },
+        Note {
+            topic: NoteTopic::OutageAlternative,
+            text: "A restart may be acceptable instead: a leader that steps down loses no data, \
+                and it cannot reconcile anything while the API server is down.",
         },
         Note {
             topic: NoteTopic::Outage,

@@ -8,6 +8,8 @@
 //! The client sleeps for 100 ms after it closes a socket
 //! (`ClientCnxnSocketNIO.cleanup`), and in real runs it reports SUSPENDED about 0.2 s after a pause.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     AbortPolicy, ClientRules, ClientSetup, Duration, Service, ServiceKind, SessionClientRules,
     Setup, Transport,
@@ -54,10 +56,13 @@ impl Settings {
             notification_delay: Duration::from_millis(250),
             ..SessionClientRules::STANDARD
         });
-        // A latch has its own rule for a suspended connection, so `abort` applies only to the mutex.
+        // A latch has its own rule for a suspended connection, so `abort` applies only to the mutex,
+        // and to a leader that keeps its own account of the lease.
         if setup.workload.kind().is_leader() {
-            *setup =
-                setup.map_clients(|_, it| ClientSetup { abort: AbortPolicy::OnLockLost, ..it });
+            *setup = setup.map_clients(|_, it| {
+                let own = if it.checks_lease { it.abort } else { AbortPolicy::Never };
+                ClientSetup { abort: own.max(AbortPolicy::OnLockLost), ..it }
+            });
         }
         abort_on(setup, AbortPolicy::OnLockLost);
     }
@@ -100,8 +105,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             &ABORT,
             Unit::Choice(&[("off", "LOST"), ("on", "SUSPENDED")]),
         )
-        .only_when(FieldCondition::NotLeader)
-        .with_line_markers(&["state ->"]),
+        .only_when(FieldCondition::NotLeader),
     ],
     adjusts_invalid_settings: false,
     manages_storage: false,

@@ -9,6 +9,8 @@
 //! to a dead leader waits for the server's 7 s request timeout (`ServerConfig.ReqTimeout`). Without
 //! `DialKeepAliveTime`, gRPC never replaces a connection that has gone silent.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup,
     Transport,

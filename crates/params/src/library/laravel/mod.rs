@@ -5,6 +5,8 @@
 //! `onOneServer` acquires a second lock for each scheduled minute and holds it for an hour
 //! (`CacheSchedulingMutex`).
 
+pub(super) mod syntax;
+
 use locksim_model::{
     CleanupPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
 };

@@ -6,6 +6,8 @@
 //! not check how long a grant took. After a pause, Node.js runs the timers of ioredis before it reads
 //! the socket, so a reply that has arrived still times out.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
     Transport,
@@ -13,8 +15,8 @@ use locksim_model::{
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    SymptomId, Unit, Variant,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
+    NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
@@ -114,7 +116,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
-        Field::new("duration", &LEASE, Unit::Millis),
+        Field::new("duration", &LEASE, Unit::Millis).without_default(),
         Field::new("retryCount", &TRIES, Unit::Retries),
         Field::new("retryDelay", &RETRY, Unit::Millis),
         Field::new("Method", &RENEW, Unit::Choice(&[("auto", "acquire()"), ("on", "using()")]))
@@ -157,7 +159,11 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[],
+    notes: &[Note {
+        topic: NoteTopic::Change(&TRIES),
+        text: "using() counts the duration from its first attempt, so with using(), set retryCount \
+            to 0 and retry around the call, as the complete example does.",
+    }],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {

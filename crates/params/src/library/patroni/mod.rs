@@ -10,6 +10,8 @@
 //! `fetch_node_status`). The validation rules come from `_validate_and_adjust_timeouts` in
 //! `config.py`.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup, Transport,
 };
@@ -67,9 +69,7 @@ impl Settings {
 
 const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if renewals fail \
     for retry_timeout, or up to 3 s sooner. Patroni adjusts settings that violate its rules and \
-    logs a warning. If only the Patroni process crashes or pauses, its PostgreSQL keeps accepting \
-    writes alongside the new primary. To prevent that, set watchdog.mode to required. \
-    failsafe_mode is not modeled.";
+    logs a warning. failsafe_mode is not modeled.";
 
 pub const UNMODELED_OPTIONS: &[&str] = &[
     "failsafe_mode",
@@ -142,17 +142,12 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
                 rerouting take additional time, so subtract them from the limit that you enter.",
         },
         Note {
-            topic: NoteTopic::ResidualRisk,
+            topic: NoteTopic::Failover,
             text: "If only PostgreSQL crashes, Patroni first tries to restart it and waits up to \
                 primary_start_timeout (300 s by default). Lower that timeout to fit your failover \
                 time.",
         },
-        Note {
-            topic: NoteTopic::ResidualRisk,
-            text: "If only the Patroni process crashes or pauses, its PostgreSQL keeps accepting \
-                writes alongside the new primary until someone stops it. Set watchdog.mode to \
-                required.",
-        },
+        Note { topic: NoteTopic::ChildProcess, text: "Set watchdog.mode to required." },
     ],
 };
 

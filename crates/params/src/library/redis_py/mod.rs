@@ -4,6 +4,8 @@
 //! not check how long a grant took to arrive. The example client renews from a separate thread, and
 //! only that variant confirms the lock before it works.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, RequestErrorPolicy, Service,
     ServiceKind, Setup, Transport,

@@ -9,6 +9,8 @@
 //! A waiter subscribes to the release, and otherwise sleeps for the TTL that it last saw
 //! (`RedissonLock.lock`). A command fails after its 3 s timeout, or after its last retry.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     CleanupPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, RequestErrorPolicy,
     ServiceKind, Setup, Transport,
@@ -99,10 +101,11 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             &RENEW,
             Unit::Choice(&[("off", "with a lease time"), ("on", "without a lease time")]),
         )
-        .only_when(FieldCondition::NotLeader)
-        .with_line_markers(&["lock.lock("]),
+        .only_when(FieldCondition::NotLeader),
         Field::new("lockWatchdogTimeout", &LEASE, Unit::Millis).only_when(FieldCondition::Renewing),
-        Field::new("leaseTime", &LEASE, Unit::Millis).only_when(FieldCondition::NotRenewing),
+        Field::new("leaseTime", &LEASE, Unit::Millis)
+            .only_when(FieldCondition::NotRenewing)
+            .without_default(),
         Field::new("waitTime", &MAX_WAIT, Unit::Millis),
         Field::KEY_PER_PERIOD,
     ],

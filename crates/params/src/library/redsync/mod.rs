@@ -4,6 +4,8 @@
 //! renews from a separate goroutine and retries a failed renewal after 0.5 s. After many failures,
 //! go-redis tries to reconnect only once per second (`internal/pool`, `tryDial`).
 
+pub(super) mod syntax;
+
 use locksim_model::{
     AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service,
     ServiceKind, Setup, Transport,

@@ -6,6 +6,8 @@
 //! `LockConfiguration`. Each statement runs in its own transaction (`JdbcTemplateStorageAccessor`),
 //! so it takes effect only if the reply to it arrives and the client commits.
 
+pub(super) mod syntax;
+
 use locksim_model::{
     ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Transport,
     Workload,
@@ -94,10 +96,9 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     configure: |params, setup| Settings::from_params(params).configure(setup),
     rules: |params| Settings::from_params(params).rules(),
     fields: &[
-        Field::new("lockAtMostFor", &LEASE, Unit::Iso8601),
+        Field::new("lockAtMostFor", &LEASE, Unit::Iso8601).without_default(),
         Field::new("lockAtLeastFor", &HOLD, Unit::Iso8601),
-        Field::new("usingDbTime", &DB_TIME, Unit::Choice(&[("off", "no"), ("on", "yes")]))
-            .with_line_markers(&["usingDbTime()"]),
+        Field::new("usingDbTime", &DB_TIME, Unit::Choice(&[("off", "no"), ("on", "yes")])),
         Field::new("KeepAliveLockProvider", &RENEW, Unit::Choice(&[("auto", "no"), ("on", "yes")]))
             .only_when(FieldCondition::NotLeader),
         Field::new(

@@ -3,7 +3,8 @@
 use locksim_params::library::SymptomId;
 use serde::{Deserialize, Serialize};
 
-use crate::adviser::{Advice, Requirement};
+use crate::adviser::{Diagnosis, FindingId};
+use crate::query::RequirementKey;
 
 /// A symptom that users observe when their lock fails.
 pub struct SymptomInfo {
@@ -19,64 +20,82 @@ pub struct SymptomInfo {
 }
 
 impl SymptomInfo {
-    /// Returns the requirement that the most common cause violates.
-    pub fn primary_requirement(&self) -> Option<Requirement> {
-        self.causes.first()?.requirement
+    /// Returns the finding that confirms the most common cause.
+    pub fn primary_cause(&self) -> Option<FindingId> {
+        self.causes.first()?.findings.first().copied()
     }
 }
 
 /// A possible cause of a symptom.
 pub struct Cause {
-    /// The requirement that this cause violates, or `None` if the form has no such requirement.
-    pub requirement: Option<Requirement>,
+    /// The findings that confirm this cause. Empty if no settings can confirm it or rule it out.
+    pub findings: &'static [FindingId],
+    /// The value without which the cause cannot be ruled out.
+    depends_on: Option<RequirementKey>,
     /// A one-sentence description.
     pub text: &'static str,
 }
 
 const LONG_WORK: Cause = Cause {
-    requirement: Some(Requirement::Work),
+    findings: &[FindingId::LeaseShorterThanWork],
+    depends_on: Some(RequirementKey::Work),
     text: "The work took longer than the lease, which was not renewed.",
 };
 const PROCESS_PAUSE: Cause = Cause {
-    requirement: Some(Requirement::Pause),
+    findings: &[FindingId::PauseNotTolerated],
+    depends_on: Some(RequirementKey::Pause),
     text: "The process paused, for example during a long garbage collection.",
 };
 const SERVICE_OUTAGE: Cause = Cause {
-    requirement: Some(Requirement::Outage),
+    findings: &[FindingId::OutageNotTolerated],
+    depends_on: Some(RequirementKey::Outage),
     text: "The lock service was down or unreachable.",
 };
 const HOLDER_CRASH: Cause = Cause {
-    requirement: Some(Requirement::FailoverTime),
+    findings: &[FindingId::FailoverTooSlow, FindingId::LockNeverExpires, FindingId::SlowFailover],
+    depends_on: Some(RequirementKey::FailoverTime),
     text: "The holder was killed, and its lock has not expired yet.",
 };
-const LOCK_LOST: Cause =
-    Cause { requirement: None, text: "The service lost the lock during a restart or failover." };
+const LOCK_LOST: Cause = Cause {
+    findings: &[],
+    depends_on: None,
+    text: "The service lost the lock during a restart or failover.",
+};
 const HOLDER_HANG: Cause = Cause {
-    requirement: None,
+    findings: &[],
+    depends_on: None,
     text: "The holder is hung, but its library keeps renewing the lock.",
 };
 const WRONG_THREAD: Cause = Cause {
-    requirement: None,
+    findings: &[],
+    depends_on: None,
     text: "The release came from a different thread, or from one that never held the lock.",
 };
 const INVALID_SETTINGS: Cause = Cause {
-    requirement: Some(Requirement::LibraryRules),
+    findings: &[FindingId::InvalidSettings],
+    depends_on: None,
     text: "Your settings violate a constraint, so the library uses lower values.",
 };
 const TOO_FEW_ATTEMPTS: Cause = Cause {
-    requirement: Some(Requirement::Attempts),
+    findings: &[FindingId::WaiterGivesUp, FindingId::AcquireTimeoutTooShort],
+    depends_on: Some(RequirementKey::Work),
     text: "The waiter ran out of attempts before the holder finished.",
 };
 const SCHEDULER_SKEW: Cause = Cause {
-    requirement: Some(Requirement::Skew),
+    findings: &[FindingId::SkewNotTolerated, FindingId::JobCanRepeat],
+    depends_on: Some(RequirementKey::Skew),
     text: "A second instance’s timer fired after the first instance had finished.",
 };
 const SHARED_CONNECTION: Cause = Cause {
-    requirement: Some(Requirement::Work),
+    findings: &[FindingId::SharedConnection],
+    depends_on: None,
     text: "A connection pool gave the lock’s connection to another client.",
 };
-const CLOCK_JUMP: Cause =
-    Cause { requirement: None, text: "A clock jumped past the lease’s expiration time." };
+const CLOCK_JUMP: Cause = Cause {
+    findings: &[],
+    depends_on: None,
+    text: "A clock jumped past the lease’s expiration time.",
+};
 
 /// Returns the description and causes of a symptom.
 pub fn symptom_info(id: SymptomId) -> SymptomInfo {
@@ -181,32 +200,25 @@ impl Likelihood {
         match self {
             Likelihood::Likely => "Likely with your values",
             Likelihood::Unlikely => "Unlikely with your values",
-            Likelihood::MissingInput => "Enter a duration to find out",
+            Likelihood::MissingInput => "Depends on a value that you have not entered",
             Likelihood::Unknown => "Cannot tell from your values",
         }
     }
 }
 
-pub(super) fn likelihoods(advice: &Advice) -> Vec<Likelihood> {
-    let causes = advice.query.symptom.map_or(&[][..], |it| symptom_info(it).causes);
-    let work_fails = advice.assessment(Requirement::Work).is_some_and(|it| !it.current.is_met);
-    let likelihood = |cause: &Cause| {
-        let Some(requirement) = cause.requirement else { return Likelihood::Unknown };
-        let Some(assessment) = advice.assessment(requirement) else { return Likelihood::Unlikely };
-        let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
-        match assessment.current.is_met {
-            // If the work alone outlasts the lease, the lock is lost with or without this fault.
-            _ if is_fault && work_fails => Likelihood::Unknown,
-            false => Likelihood::Likely,
-            true if is_fault
-                && requirement
-                    .key()
-                    .is_some_and(|it| advice.query.requirements.get(it).is_none()) =>
-            {
-                Likelihood::MissingInput
-            }
-            true => Likelihood::Unlikely,
-        }
+/// Returns how likely each cause of the user's symptom is, in the order of the causes.
+pub fn likelihoods(diagnosis: &Diagnosis) -> Vec<Likelihood> {
+    let query = &diagnosis.query;
+    let is_open = |key| query.is_applicable(key) && query.required_value(key).is_none();
+    let work_fails = diagnosis.finding(FindingId::LeaseShorterThanWork).is_some();
+    let likelihood = |cause: &Cause| match cause.depends_on {
+        _ if cause.findings.is_empty() => Likelihood::Unknown,
+        _ if cause.findings.iter().any(|it| diagnosis.finding(*it).is_some()) => Likelihood::Likely,
+        _ if !diagnosis.questions.is_empty() => Likelihood::MissingInput,
+        // If the work alone outlasts the lease, the lock is lost with or without this fault.
+        Some(RequirementKey::Pause | RequirementKey::Outage) if work_fails => Likelihood::Unknown,
+        Some(key) if is_open(key) => Likelihood::MissingInput,
+        Some(_) | None => Likelihood::Unlikely,
     };
-    causes.iter().map(likelihood).collect()
+    query.symptom.map_or(&[][..], |it| symptom_info(it).causes).iter().map(likelihood).collect()
 }

@@ -1,0 +1,258 @@
+//! The findings that no requirement measures. Each has a scenario, and is reported only if a run of
+//! that scenario shows the failure.
+
+use locksim_model::{
+    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, JobTrigger, LockEndReason,
+    OutageMode, Outcome, Property, ReleaseMode, ReleaseTiming, RenewMode, Route, Setup, Start,
+    StorageCheckKind, Target, Time, Trace, WorkloadKind,
+};
+use locksim_params::{Key, Params, Resolved, Scenario, ranges, schema};
+use locksim_view::text::library::child_process_caveat;
+
+use super::evidence::Evidence;
+use super::finding::{Finding, FindingId};
+use super::remedies::rate_limiting_hold;
+use super::requirement::RequiredValues;
+use super::rounding::SECOND;
+use crate::query::{CheckQuery, is_configurable};
+
+const A: ClientId = ClientId::A;
+const B: ClientId = ClientId::B;
+
+/// The violations that show that two clients had the lock, or worked as if they had it.
+const SHARED_LOCK: &[Property] = &[
+    Property::LostUpdate,
+    Property::Duplicate,
+    Property::WorkOverlap,
+    Property::LeaseOverlap,
+    Property::LateWrite,
+];
+
+/// Returns the risks of the lock in `query`.
+pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
+    let base = required.base_run(&query.run()).edit(|it| it.storage = StorageCheckKind::Unchecked);
+    let lock = Scenarios { query, required, base };
+    let runs = [
+        (FindingId::StaleCandidate, lock.stale_candidate()),
+        (FindingId::JobCanRepeat, lock.repeated_job()),
+        (FindingId::ClientClocks, lock.fast_clock()),
+        (FindingId::UncheckedRelease, lock.foreign_release()),
+        (FindingId::UncheckedRenewal, lock.foreign_renewal()),
+        (FindingId::ReleaseBeforeCommit, lock.late_commit()),
+        (FindingId::WaiterGivesUp, lock.impatient_waiter()),
+        (FindingId::SkippedJobs, lock.long_job()),
+        (FindingId::LockLostInFailover, lock.state_loss()),
+        (FindingId::WorkAfterLockLoss, lock.partition()),
+        (FindingId::StepDownOnDisconnect, lock.refused_requests()),
+        (FindingId::HungHolder, lock.hang()),
+    ];
+    let shown = runs.into_iter().filter_map(|(id, run)| Some((id, Some(Evidence::WithUrl(run?)))));
+    let orphan = child_process_caveat(&query.lock).map(|_| (FindingId::OrphanedChildProcess, None));
+    shown.chain(orphan).map(|(id, evidence)| Finding { id, requirement: None, evidence }).collect()
+}
+
+/// Returns `run` if it shows one of these violations.
+fn if_violates(run: Params, violations: &[Property]) -> Option<Resolved> {
+    let run = run.resolve();
+    let outcome = Outcome::of(*run.setup());
+    violations.iter().any(|it| it.occurred_in(&outcome)).then_some(run)
+}
+
+/// Returns `run` if it has such an event.
+fn if_emits(run: Params, is_match: fn(EventKind) -> bool) -> Option<Resolved> {
+    let run = run.resolve();
+    Trace::of(*run.setup()).events.iter().any(|it| is_match(it.kind)).then_some(run)
+}
+
+struct Scenarios<'a> {
+    query: &'a CheckQuery,
+    required: RequiredValues,
+    /// The fault-free run, without a storage check that would hide the failures.
+    base: Resolved,
+}
+
+impl Scenarios<'_> {
+    fn params(&self) -> Params {
+        *self.base.params()
+    }
+
+    fn setup(&self) -> &Setup {
+        self.base.setup()
+    }
+
+    fn lease(&self) -> Duration {
+        self.setup().profile().finite_lease()
+    }
+
+    fn scenario(&self, scenario: Scenario, pause: Duration) -> Params {
+        Params { scenario, pause: pause.min(*ranges::PAUSE.end()), ..self.params() }
+    }
+
+    /// Returns `Some` if the user has chosen the setting `key`, and it `is_unsafe`.
+    fn has_unsafe(&self, key: &Key, is_unsafe: bool) -> Option<()> {
+        (is_unsafe && is_configurable(&self.query.lock, key) && !self.query.unknown.contains(key))
+            .then_some(())
+    }
+
+    /// Returns a single update with one fault, in which B waits for as long as it takes.
+    fn update_with(&self, fault: Fault) -> Params {
+        let params = self.params();
+        Params {
+            workload: WorkloadKind::Update,
+            renew: params.renewal(),
+            work: self.lease() / 2,
+            hold: Duration::ZERO,
+            tries: None,
+            max_wait: None,
+            faults: [fault].into(),
+            ..params
+        }
+    }
+
+    /// B's session expires while it waits. When A is done, both B and C believe that they are next.
+    fn stale_candidate(&self) -> Option<Resolved> {
+        self.has_unsafe(&schema::RECHECK, !self.params().recheck)?;
+        let (lease, at) = (self.lease(), |offset| Start::At(Time::ZERO + offset));
+        let partition =
+            Fault::new(FaultKind::Partition, Target::Connection(B, None), Extent::For(lease * 2));
+        let shutdown = Fault { kind: FaultKind::Shutdown, ..Fault::crash(A) };
+        let faults = [partition.with_start(at(SECOND)), shutdown.with_start(at(lease * 3))].into();
+        let work = if self.params().workload.is_leader() { self.params().work } else { lease * 4 };
+        if_violates(Params { clients: 3, faults, work, ..self.params() }, SHARED_LOCK)
+    }
+
+    fn repeated_job(&self) -> Option<Resolved> {
+        let (params, period) = (self.params(), self.setup().workload.period()?);
+        let is_exposed = match params.schedule {
+            JobTrigger::Cron => params.hold.is_zero() && self.required.late_start().is_none(),
+            JobTrigger::FixedRate | JobTrigger::FixedDelay => {
+                params.hold < rate_limiting_hold(period)
+            }
+        };
+        let is_idempotent = self.query.lock.storage == StorageCheckKind::IdempotencyKey;
+        let late = match params.schedule {
+            JobTrigger::Cron => (SECOND * 2).min(period / 2),
+            JobTrigger::FixedRate | JobTrigger::FixedDelay => (params.hold + period) / 2,
+        };
+        let run = Params { work: SECOND / 10, starts: params.starts.with(B, late), ..params };
+        (is_exposed && !is_idempotent).then(|| if_violates(run, &[Property::Duplicate]))?
+    }
+
+    fn fast_clock(&self) -> Option<Resolved> {
+        self.has_unsafe(&schema::DB_TIME, !self.params().db_time)?;
+        let jump = Fault::new(FaultKind::ClockJump, Target::Client(B), Extent::By(self.lease()));
+        if_violates(self.update_with(jump.with_start(Start::At(Time::ZERO))), SHARED_LOCK)
+    }
+
+    fn foreign_release(&self) -> Option<Resolved> {
+        self.has_unsafe(&schema::RELEASE, self.params().release != ReleaseMode::Safe)?;
+        let run = self.paused_until_takeover(Anchor::Release)?;
+        if_emits(run, |it| {
+            matches!(it, EventKind::LockEnded { reason: LockEndReason::Deleted { .. }, .. })
+        })
+    }
+
+    fn foreign_renewal(&self) -> Option<Resolved> {
+        self.has_unsafe(
+            &schema::EXTEND,
+            self.params().extend != RenewMode::Safe && self.setup().has_renewals(),
+        )?;
+        // A key can be recreated only after the next holder has released it.
+        let run = match self.params().extend {
+            RenewMode::Naive => self.update_with(
+                Fault::pause(A, self.lease() * 3).with_start(Start::at_anchor(A, Anchor::Work)),
+            ),
+            RenewMode::Blind | RenewMode::Safe => self.paused_until_takeover(Anchor::Work)?,
+        };
+        if_violates(run, SHARED_LOCK)
+    }
+
+    /// Returns the run in which A pauses at `anchor`, and resumes just after B has taken over.
+    fn paused_until_takeover(&self, anchor: Anchor) -> Option<Params> {
+        let with = |duration| {
+            self.update_with(Fault::pause(A, duration).with_start(Start::at_anchor(A, anchor)))
+        };
+        let events = Trace::of(*with(self.lease() * 3).resolve().setup()).events;
+        let paused = events.iter().find(|it| matches!(it.kind, EventKind::Paused { .. }))?;
+        let is_takeover = |it: &&locksim_model::Event| {
+            it.at > paused.at && matches!(it.kind, EventKind::Acquired { .. })
+        };
+        Some(with(events.iter().find(is_takeover)?.at.since(paused.at).round_up(SECOND / 100)))
+    }
+
+    fn late_commit(&self) -> Option<Resolved> {
+        self.has_unsafe(
+            &schema::UNLOCK,
+            self.params().unlock != ReleaseTiming::AfterWriteConfirmed,
+        )?;
+        let delay = Fault::new(
+            FaultKind::Delay,
+            Target::Message(A, Route::ToStorage),
+            Extent::For(self.lease()),
+        );
+        if_violates(
+            self.update_with(delay.with_start(Start::at_anchor(A, Anchor::Write))),
+            SHARED_LOCK,
+        )
+    }
+
+    fn impatient_waiter(&self) -> Option<Resolved> {
+        let params = self.params();
+        // A client that makes a single attempt is meant to give up.
+        let waits = params.tries != Some(1) && params.max_wait != Some(Duration::ZERO);
+        let is_known = self.required.work.is_some()
+            && ![&schema::TRIES, &schema::MAX_WAIT]
+                .iter()
+                .any(|it| self.query.unknown.contains(it));
+        let is_open = self.required.acquire_time.is_none() && !params.workload.repeats();
+        (waits && is_known && is_open && self.setup().profile().has_bounded_wait())
+            .then(|| !Outcome::of(*self.setup()).dropped.is_empty())?
+            .then_some(self.base)
+    }
+
+    fn long_job(&self) -> Option<Resolved> {
+        let is_long = self.required.work? >= self.setup().workload.period()?;
+        is_long.then(|| if_violates(self.params(), &[Property::MissedJob]))?
+    }
+
+    fn outage(&self, outage_mode: OutageMode, duration: Duration) -> Params {
+        let work = self.params().work.max(SECOND * 3);
+        Params { outage_mode, work, ..self.scenario(Scenario::Outage, duration) }
+    }
+
+    fn state_loss(&self) -> Option<Resolved> {
+        let mut run = self.outage(OutageMode::LoseState, SECOND);
+        // A job makes only one attempt, so B's timer has to fire after the outage.
+        if run.workload.is_scheduled() {
+            run.starts = run.starts.with(B, run.pause * 2);
+        }
+        let run = Params { tries: None, max_wait: None, ..run };
+        (!self.setup().profile().persists_locks()).then(|| if_violates(run, SHARED_LOCK))?
+    }
+
+    fn partition(&self) -> Option<Resolved> {
+        let is_exposed = self.setup().has_renewals() && !self.params().workload.repeats();
+        let run = Params {
+            tries: None,
+            max_wait: None,
+            ..self.scenario(Scenario::Partition, self.lease() * 2)
+        };
+        is_exposed.then(|| if_violates(run, SHARED_LOCK))?
+    }
+
+    /// The outage is too short for the lease or the renewal deadline to be the cause.
+    fn refused_requests(&self) -> Option<Resolved> {
+        let patience = self.setup().renewal_deadline().unwrap_or(self.lease());
+        let outage = |mode| self.outage(mode, (patience / 4).min(SECOND * 5));
+        let is_leader = self.params().workload.is_leader() && self.required.outage.is_none();
+        let refused =
+            is_leader.then(|| if_violates(outage(OutageMode::Refuse), &[Property::Stepdown]))?;
+        refused.filter(|_| if_violates(outage(OutageMode::Hang), &[Property::Stepdown]).is_none())
+    }
+
+    fn hang(&self) -> Option<Resolved> {
+        let is_exposed = self.setup().has_renewals() || !self.setup().profile().expires();
+        let run = Params { tries: None, max_wait: None, ..self.scenario(Scenario::Hang, SECOND) };
+        is_exposed.then(|| if_violates(run, &[Property::Stuck, Property::MissedJob]))?
+    }
+}

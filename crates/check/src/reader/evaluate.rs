@@ -1,0 +1,321 @@
+//! Evaluates constant expressions: literals, simple arithmetic, each language's way of writing a
+//! duration, and constants that the same text defines. Anything else has no value.
+
+use std::cell::Cell;
+
+use jiff::{Span, SpanRelativeTo};
+use locksim_params::library::syntax::Dialect;
+
+use super::constants::{Definition, definition};
+use super::source::{Kind, Source, Tokens, unquote};
+
+/// The number of tokens that one evaluation may visit. It stops cycles among constants.
+const MAX_STEPS: usize = 2_000;
+
+/// The deepest nesting of brackets and constants.
+const MAX_DEPTH: usize = 24;
+
+/// The value of an expression.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Scalar<'a> {
+    Number(f64),
+    /// A duration, in seconds.
+    Duration(f64),
+    /// A `TimeUnit`, in seconds.
+    Unit(f64),
+    Text(&'a str),
+    Bool(bool),
+    Null,
+}
+
+/// A value, and where the text would have to be edited to change it.
+#[derive(Clone, Debug)]
+pub struct Evaluated<'a> {
+    pub value: Scalar<'a>,
+    /// Whether the value applies only if a placeholder or an environment variable is not set.
+    pub is_fallback: bool,
+    /// The innermost expression that has this value and that nothing else depends on. `None` if no
+    /// expression can be replaced, as with a pointer to a shared variable.
+    pub origin: Option<Tokens>,
+    /// The number literal to which the value is proportional, if there is exactly one and nothing
+    /// else depends on it.
+    pub factor: Option<usize>,
+}
+
+impl<'a> Evaluated<'a> {
+    fn new(value: Scalar<'a>, tokens: Tokens) -> Evaluated<'a> {
+        Evaluated { value, is_fallback: false, origin: Some(tokens), factor: None }
+    }
+
+    /// Returns a value that is proportional to this one, and is written as `tokens`.
+    fn converted(self, value: Scalar<'a>, tokens: Tokens) -> Evaluated<'a> {
+        Evaluated { value, origin: Some(tokens), ..self }
+    }
+}
+
+/// Returns the value of an expression, or `None` if the text does not determine it.
+pub fn evaluate<'a>(source: &Source<'a>, tokens: Tokens) -> Option<Evaluated<'a>> {
+    Evaluator { source, steps: &Cell::new(0), depth: 0 }.expression(tokens)
+}
+
+/// Parses a duration with a unit, such as `PT30S`, `1m30s` or `2d`, into seconds.
+pub fn parse_duration(text: &str) -> Option<f64> {
+    let span: Span = text.parse().ok().filter(|_| !text.contains(':'))?;
+    Some(span.to_duration(SpanRelativeTo::days_are_24_hours()).ok()?.as_secs_f64())
+}
+
+/// Parses a number literal, which may have separators and a type suffix.
+pub fn parse_number(text: &str) -> Option<f64> {
+    let digits = text.trim_end_matches(['L', 'l']).replace('_', "");
+    // Some languages read a leading zero as octal.
+    let is_octal =
+        digits.starts_with('0') && digits[1..].starts_with(|it: char| it.is_ascii_digit());
+    digits.parse().ok().filter(|it: &f64| it.is_finite() && !is_octal)
+}
+
+/// Returns the length in seconds of a unit such as `Second`, `MINUTES` or `Millis`.
+fn unit_seconds(name: &str) -> Option<f64> {
+    Some(match name.to_ascii_lowercase().trim_end_matches('s') {
+        "nano" | "nanosecond" => 1e-9,
+        "micro" | "microsecond" => 1e-6,
+        "milli" | "millisecond" => 1e-3,
+        "second" => 1.0,
+        "minute" => 60.0,
+        "hour" => 3_600.0,
+        "day" => 86_400.0,
+        _ => return None,
+    })
+}
+
+/// Returns the innermost fallback of a placeholder such as `${a:${b:100}}` or `${A:-30}`.
+fn placeholder_fallback(text: &str) -> Option<&str> {
+    let inner = text.trim_start_matches('\\').strip_prefix("${")?.strip_suffix('}')?;
+    let (_, fallback) = inner.trim_end_matches('}').rsplit_once(':')?;
+    Some(fallback.strip_prefix('-').unwrap_or(fallback))
+}
+
+#[derive(Clone, Copy)]
+struct Evaluator<'s, 'a> {
+    source: &'s Source<'a>,
+    steps: &'s Cell<usize>,
+    depth: usize,
+}
+
+impl<'a> Evaluator<'_, 'a> {
+    fn spend(&self, steps: usize) -> Option<()> {
+        self.steps.set(self.steps.get() + steps);
+        (self.steps.get() <= MAX_STEPS && self.depth <= MAX_DEPTH).then_some(())
+    }
+
+    fn expression(self, tokens: Tokens) -> Option<Evaluated<'a>> {
+        let (source, inner) = (self.source, Evaluator { depth: self.depth + 1, ..self });
+        self.spend(tokens.len()).filter(|()| !tokens.is_empty())?;
+        if let Some(fallback) = placeholder_fallback(unquote(source.slice(&tokens))) {
+            let value = Evaluated::new(Scalar::Text(fallback), tokens);
+            return Some(Evaluated { is_fallback: true, ..value });
+        }
+        if source.at(tokens.start) == "func" {
+            return inner.pointer_closure(tokens);
+        }
+        let outermost = std::iter::successors(Some(tokens.start), |it| Some(source.next(*it)));
+        let outermost: Vec<usize> = outermost.take_while(|it| *it < tokens.end).collect();
+        // Operators associate to the left, so the last one of the lowest precedence is applied last.
+        let operator =
+            [&["??", "||", "or"][..], &["+", "-"], &["*", "/"]].iter().find_map(|symbols| {
+                outermost[1..].iter().copied().rfind(|it| symbols.contains(&source.at(*it)))
+            });
+        match operator {
+            Some(at) => inner.binary(tokens, at),
+            None => inner.unary(tokens),
+        }
+    }
+
+    fn binary(self, tokens: Tokens, operator: usize) -> Option<Evaluated<'a>> {
+        use Scalar::{Duration, Number};
+        let symbol = self.source.at(operator);
+        let right = self.expression(operator + 1..tokens.end)?;
+        if matches!(symbol, "??" | "||" | "or") {
+            return Some(Evaluated { is_fallback: true, ..right });
+        }
+        let left = self.expression(tokens.start..operator)?;
+        let value = match (left.value, symbol, right.value) {
+            (Number(a), "+", Number(b)) => Number(a + b),
+            (Number(a), "-", Number(b)) => Number(a - b),
+            (Number(a), "*", Number(b)) => Number(a * b),
+            // The result of an inexact division depends on the language and the types.
+            (Number(a), "/", Number(b)) if a % b == 0.0 => Number(a / b),
+            (Duration(a), "+", Duration(b)) => Duration(a + b),
+            (Duration(a), "-", Duration(b)) => Duration(a - b),
+            (Duration(a), "*", Number(b)) | (Number(a), "*", Duration(b)) => Duration(a * b),
+            (Duration(a), "/", Number(b)) => Duration(a / b),
+            _ => return None,
+        };
+        // Only the first literal is scaled, because the others are usually units: 5 * 60 * 1000.
+        let factor = left.factor.or(right.factor).filter(|_| symbol == "*");
+        let is_fallback = left.is_fallback || right.is_fallback;
+        Some(Evaluated { value, is_fallback, origin: Some(tokens), factor })
+    }
+
+    fn unary(self, tokens: Tokens) -> Option<Evaluated<'a>> {
+        let (source, start) = (self.source, tokens.start);
+        let is_cast = source.at(start) == "("
+            && matches!(source.at(start + 1), "int" | "long")
+            && source.at(start + 2) == ")";
+        match source.at(start) {
+            _ if is_cast => self.integer(self.expression(start + 3..tokens.end)?),
+            "-" => match self.expression(start + 1..tokens.end)? {
+                it @ Evaluated { value: Scalar::Number(number), .. } => Some(Evaluated {
+                    factor: None,
+                    ..it.converted(Scalar::Number(-number), tokens)
+                }),
+                _ => None,
+            },
+            "&" | "*" => {
+                let value = self.expression(start + 1..tokens.end)?;
+                let is_outside = |it: &Tokens| !tokens.contains(&it.start);
+                Some(Evaluated { origin: value.origin.clone().filter(is_outside), ..value })
+            }
+            "(" if source.next(start) == tokens.end => self.expression(start + 1..tokens.end - 1),
+            _ if tokens.len() == 1 && source.kind(start) != Some(Kind::Word) => self.literal(start),
+            _ if matches!(source.at(tokens.end - 1), ")" | "}") => self.call(tokens),
+            _ => self.name(tokens),
+        }
+    }
+
+    fn literal(self, index: usize) -> Option<Evaluated<'a>> {
+        let text = self.source.at(index);
+        let value = |it| Evaluated::new(it, index..index + 1);
+        match (self.source.kind(index)?, parse_number(text)) {
+            (Kind::Number, Some(number)) => {
+                Some(Evaluated { factor: Some(index), ..value(Scalar::Number(number)) })
+            }
+            // YAML and flags write a duration such as `15s` without quotes.
+            (Kind::Number, None)
+                if !text.starts_with("0") && self.source.dialect == Dialect::Go =>
+            {
+                Some(value(Scalar::Text(text)))
+            }
+            (Kind::Text, _) if text.len() > 1 && text.ends_with(&text[..1]) => {
+                Some(value(Scalar::Text(unquote(text))))
+            }
+            _ => None,
+        }
+    }
+
+    /// Evaluates `func() *T { v := …; return &v }()`, with which Go takes the address of a value.
+    fn pointer_closure(self, tokens: Tokens) -> Option<Evaluated<'a>> {
+        let source = self.source;
+        let close = tokens.end.checked_sub(3)?;
+        let open = source.partner(close).filter(|it| tokens.contains(it) && *it < close)?;
+        let value = source.expression(open + 3);
+        let rest: Vec<&str> =
+            (value.end..close).map(|it| source.at(it)).filter(|it| *it != ";").collect();
+        (source.at(open + 2) == ":=" && rest == ["return", "&", source.at(open + 1)])
+            .then(|| self.expression(value))?
+    }
+
+    fn integer(self, value: Evaluated<'a>) -> Option<Evaluated<'a>> {
+        match value.value {
+            Scalar::Number(it) if it.fract() == 0.0 => Some(value),
+            Scalar::Text(it) => {
+                Some(Evaluated { value: Scalar::Number(parse_number(it)?), origin: None, ..value })
+            }
+            _ => None,
+        }
+    }
+
+    fn call(self, tokens: Tokens) -> Option<Evaluated<'a>> {
+        let source = self.source;
+        let open =
+            source.partner(tokens.end - 1).filter(|it| tokens.start < *it && *it < tokens.end)?;
+        let (callee, arguments) = (source.slice(&(tokens.start..open)), source.split(open));
+        let method = source.at(open - 1);
+        let receiver = || self.expression(tokens.start..open.checked_sub(2)?);
+        let scaled = |argument: &Tokens, by: f64, kind: fn(f64) -> Scalar<'a>| {
+            let value = self.expression(argument.clone())?;
+            let Scalar::Number(number) = value.value else { return None };
+            Some(value.converted(kind(number * by), tokens.clone()))
+        };
+        let keyword =
+            |argument: &Tokens| (source.at(argument.start), argument.start + 2..argument.end);
+        match (callee, &arguments[..]) {
+            ("ptr.To" | "pointer.Duration" | "lo.ToPtr" | "new" | "float", [it]) => {
+                self.expression(it.clone())
+            }
+            ("time.Duration", [it]) => self
+                .expression(it.clone())
+                .filter(|it| !matches!(it.value, Scalar::Number(it) if it.fract() != 0.0)),
+            ("int" | "int64" | "Number" | "parseInt", [it]) => {
+                self.integer(self.expression(it.clone())?)
+            }
+            ("metav1.Duration", [it]) if keyword(it).0 == "Duration" => {
+                self.expression(keyword(it).1)
+            }
+            ("timedelta" | "datetime.timedelta", [it]) if source.at(it.start + 1) == "=" => {
+                scaled(&keyword(it).1, unit_seconds(keyword(it).0)?, Scalar::Duration)
+            }
+            ("os.getenv" | "os.environ.get" | "env", [_, fallback]) => {
+                Some(Evaluated { is_fallback: true, ..self.expression(fallback.clone())? })
+            }
+            ("flag.Duration" | "flag.Int" | "flag.Bool" | "pflag.Duration", [_, default, _]) => {
+                self.expression(default.clone())
+            }
+            (_, [it]) if let Some(unit) = callee.strip_prefix("Duration.of") => {
+                scaled(it, unit_seconds(unit)?, Scalar::Duration)
+            }
+            (_, [it]) if let Some(unit) = method.strip_prefix("to") => {
+                let Scalar::Unit(from) = receiver()?.value else { return None };
+                self.integer(scaled(
+                    it,
+                    (from / unit_seconds(unit)? * 1e6).round() / 1e6,
+                    Scalar::Number,
+                )?)
+            }
+            (_, []) => {
+                let unit = ["total_", "to", "get", ""]
+                    .iter()
+                    .find_map(|it| unit_seconds(method.strip_prefix(it)?))?;
+                let duration = receiver()?;
+                let Scalar::Duration(seconds) = duration.value else { return None };
+                let count = (seconds / unit * 1e6).round() / 1e6;
+                self.integer(duration.converted(Scalar::Number(count), tokens.clone()))
+            }
+            _ => None,
+        }
+    }
+
+    fn name(self, tokens: Tokens) -> Option<Evaluated<'a>> {
+        let source = self.source;
+        let parts: Vec<&str> = tokens.clone().map(|it| source.at(it)).collect();
+        let value = |it| Some(Evaluated::new(it, tokens.clone()));
+        let name = match parts[..] {
+            ["true" | "True"] => return value(Scalar::Bool(true)),
+            ["false" | "False"] => return value(Scalar::Bool(false)),
+            ["None" | "null"] => return value(Scalar::Null),
+            ["time", ".", unit] => return value(Scalar::Duration(unit_seconds(unit)?)),
+            ["Duration", ".", "ZERO"] => return value(Scalar::Duration(0.0)),
+            [.., "TimeUnit", ".", unit] => return value(Scalar::Unit(unit_seconds(unit)?)),
+            _ if source.dialect == Dialect::Yaml => return None,
+            [name] | ["self" | "this" | "cls" | "static", "." | "::", name] => name,
+            [class, "." | "::", name] if source.declares_class(class) => name,
+            _ => return None,
+        };
+        self.spend(source.occurrences(name).len())?;
+        match definition(source, name, tokens.end - 1) {
+            Definition::Constant { value, is_shared: false } => self.expression(value),
+            Definition::Constant { value, is_shared: true } => {
+                Some(Evaluated { origin: Some(tokens), factor: None, ..self.expression(value)? })
+            }
+            Definition::Fallback(value) => {
+                Some(Evaluated { is_fallback: true, ..self.expression(value)? })
+            }
+            // This is a statically imported `TimeUnit`.
+            Definition::Missing
+                if source.dialect == Dialect::Java && name == name.to_uppercase() =>
+            {
+                value(Scalar::Unit(unit_seconds(name)?))
+            }
+            Definition::Missing | Definition::Variable => None,
+        }
+    }
+}

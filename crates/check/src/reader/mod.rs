@@ -1,0 +1,24 @@
+//! Reads lock settings from code, YAML or flags, and writes changes back.
+//!
+//! The reader never guesses. A setting is *read* only if the text determines its value, it has its
+//! *default* only if the text shows that it is not set, and it is *unknown* otherwise. What to look
+//! for is data in each library's folder; see [`ConfigSyntax`].
+//!
+//! ```
+//! use locksim_check::reader::read;
+//!
+//! let text = "with redis.lock('report', timeout=2 * 60, sleep=settings.POLL):";
+//! let locks = read(text, None).expect("the text is short");
+//! assert_eq!(locks[0].query().print(), "library=redis-py&lease=120&retry=unknown");
+//! ```
+
+mod constants;
+mod edit;
+mod evaluate;
+mod lock;
+mod sites;
+mod source;
+mod values;
+
+pub use edit::{Edit, Hunk, edit, fragment};
+pub use lock::{FoundLock, MAX_LOCKS, MAX_TEXT_LEN, ReadError, Reading, read};

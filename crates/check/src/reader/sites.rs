@@ -1,0 +1,191 @@
+//! Finds the locks of one library in a text, and the places where their options are written.
+
+use std::collections::BTreeSet;
+
+use locksim_params::library::syntax::{
+    ConfigSyntax, Dialect, LockScope, LockSyntax, OptionSyntax, Site,
+};
+
+use super::source::{Call, Kind, Source, Tokens, unquote};
+
+/// The code that creates and configures one lock.
+#[derive(Clone, Debug)]
+pub struct LockSite {
+    /// The call that creates the lock, or `None` in an excerpt that has only options.
+    pub call: Option<Call>,
+    /// The token that identifies the lock.
+    pub name: usize,
+    /// The code whose options belong to this lock.
+    pub scope: Tokens,
+    /// Whether the call may have options that the text does not show, as with `**kwargs`.
+    pub has_hidden_options: bool,
+}
+
+/// One place where an option is written.
+#[derive(Clone, Debug)]
+pub struct Occurrence {
+    pub option: &'static OptionSyntax,
+    /// The code to highlight.
+    pub tokens: Tokens,
+    /// The expression of the value. It is empty if the value is not in the text.
+    pub value: Tokens,
+    /// Whether the option is known to apply to a lock if it is within that lock's scope.
+    pub is_certain: bool,
+}
+
+/// Returns up to `limit` locks, in the order of the text.
+pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) -> Vec<LockSite> {
+    let is_used = |it: &&LockSyntax| it.evidence.is_empty() || source.mentions(it.evidence);
+    let mut locks: Vec<LockSite> = Vec::new();
+    for lock in syntax.locks.iter().filter(is_used) {
+        let receivers = variables_from(source, lock.receivers);
+        let is_match = |call: &Call| {
+            let receiver = call.tokens.start.saturating_sub(2);
+            let factory = source.partner(receiver).map_or("", |open| source.before(open, 1));
+            lock.arguments.contains(&call.arguments.len())
+                && !matches!(
+                    source.before(call.tokens.start, 1),
+                    "function" | "class" | "interface"
+                )
+                && (lock.receivers.is_empty()
+                    || receivers.contains(source.at(receiver))
+                    || lock.receivers.contains(&factory))
+        };
+        let calls = source.calls(lock.call).filter(is_match).take(limit);
+        locks.extend(calls.map(|call| lock_site(source, lock, call)));
+    }
+    locks.sort_by_key(|it| it.name);
+    locks.dedup_by_key(|it| it.name);
+    locks.truncate(limit);
+    if locks.is_empty() {
+        let markers = syntax.excerpt_markers.iter().flat_map(|it| source.qualified(it));
+        // A name alone may be prose, or a question about the library.
+        let is_code = |at: &usize| {
+            source.kind(*at) == Some(Kind::Flag)
+                || [":", "=", "(", "."].contains(&source.at(at + 1))
+        };
+        let name = markers.filter(is_code).min();
+        locks.extend(name.map(|name| LockSite {
+            call: None,
+            name,
+            scope: source.all(),
+            has_hidden_options: false,
+        }));
+    }
+    locks
+}
+
+fn lock_site(source: &Source, lock: &LockSyntax, call: Call) -> LockSite {
+    let name = call.tokens.start;
+    let is_spread = |it: &Tokens| {
+        matches!(source.at(it.start), "..." | "**")
+            || source.at(it.start) == "*" && source.dialect == Dialect::Python
+    };
+    let is_unknown_option = |it: &Tokens| {
+        let callee =
+            source.partner(it.end.saturating_sub(1)).map_or("", |open| source.before(open, 1));
+        lock.option_prefix.is_some_and(|prefix| !callee.starts_with(prefix))
+    };
+    LockSite {
+        name,
+        scope: match lock.scope {
+            LockScope::Arguments => call.tokens.clone(),
+            LockScope::Annotations => source.annotations(name),
+            LockScope::Statement => source.statement(name),
+        },
+        has_hidden_options: call.arguments.iter().any(is_spread)
+            || call.arguments.iter().skip(1).any(is_unknown_option),
+        call: Some(call),
+    }
+}
+
+/// Returns the variables that are declared with one of these types, or assigned from one of these
+/// methods.
+fn variables_from<'a>(source: &Source<'a>, origins: &[&str]) -> BTreeSet<&'a str> {
+    const MAX_DISTANCE: usize = 8;
+    let occurrences = origins.iter().flat_map(|it| source.occurrences(it));
+    occurrences
+        .filter_map(|&at| match (source.before(at, 1), source.at(at + 1)) {
+            (_, "(") => {
+                let mut earlier = (at.saturating_sub(MAX_DISTANCE)..at).rev();
+                let symbol = earlier.find(|it| matches!(source.at(*it), "=" | ";" | "{"))?;
+                (source.at(symbol) == "=").then(|| source.before(symbol, 1))
+            }
+            (":", _) => Some(source.before(at, 2)),
+            (_, name) => (source.kind(at + 1) == Some(Kind::Word)).then_some(name),
+        })
+        .collect()
+}
+
+/// Returns all places where the library's options are written.
+pub fn find_options(source: &Source, syntax: &'static ConfigSyntax) -> Vec<Occurrence> {
+    let options = syntax.options.iter().filter(|it| !source.mentions(it.unless));
+    options
+        .flat_map(|option| {
+            option.sites.iter().flat_map(move |site| find_site(source, option, *site))
+        })
+        .collect()
+}
+
+fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<Occurrence> {
+    let at = |tokens: Tokens, value: Tokens| Occurrence { option, tokens, value, is_certain: true };
+    let entry =
+        |name: usize| Some(entry_value(source, name)?).map(|value| at(name..value.end, value));
+    let in_calls = |call: &'static str, find: &dyn Fn(Call) -> Option<Occurrence>| {
+        source.calls(call).filter_map(find).collect()
+    };
+    let presence = |call: Call| at(call.tokens.start..call.tokens.start + 1, 0..0);
+    match site {
+        Site::Named(name) => source.occurrences(name).iter().filter_map(|it| entry(*it)).collect(),
+        Site::Entry { name, parents } => {
+            let is_certain = |key| source.parent_key(key).is_none_or(|it| parents.contains(&it));
+            let entries = source.occurrences(name).iter().filter_map(|it| entry(*it));
+            entries.map(|it| Occurrence { is_certain: is_certain(it.tokens.start), ..it }).collect()
+        }
+        Site::Argument(call) => {
+            find_site(source, option, Site::Positional { call, index: 0, count: None })
+        }
+        Site::Positional { call, index, count } => in_calls(call, &|call| {
+            let is_positional = |it: &&Tokens| !matches!(source.at(it.start + 1), "=" | ":");
+            let value = call.arguments.get(index).filter(is_positional)?.clone();
+            count.is_none_or(|it| it == call.arguments.len()).then(|| at(value.clone(), value))
+        }),
+        Site::Keyword { call, name } => in_calls(call, &|call| {
+            let argument =
+                call.arguments.iter().find(|it| source.at(it.start) == name && it.len() > 1)?;
+            entry_value(source, argument.start)
+                .map(|_| at(argument.clone(), argument.start + 2..argument.end))
+        }),
+        Site::Property { call, index, count } => in_calls(call, &|call| {
+            let object = call.arguments.get(index).filter(|_| call.arguments.len() == count)?;
+            if source.at(object.start) != "{" || source.next(object.start) != object.end {
+                return Some(at(object.clone(), 0..0));
+            }
+            // Later properties override earlier ones, including those of a spread object.
+            source.split(object.start).into_iter().rev().find_map(|it| {
+                match unquote(source.at(it.start)) {
+                    "..." => Some(at(it, 0..0)),
+                    name if name != option.name => None,
+                    _ if it.len() == 1 => Some(at(it, 0..0)),
+                    _ => Some(at(it.clone(), it.start + 2..it.end)),
+                }
+            })
+        }),
+        Site::Call(call) => in_calls(call, &|call| Some(presence(call))),
+        Site::EmptyCall(call) => {
+            in_calls(call, &|call| call.arguments.is_empty().then(|| presence(call)))
+        }
+    }
+}
+
+/// Returns the value of `name: value`, `name = value` or `--name value`.
+pub fn entry_value(source: &Source, name: usize) -> Option<Tokens> {
+    let has_separator = matches!(source.at(name + 1), ":" | "=");
+    if source.kind(name) != Some(Kind::Flag) {
+        return has_separator.then(|| source.expression(name + 2));
+    }
+    let start = name + 1 + usize::from(has_separator);
+    // A value such as `${TTL}` has a second part.
+    let end = if source.at(start) == "$" { source.next(start + 1) } else { start + 1 };
+    Some(start..end.min(source.all().end).max(start))
+}

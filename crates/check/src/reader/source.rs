@@ -1,0 +1,351 @@
+//! Splits a text into tokens, and finds its brackets, statements and calls. This is deliberately
+//! not a parser: it must cope with excerpts in six languages, and with text that is not code at all.
+
+use std::collections::BTreeMap;
+use std::ops::Range;
+
+use locksim_params::library::syntax::Dialect;
+use logos::{Filter, Lexer, Logos};
+
+/// A range of token indices.
+pub type Tokens = Range<usize>;
+
+/// The kind of a token.
+#[derive(Logos, Clone, Copy, PartialEq, Eq, Debug)]
+#[logos(extras = Dialect, skip r"\s+")]
+pub enum Kind {
+    #[regex(r"[A-Za-z_$][A-Za-z0-9_$]*")]
+    Word,
+    /// A number, with any suffix, such as `5_000L` or `1m30s`.
+    #[regex(r"[0-9][0-9A-Za-z_.]*")]
+    Number,
+    /// A command-line flag, without its value.
+    #[regex(r"--[a-z][a-z-]*")]
+    Flag,
+    /// A string literal, with its quotes.
+    #[regex("[\"'`]", finish_string)]
+    #[token("\"\"\"", finish_string)]
+    #[token("'''", finish_string)]
+    Text,
+    #[regex(r"//|/\*|#", skip_comment)]
+    #[regex(r"->|::|:=|=>|[=!<>+*/-]=|\+\+|--|\*\*|\.\.\.|\?\?|\?\.|\|\|")]
+    Symbol,
+}
+
+/// Consumes the rest of a string. An unclosed string ends with its line, because the quote may be
+/// an apostrophe. A quoted flag is not treated as a string, so that its value can be read.
+fn finish_string(lexer: &mut Lexer<Kind>) -> Filter<()> {
+    let (quote, rest) = (lexer.slice(), lexer.remainder());
+    let before = &lexer.source()[..lexer.span().start];
+    let is_flag_char = |it: char| it.is_ascii_alphanumeric() || "-=.".contains(it);
+    let last_word = before.chars().rev().take(MAX_FLAG_LEN).take_while(|it| is_flag_char(*it));
+    if rest.starts_with("--") || before[before.len() - last_word.count()..].starts_with("--") {
+        return Filter::Skip;
+    }
+    let is_multiline = quote.len() > 1 || quote == "`";
+    let mut is_escaped = false;
+    let end = rest.char_indices().find_map(|(at, letter)| {
+        let was_escaped = is_escaped;
+        is_escaped = letter == '\\' && !was_escaped;
+        match letter {
+            '\n' if !is_multiline => Some(at),
+            _ => (!was_escaped && rest[at..].starts_with(quote)).then_some(at + quote.len()),
+        }
+    });
+    lexer.bump(end.unwrap_or(rest.len()));
+    Filter::Emit(())
+}
+
+/// The longest flag, with its value, whose closing quote is recognized.
+const MAX_FLAG_LEN: usize = 80;
+
+/// Skips a comment, or emits its opening symbol if that means something else in the dialect.
+fn skip_comment(lexer: &mut Lexer<Kind>) -> Filter<()> {
+    let has_only_hash = matches!(lexer.extras, Dialect::Python | Dialect::Yaml);
+    let rest = lexer.remainder();
+    let follows_word = lexer.source()[..lexer.span().start].ends_with(char::is_alphabetic);
+    let end = match lexer.slice() {
+        // In JavaScript, this starts a private name.
+        "#" if lexer.extras == Dialect::JavaScript && !rest.starts_with(' ') => None,
+        "#" => Some(rest.find('\n').unwrap_or(rest.len())),
+        _ if has_only_hash => None,
+        "//" => Some(rest.find('\n').unwrap_or(rest.len())),
+        // This is a wildcard in a path.
+        _ if follows_word => None,
+        _ => Some(rest.find("*/").map_or(rest.len(), |at| at + 2)),
+    };
+    end.map_or(Filter::Emit(()), |end| {
+        lexer.bump(end);
+        Filter::Skip
+    })
+}
+
+struct Token {
+    kind: Kind,
+    bytes: Range<usize>,
+    /// The line number, from 1.
+    line: usize,
+    /// The byte offset in the line.
+    column: usize,
+    starts_line: bool,
+    /// The innermost opening bracket around the token.
+    parent: Option<usize>,
+    /// The matching bracket, if the token is one.
+    partner: Option<usize>,
+}
+
+/// A call, annotation or struct literal.
+#[derive(Clone, Debug)]
+pub struct Call {
+    /// The name and the brackets.
+    pub tokens: Tokens,
+    /// The comma-separated parts between the brackets.
+    pub arguments: Vec<Tokens>,
+}
+
+/// A tokenized text.
+pub struct Source<'a> {
+    pub text: &'a str,
+    pub dialect: Dialect,
+    tokens: Vec<Token>,
+    /// The tokens of each name, flag and quoted name.
+    index: BTreeMap<&'a str, Vec<usize>>,
+    /// The text in lowercase, without comments and whitespace.
+    compact: String,
+}
+
+impl<'a> Source<'a> {
+    pub fn new(text: &'a str, dialect: Dialect) -> Source<'a> {
+        let mut source = Source {
+            text,
+            dialect,
+            tokens: Vec::new(),
+            index: BTreeMap::new(),
+            compact: String::new(),
+        };
+        let mut open: Vec<usize> = Vec::new();
+        let (mut line, mut line_start, mut scanned) = (1, 0, 0);
+        for (kind, bytes) in Kind::lexer_with_extras(text, dialect).spanned() {
+            let (index, kind) = (source.tokens.len(), kind.unwrap_or(Kind::Symbol));
+            let Some(slice) = text.get(bytes.clone()) else { continue };
+            let newlines = text[scanned..bytes.start].match_indices('\n');
+            newlines.for_each(|(at, _)| (line, line_start) = (line + 1, scanned + at + 1));
+            scanned = bytes.start;
+            let closes = |it: &mut usize| {
+                matches!((source.at(*it), slice), ("(", ")") | ("[", "]") | ("{", "}"))
+            };
+            let partner = open.pop_if(closes);
+            if let Some(opening) = partner {
+                source.tokens[opening].partner = Some(index);
+            }
+            let previous_end = source.tokens.last().map_or(0, |it| it.bytes.end);
+            source.tokens.push(Token {
+                kind,
+                line,
+                column: bytes.start - line_start,
+                starts_line: line_start >= previous_end,
+                parent: open.last().copied(),
+                partner,
+                bytes,
+            });
+            open.extend(matches!(slice, "(" | "[" | "{").then_some(index));
+            if matches!(kind, Kind::Word | Kind::Flag | Kind::Text) {
+                source.index.entry(unquote(slice)).or_default().push(index);
+            }
+            source.compact.push_str(slice);
+        }
+        source.compact.make_ascii_lowercase();
+        source
+    }
+
+    /// Returns all tokens.
+    pub fn all(&self) -> Tokens {
+        0..self.tokens.len()
+    }
+
+    /// Returns the text of a token, which is empty beyond the end.
+    pub fn at(&self, index: usize) -> &'a str {
+        self.tokens.get(index).map_or("", |it| &self.text[it.bytes.clone()])
+    }
+
+    /// Returns the text of the token `count` places before `index`, which is empty before the start.
+    pub fn before(&self, index: usize, count: usize) -> &'a str {
+        index.checked_sub(count).map_or("", |it| self.at(it))
+    }
+
+    pub fn kind(&self, index: usize) -> Option<Kind> {
+        self.tokens.get(index).map(|it| it.kind)
+    }
+
+    /// Returns the line of a token, from 1.
+    pub fn line(&self, index: usize) -> usize {
+        self.tokens.get(index).map_or(1, |it| it.line)
+    }
+
+    /// Returns the byte range of some tokens.
+    pub fn bytes(&self, tokens: &Tokens) -> Range<usize> {
+        let start = self.tokens.get(tokens.start).map_or(self.text.len(), |it| it.bytes.start);
+        let last = self.tokens.get(tokens.clone()).and_then(<[Token]>::last);
+        start..last.map_or(start, |it| it.bytes.end)
+    }
+
+    pub fn slice(&self, tokens: &Tokens) -> &'a str {
+        &self.text[self.bytes(tokens)]
+    }
+
+    pub fn parent(&self, index: usize) -> Option<usize> {
+        self.tokens.get(index)?.parent
+    }
+
+    pub fn partner(&self, index: usize) -> Option<usize> {
+        self.tokens.get(index)?.partner
+    }
+
+    pub fn starts_line(&self, index: usize) -> bool {
+        self.tokens.get(index).is_some_and(|it| it.starts_line)
+    }
+
+    /// Returns the index after a token, or after its closing bracket if it opens one.
+    pub fn next(&self, index: usize) -> usize {
+        self.partner(index).unwrap_or(index).max(index) + 1
+    }
+
+    /// Returns whether the code contains any of these lowercase strings.
+    pub fn mentions(&self, evidence: &[&str]) -> bool {
+        evidence.iter().any(|it| self.compact.contains(it))
+    }
+
+    /// Returns the tokens that spell `name`, whether quoted or not.
+    pub fn occurrences(&self, name: &str) -> &[usize] {
+        self.index.get(name).map_or(&[], Vec::as_slice)
+    }
+
+    /// Returns the occurrences of a name that may have a qualifier, such as `.lock` or `time.Now`.
+    pub fn qualified(&self, path: &'a str) -> impl Iterator<Item = usize> {
+        let (qualifier, name) = path.rsplit_once('.').map_or((None, path), |it| (Some(it.0), it.1));
+        self.occurrences(name).iter().copied().filter(move |&at| {
+            qualifier.is_none_or(|qualifier| {
+                matches!(self.before(at, 1), "." | "?.")
+                    && (qualifier.is_empty() || self.before(at, 2) == qualifier)
+            })
+        })
+    }
+
+    /// Returns the calls of a name that may have a qualifier. A call that is cut off is ignored.
+    pub fn calls(&self, path: &'a str) -> impl Iterator<Item = Call> {
+        self.qualified(path).filter_map(|name| {
+            let opens = self.at(name + 1) == "("
+                || self.at(name + 1) == "{"
+                    && self.dialect == Dialect::Go
+                    && self.touches_next(name);
+            let close =
+                self.partner(name + 1).filter(|_| opens && self.kind(name) == Some(Kind::Word))?;
+            Some(Call { tokens: name..close + 1, arguments: self.split(name + 1) })
+        })
+    }
+
+    fn touches_next(&self, index: usize) -> bool {
+        self.bytes(&(index..index + 1)).end == self.bytes(&(index + 1..index + 2)).start
+    }
+
+    /// Returns the comma-separated parts within the bracket `open`.
+    pub fn split(&self, open: usize) -> Vec<Tokens> {
+        let close = self.partner(open).unwrap_or(open);
+        let (mut parts, mut start, mut at) = (Vec::new(), open + 1, open + 1);
+        while at < close {
+            if self.at(at) == "," {
+                parts.push(start..at);
+                start = at + 1;
+            }
+            at = self.next(at);
+        }
+        parts.extend((start < close).then_some(start..close));
+        parts
+    }
+
+    /// Returns whether a statement begins at this token.
+    pub fn starts_statement(&self, index: usize) -> bool {
+        const OPERATORS: &[&str] = &[
+            ".", "?.", "->", "::", "?", ":", "??", "||", "+", "*", "/", "%", "|", "=", ":=", "\\",
+        ];
+        let (previous, current) = (self.before(index, 1), self.at(index));
+        let is_nested = self.parent(index).is_some_and(|it| self.at(it) != "{");
+        // A dash at the start of a line is a list item in YAML.
+        let subtracts = previous == "-"
+            || current == "-"
+                && matches!(self.dialect, Dialect::Java | Dialect::JavaScript | Dialect::Php);
+        let continues = OPERATORS.contains(&previous) || OPERATORS.contains(&current) || subtracts;
+        let is_go_group = self.parent(index).is_some_and(|it| self.is_declaration_group(it));
+        previous == ";" || self.starts_line(index) && !continues && (!is_nested || is_go_group)
+    }
+
+    /// Returns whether a bracket opens Go's `const (…)` or `var (…)`.
+    pub fn is_declaration_group(&self, open: usize) -> bool {
+        self.dialect == Dialect::Go && matches!(self.before(open, 1), "const" | "var")
+    }
+
+    /// Returns the expression that begins at `start`, or its beginning if it is very long.
+    pub fn expression(&self, start: usize) -> Tokens {
+        const MAX_TERMS: usize = 64;
+        let mut end = start;
+        for _ in 0..MAX_TERMS {
+            let has_ended = matches!(self.at(end), "" | "," | ";" | ")" | "]" | "}")
+                || end > start
+                    && (self.starts_statement(end) || self.kind(end) == Some(Kind::Flag));
+            if has_ended {
+                break;
+            }
+            end = self.next(end);
+        }
+        start..end
+    }
+
+    /// Returns the statement around a token, within the same brackets.
+    pub fn statement(&self, index: usize) -> Tokens {
+        let first = self.parent(index).map_or(0, |it| it + 1);
+        let last = self.parent(index).and_then(|it| self.partner(it)).unwrap_or(self.tokens.len());
+        let mut start = index;
+        while start > first && !self.starts_statement(start) {
+            start = self.partner(start - 1).unwrap_or(start).min(start - 1);
+        }
+        let mut end = self.next(index);
+        while end < last && !self.starts_statement(end) {
+            end = self.next(end);
+        }
+        start..end
+    }
+
+    /// Returns the consecutive annotations that include the one whose name is at `name`.
+    pub fn annotations(&self, name: usize) -> Tokens {
+        let mut start = name.saturating_sub(1);
+        while let Some(previous) = start.checked_sub(1) {
+            let name = self.partner(previous).map_or(previous, |open| open.saturating_sub(1));
+            if self.before(name, 1) != "@" || name > previous {
+                break;
+            }
+            start = name - 1;
+        }
+        let mut end = self.next(name + 1);
+        while self.at(end) == "@" {
+            end = if self.at(end + 2) == "(" { self.next(end + 2) } else { end + 2 };
+        }
+        start..end.min(self.tokens.len())
+    }
+
+    /// Returns the key of the YAML or JSON mapping that contains the key at `index`.
+    pub fn parent_key(&self, index: usize) -> Option<&'a str> {
+        const MAX_DISTANCE: usize = 2_000;
+        if let Some(open) = self.parent(index).filter(|it| self.at(*it) == "{") {
+            return (self.before(open, 1) == ":").then(|| unquote(self.before(open, 2)));
+        }
+        let column = self.tokens.get(index).filter(|it| it.starts_line)?.column;
+        let mut earlier = (index.saturating_sub(MAX_DISTANCE)..index).rev();
+        let parent = earlier.find(|&it| self.starts_line(it) && self.tokens[it].column < column);
+        parent.map(|it| unquote(self.at(it))).or((index > MAX_DISTANCE && column > 0).then_some(""))
+    }
+}
+
+/// Returns a string literal without its quotes, and any other token unchanged.
+pub fn unquote(token: &str) -> &str {
+    token.trim_matches(['"', '\'', '`'])
+}

@@ -1,0 +1,119 @@
+//! Shows what the reader has found: the user's own lines, with each setting marked.
+
+use std::ops::Range;
+
+use super::form::format_setting_for_prose;
+use crate::query::Setting;
+use crate::reader::{FoundLock, Reading};
+
+/// The number of bytes that are shown on either side of a setting, and of the setting itself.
+const CONTEXT_LEN: usize = 90;
+
+/// One line of the user's text.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct ExcerptLine {
+    /// The line's number, from 1.
+    pub number: usize,
+    /// The line's text, without its indentation, and shortened if it is very long.
+    pub fragments: Vec<Fragment>,
+    /// What the line's settings mean, such as "leaseTime: 30 s".
+    pub remarks: String,
+}
+
+/// A part of a line.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct Fragment {
+    /// The text.
+    pub text: String,
+    /// The highlight, if the text is a setting.
+    pub mark: Option<Mark>,
+}
+
+/// How a setting is highlighted.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Mark {
+    /// Its value was read.
+    Read,
+    /// Its value could not be read.
+    Unknown,
+}
+
+/// Says how many locks were found. Returns an empty string if there are none.
+pub fn describe_found(locks: &[FoundLock]) -> String {
+    match locks {
+        [] => String::new(),
+        [lock] => format!("We found one lock that uses {}.", lock.library.spec().name),
+        _ => format!("We found {} locks. Choose the one to check.", locks.len()),
+    }
+}
+
+/// Returns a label that tells a lock from the others in its text.
+pub fn describe_lock(lock: &FoundLock) -> String {
+    format!("{}, line {}", lock.library.spec().name, lock.line)
+}
+
+/// Returns the lines of `text` that create or configure `lock`, in order.
+pub fn excerpt(text: &str, lock: &FoundLock) -> Vec<ExcerptLine> {
+    let mut numbers: Vec<usize> =
+        lock.readings.iter().map(|it| it.line).chain([lock.line]).collect();
+    numbers.sort_unstable();
+    numbers.dedup();
+    let line = |number| {
+        let readings: Vec<&Reading> = lock.readings.iter().filter(|it| it.line == number).collect();
+        let mark = |it: &Reading| if it.value.is_some() { Mark::Read } else { Mark::Unknown };
+        let spans = readings.iter().map(|it| (it.span.clone(), Some(mark(it))));
+        let spans: Vec<_> =
+            spans.chain(readings.is_empty().then(|| (lock.span.clone(), None))).collect();
+        let mut remarks: Vec<String> =
+            readings.iter().map(|it| describe_reading(it, lock)).collect();
+        remarks.dedup();
+        Some(ExcerptLine {
+            number,
+            fragments: split_line(text, &spans)?,
+            remarks: remarks.join(" · "),
+        })
+    };
+    numbers.into_iter().filter_map(line).collect()
+}
+
+fn describe_reading(reading: &Reading, lock: &FoundLock) -> String {
+    let Some(key) = reading.key else { return format!("{}: not modeled", reading.name) };
+    let params = lock.query().lock;
+    let setting = Setting::of(key, &params);
+    let value = reading
+        .value
+        .as_ref()
+        .map_or("unknown".into(), |_| format_setting_for_prose(&setting, &params));
+    format!("{}: {value}", setting.name())
+}
+
+/// Splits the line that contains `spans`, which are in order. Returns `None` if they do not belong
+/// to `text`.
+fn split_line(text: &str, spans: &[(Range<usize>, Option<Mark>)]) -> Option<Vec<Fragment>> {
+    let first = spans.first()?.0.start;
+    let start = text.get(..first)?.rfind('\n').map_or(0, |it| it + 1);
+    let end = text[first..].find(['\r', '\n']).map_or(text.len(), |it| first + it);
+    let fragment = |part: &str, mark| Fragment { text: shorten(part), mark };
+    let (mut at, mut fragments) = (first - text[start..first].trim_start().len(), Vec::new());
+    for (span, mark) in spans {
+        if span.start >= at {
+            fragments.push(fragment(text.get(at..span.start)?, None));
+            at = span.end.min(end);
+            fragments.push(fragment(text.get(span.start..at)?, *mark));
+        }
+    }
+    fragments.push(fragment(text.get(at..end)?, None));
+    Some(fragments)
+}
+
+fn shorten(text: &str) -> String {
+    if text.len() <= CONTEXT_LEN * 2 {
+        return text.into();
+    }
+    [
+        &text[..text.floor_char_boundary(CONTEXT_LEN)],
+        "…",
+        &text[text.ceil_char_boundary(text.len() - CONTEXT_LEN)..],
+    ]
+    .concat()
+}

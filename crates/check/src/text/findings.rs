@@ -1,0 +1,428 @@
+//! The wording of each finding.
+
+use locksim_model::limits::NoLimit;
+use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
+use locksim_params::library::NoteTopic;
+use locksim_params::{Keyword, Params, Resolved, schema};
+use locksim_view::Resource;
+use locksim_view::text::library::{child_process_caveat, validation_error};
+use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
+use locksim_view::text::{capitalize, server_software_name};
+use serde::{Deserialize, Serialize};
+
+use super::recommendations::setting_name;
+use crate::adviser::{Diagnosis, Finding, FindingId, Requirement, Severity};
+use crate::query::{CheckQuery, Setting};
+
+/// A finding, in words.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct FindingText {
+    /// The keyword of the finding's [`FindingId`].
+    pub id: String,
+    /// Whether the finding is an error or a warning.
+    pub severity: Severity,
+    /// What is wrong, as a clause that starts in lowercase and has no final period.
+    pub summary: String,
+    /// Why it happens, and for a risk that no setting removes, what to do about it.
+    pub explanation: String,
+    /// The query string of a run that shows the finding, if there is one.
+    pub witness: Option<String>,
+}
+
+impl FindingText {
+    /// Describes one finding of `diagnosis`.
+    pub fn of(finding: &Finding, diagnosis: &Diagnosis) -> FindingText {
+        let run = diagnosis.query.run();
+        let context = Context { finding, diagnosis, params: run.params(), lock: run.setup() };
+        let Wording { summary, explanation } = context.wording();
+        FindingText {
+            id: finding.id.keyword().into(),
+            severity: finding.id.severity(),
+            summary,
+            explanation,
+            witness: finding
+                .evidence
+                .as_ref()
+                .and_then(|it| it.resolved())
+                .map(Resolved::print_minimal),
+        }
+    }
+
+    /// Returns the summary as a sentence.
+    pub fn title(&self) -> String {
+        capitalize(&self.summary) + "."
+    }
+}
+
+struct Wording {
+    summary: String,
+    explanation: String,
+}
+
+fn wording(summary: impl Into<String>, explanation: impl Into<String>) -> Wording {
+    Wording { summary: summary.into(), explanation: explanation.into() }
+}
+
+/// Describes a requirement and its value for use in a sentence, for example "a pause of 5 s".
+pub fn describe_requirement(diagnosis: &Diagnosis, requirement: Requirement) -> String {
+    let required = diagnosis.measurement(requirement).and_then(|it| it.required);
+    let duration = format_exact_nowrap(required.unwrap_or_default());
+    match requirement {
+        Requirement::LibraryRules => "the library’s rules".into(),
+        Requirement::Work => format!("{duration} of work"),
+        Requirement::Attempts => format!("a wait of {duration} for the lock"),
+        Requirement::Period => {
+            format!("a period of {}", format_exact_nowrap(diagnosis.query.lock.every))
+        }
+        Requirement::Skew => format!("a start that is {duration} late"),
+        Requirement::Pause => format!("a pause of {duration}"),
+        Requirement::Outage => format!("an outage of {duration}"),
+        Requirement::FailoverTime => format!("failover within {duration}"),
+        Requirement::Partition => "a partitioned leader".into(),
+    }
+}
+
+/// Breaks a failover time down into its parts, such as "2 × 10 s (the lease) + 15 s (lock-delay)".
+pub fn failover_sum(run: &Resolved, total: Duration) -> String {
+    let (profile, mut rest) = (run.setup().profile(), round_up(total));
+    let mut terms = Vec::new();
+    let mut add = |count: u64, duration: Duration, name: &str| {
+        let duration = duration.min(rest);
+        rest = rest.saturating_sub(duration * count);
+        let factor = if count > 1 { format!("{count} × ") } else { String::new() };
+        terms.extend(
+            (!duration.is_zero())
+                .then(|| format!("{factor}{} ({name})", format_exact_nowrap(duration))),
+        );
+    };
+    match profile.protocol {
+        Protocol::Connection(_) => add(1, profile.keepalive(), "TCP keepalive"),
+        Protocol::Sessions(rules) if rules.grace_period == profile.granted_lease => {
+            add(2, profile.granted_lease, "the TTL")
+        }
+        Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
+            let lease = Setting::of(&schema::LEASE, run.params());
+            let is_as_requested = profile.granted_lease == run.params().lease;
+            add(
+                1,
+                profile.granted_lease,
+                &if is_as_requested { setting_name(&lease) } else { "the granted lease".into() },
+            );
+        }
+    }
+    add(1, profile.lock_delay(), "lock-delay");
+    add(1, run.setup().workload.period().unwrap_or_default(), "until the next run is due");
+    add(1, Duration::FOREVER, "until a waiter notices");
+    terms.join(" + ")
+}
+
+/// Describes the consequence of two clients working at the same time.
+fn describe_violation(query: &CheckQuery) -> &'static str {
+    match (query.requirements.protects, query.is_protected()) {
+        (Some(Resource::Data), Some(false)) => "a write can be lost",
+        (Some(Resource::Effect), Some(false)) => "a payment or message can be repeated",
+        _ => "two clients work at the same time",
+    }
+}
+
+struct Context<'a> {
+    finding: &'a Finding,
+    diagnosis: &'a Diagnosis,
+    params: &'a Params,
+    lock: &'a Setup,
+}
+
+impl Context<'_> {
+    fn limit(&self, requirement: Requirement) -> Result<Duration, NoLimit> {
+        self.diagnosis
+            .measurement(requirement)
+            .map_or(Err(NoLimit::Unknown), |it| it.limit.duration)
+    }
+
+    fn tolerance(&self, requirement: Requirement) -> String {
+        format_exact_nowrap(round_down(self.limit(requirement).unwrap_or_default()))
+    }
+
+    fn upper_bound(&self, requirement: Requirement) -> String {
+        format_exact_nowrap(round_up(self.limit(requirement).unwrap_or_default()))
+    }
+
+    fn required(&self, requirement: Requirement) -> String {
+        describe_requirement(self.diagnosis, requirement)
+    }
+
+    fn is_leader(&self) -> bool {
+        self.params.workload.is_leader()
+    }
+
+    #[expect(clippy::too_many_lines, reason = "one short arm for each finding")]
+    fn wording(&self) -> Wording {
+        let period = format_exact_nowrap(self.params.every);
+        let service = server_software_name(self.params.service);
+        match self.finding.id {
+            FindingId::InvalidSettings => self.invalid_settings(),
+            FindingId::TooManyRenewals => wording(
+                "we cannot verify these settings",
+                "They cause too many renewals to simulate. Renew less often, or use a shorter lease.",
+            ),
+            FindingId::SharedConnection => wording(
+                "two clients can hold your lock at the same time",
+                "Behind PgBouncer in transaction pooling mode, they share the connection that holds the lock.",
+            ),
+            FindingId::LeaseShorterThanWork => self.short_lease(),
+            FindingId::RenewalTooSlow => wording(
+                "you can lose the lock even without a fault",
+                "Your renewals do not complete before the lease or the renewal deadline expires.",
+            ),
+            FindingId::LockNeverExpires => wording(
+                "after a crash, your lock is stuck forever",
+                "The lock never expires, and a crashed client cannot release it.",
+            ),
+            FindingId::SplitBrain => self.split_brain(),
+            FindingId::StaleCandidate => wording(
+                "a candidate whose session has expired can become a second holder",
+                "When its turn comes, it does not check that its own key still exists, so it acts alongside the next candidate.",
+            ),
+            FindingId::HoldLongerThanPeriod => wording(
+                "your minimum hold blocks the next run",
+                format!(
+                    "It lasts {}, but the job is due every {period}.",
+                    format_exact_nowrap(self.params.hold)
+                ),
+            ),
+            FindingId::SkewNotTolerated => self.late_start(),
+            FindingId::PauseNotTolerated => self.not_tolerated(Requirement::Pause),
+            FindingId::OutageNotTolerated => self.not_tolerated(Requirement::Outage),
+            FindingId::FailoverTooSlow | FindingId::SlowFailover => self.slow_failover(),
+            FindingId::AcquireTimeoutTooShort => wording(
+                format!("a waiter gives up after {}", self.tolerance(Requirement::Attempts)),
+                format!("You require {}.", self.required(Requirement::Attempts)),
+            ),
+            FindingId::LockNotNeeded => wording(
+                "you do not need a distributed lock for one row",
+                "The database can lock the row itself, in the same transaction as the write. A separate lock can be lost while its holder keeps writing.",
+            ),
+            FindingId::UnfencedWrites => self.unfenced_writes(),
+            FindingId::NotIdempotent => wording(
+                "a payment or message can still be sent twice",
+                "No lease can outlast every pause or delay, so the receiver must detect the duplicate request.",
+            ),
+            FindingId::LowMargin => wording(
+                "the safety margin is small",
+                format!(
+                    "Your settings tolerate {}, but not 50% more.",
+                    self.required(self.finding.requirement.unwrap_or(Requirement::Work))
+                ),
+            ),
+            FindingId::JobCanRepeat => self.repeated_job(&period),
+            FindingId::ClientClocks => wording(
+                "an instance with a fast clock can take a lock that is still held",
+                "Each instance judges the expiry by its own clock instead of the database’s.",
+            ),
+            FindingId::UncheckedRelease => wording(
+                "a client can release another client’s lock",
+                "It deletes the lock without checking the owner, even if its own lease has expired.",
+            ),
+            FindingId::UncheckedRenewal => wording(
+                "a client can renew a lock that it has lost",
+                "It renews the lock without checking the owner.",
+            ),
+            FindingId::ReleaseBeforeCommit => wording(
+                "the next client can read stale data",
+                "The lock is released before the write is committed.",
+            ),
+            FindingId::WaiterGivesUp => wording(
+                format!(
+                    "a waiter gives up after {}, before the holder is done",
+                    self.tolerance(Requirement::Attempts)
+                ),
+                "That is fine if the caller handles the error. Otherwise, state how long a waiter must keep trying (acquire).",
+            ),
+            FindingId::SkippedJobs => wording(
+                "some runs are skipped",
+                format!("The job can take longer than its period of {period}."),
+            ),
+            FindingId::OrphanedChildProcess => {
+                let sentences = child_process_caveat(self.params)
+                    .into_iter()
+                    .chain(self.params.notes_on(NoteTopic::ChildProcess));
+                wording(
+                    "a child process can outlive the lock",
+                    sentences.collect::<Vec<&str>>().join(" "),
+                )
+            }
+            FindingId::LockLostInFailover => wording(
+                format!("the lock can be lost when {service} restarts or fails over"),
+                "No timing setting prevents this. Only a check in storage or at the receiver makes it safe.",
+            ),
+            FindingId::WorkAfterLockLoss => wording(
+                "a partitioned holder can keep working after it has lost the lock",
+                "It learns too late, or never, that its renewals have failed. Stop the work on a local timer, or add a check in storage.",
+            ),
+            FindingId::LateStepDown => wording(
+                format!(
+                    "a partitioned leader can step down {} too late",
+                    self.upper_bound(Requirement::Partition)
+                ),
+                "No timing setting prevents this. Step down on a local timer, and add a check in storage.",
+            ),
+            FindingId::StepDownOnDisconnect => wording(
+                "the leader steps down within seconds if its requests are refused",
+                format!(
+                    "That happens whenever {service} restarts, however long the lease is. Have the leader campaign again afterward."
+                ),
+            ),
+            FindingId::HungHolder if self.is_leader() => wording(
+                "a hung leader keeps the lock",
+                "Its library keeps renewing the lease. Add a health check that restarts the leader.",
+            ),
+            FindingId::HungHolder => wording(
+                "work that hangs keeps the lock",
+                "The lock stays held for as long as the process lives. Put a timeout on the work.",
+            ),
+        }
+    }
+
+    fn invalid_settings(&self) -> Wording {
+        let is_adjusted = self.params.library().is_some_and(|it| it.adjusts_invalid_settings);
+        let verb = if is_adjusted { "overrides" } else { "rejects" };
+        wording(
+            format!("your library {verb} these settings"),
+            validation_error(&self.params.resolve()).unwrap_or_default(),
+        )
+    }
+
+    fn short_lease(&self) -> Wording {
+        let (lease, work) = (self.lock.granted_lease(), self.lock.max_work_duration());
+        let summary = match work.saturating_sub(lease) {
+            Duration::ZERO => "your lock can expire before your work is done".into(),
+            shortfall => format!(
+                "your lock expires {} before your work is done",
+                format_exact_nowrap(shortfall)
+            ),
+        };
+        let (lease, violation) =
+            (format_exact_nowrap(lease), describe_violation(&self.diagnosis.query));
+        wording(
+            summary,
+            format!(
+                "The {lease} lease is never renewed. If another client acquires the lock after that, {violation}.{}",
+                self.session_cap()
+            ),
+        )
+    }
+
+    /// Returns a sentence, with a leading space, if the server grants less than the client requests.
+    fn session_cap(&self) -> String {
+        let granted = self.lock.profile().granted_lease;
+        let is_capped = self.lock.service.requested_lease().is_some_and(|it| granted < it);
+        let service = server_software_name(self.params.service);
+        let cap = is_capped.then(|| {
+            format!(" {service} caps your session timeout at {}.", format_exact_nowrap(granted))
+        });
+        cap.unwrap_or_default()
+    }
+
+    fn split_brain(&self) -> Wording {
+        let explanation = match self.limit(Requirement::Partition) {
+            Ok(_) => format!(
+                "A partitioned leader keeps working for up to {} after its lock becomes available.",
+                self.upper_bound(Requirement::Partition)
+            ),
+            Err(_) => "A partitioned leader never steps down.".into(),
+        };
+        wording("two leaders can be active at the same time", explanation)
+    }
+
+    fn late_start(&self) -> Wording {
+        let cause = match self.lock.profile().max_wait().is_some_and(|it| !it.is_zero())
+            && !self.params.once
+        {
+            true => "The second instance waits for the lock, and then runs the job too.",
+            false => {
+                "A short run releases the lock early, so an instance whose timer is late or paused finds it free."
+            }
+        };
+        wording(format!("{} makes your job run twice", self.required(Requirement::Skew)), cause)
+    }
+
+    fn not_tolerated(&self, requirement: Requirement) -> Wording {
+        let effect =
+            if self.is_leader() { "make your leader step down" } else { "cost you the lock" };
+        let mode = self.diagnosis.measurement(requirement).and_then(|it| it.outage_mode);
+        let condition = mode.map(|it| format!(" {}", outage_condition(it))).unwrap_or_default();
+        let explanation = match self.limit(requirement) {
+            Err(NoLimit::Unknown) => {
+                "A waiter that cleans up after an unanswered request can delete the holder’s key."
+                    .into()
+            }
+            Ok(it) if round_down(it) > Duration::ZERO => format!(
+                "In the worst case, your settings tolerate only {}{condition}.",
+                self.tolerance(requirement)
+            ),
+            Ok(_) | Err(_) => {
+                format!("In the worst case, your settings tolerate none at all{condition}.")
+            }
+        };
+        wording(
+            format!("{} can {effect}", self.required(requirement)),
+            explanation + &self.session_cap(),
+        )
+    }
+
+    fn slow_failover(&self) -> Wording {
+        let effect = if self.params.workload.is_scheduled() {
+            "your job does not run"
+        } else {
+            "work stops"
+        };
+        let Ok(time) = self.limit(Requirement::FailoverTime) else {
+            return wording(
+                "we cannot verify the failover time",
+                "A crash takes too many steps to simulate.",
+            );
+        };
+        let limit = match self.finding.is_error() {
+            true => format!("You require {}.", self.required(Requirement::FailoverTime)),
+            false => "If that is too long, state the failover time that you accept (wait).".into(),
+        };
+        let sum = failover_sum(&self.params.resolve(), time);
+        wording(
+            format!(
+                "after a crash, {effect} for up to {}",
+                self.upper_bound(Requirement::FailoverTime)
+            ),
+            format!("That is {sum}. {limit}"),
+        )
+    }
+
+    fn unfenced_writes(&self) -> Wording {
+        match (self.diagnosis.query.lock.storage, self.params.fence_reads) {
+            (StorageCheckKind::Fencing, true) => wording(
+                "you can lose data despite fencing",
+                "After a failover, this service can issue the same token to two clients.",
+            ),
+            (StorageCheckKind::Fencing, false) => wording(
+                "you can lose data despite fencing",
+                "Storage accepts a late write until it has seen a newer token.",
+            ),
+            _ => wording(
+                "a single fault can still cause a lost update",
+                "No lease can outlast every pause or delay, so storage must reject the late write.",
+            ),
+        }
+    }
+
+    fn repeated_job(&self, period: &str) -> Wording {
+        match self.params.schedule {
+            JobTrigger::Cron => wording(
+                "a late instance can run the job again",
+                "The lock is free as soon as the job ends. State your scheduler skew (skew) to get settings that prevent this.",
+            ),
+            JobTrigger::FixedRate | JobTrigger::FixedDelay => wording(
+                format!("your job can run more than once every {period}"),
+                "Each instance has its own timer, and runs the job whenever it finds the lock free.",
+            ),
+        }
+    }
+}

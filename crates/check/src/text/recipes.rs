@@ -1,0 +1,94 @@
+//! The recommendation to protect the data or side effect itself, with code for the user's store.
+
+use locksim_model::StorageCheckKind;
+use locksim_params::library::NoteTopic;
+use locksim_params::schema;
+
+use super::{CodeSnippet, Recommendation};
+use crate::adviser::round_up_with_margin;
+use crate::query::{CheckQuery, RequirementKey, Store};
+
+/// Builds a snippet from a file in `recipes/`. `tests/snippets` runs these files.
+macro_rules! recipe {
+    ($label:literal, $file:literal) => {
+        CodeSnippet::new(
+            concat!($label, ". Use your own names"),
+            include_str!(concat!("recipes/", $file)),
+        )
+    };
+}
+
+/// Returns the recommendation to use the storage check of `proposed`.
+pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
+    let store = proposed.requirements.store;
+    let (title, explanation, code) = match proposed.lock.storage {
+        _ if store == Some(Store::Row) => (
+            "Replace the lock with a row lock, or with a single conditional UPDATE.",
+            "All writers must then do the same. Remove the distributed lock after the last of them has changed.",
+            Some(row_lock_recipe(proposed)),
+        ),
+        StorageCheckKind::IdempotencyKey => (
+            "Send an idempotency key with each payment or message.",
+            "Derive the key from the invoice or event, so that every client sends the same key. The receiver must ignore a key that it has already seen.",
+            store.map(|it| match it {
+                Store::Sql => recipe!("PostgreSQL", "idempotency-key.sql"),
+                Store::Http | Store::Row | Store::Etcd | Store::DynamoDb | Store::S3 => {
+                    recipe!("HTTP", "idempotency-key.http")
+                }
+            }),
+        ),
+        StorageCheckKind::Fencing => (
+            "Send the fencing token with reads too.",
+            "Storage remembers the highest token it has seen and rejects writes with a lower one.",
+            None,
+        ),
+        StorageCheckKind::Unchecked
+        | StorageCheckKind::Conditional
+        | StorageCheckKind::LockValue
+        | StorageCheckKind::Transaction => (
+            "Use conditional writes (compare-and-set).",
+            "Storage then rejects any write that is based on a stale version. No lease can replace this check.",
+            store.and_then(conditional_write_recipe),
+        ),
+    };
+    let notes = proposed.lock.notes_on(NoteTopic::Change(&schema::STORAGE));
+    let has_recipes = store.is_none() && proposed.lock.storage != StorageCheckKind::Fencing;
+    let hint = has_recipes.then_some("State where it goes (store) to get code.");
+    Recommendation {
+        title: title.into(),
+        explanation: [explanation]
+            .into_iter()
+            .chain(notes)
+            .chain(hint)
+            .collect::<Vec<&str>>()
+            .join(" "),
+        keys: Vec::new(),
+        code: code.into_iter().collect(),
+    }
+}
+
+fn conditional_write_recipe(store: Store) -> Option<CodeSnippet> {
+    Some(match store {
+        Store::Row | Store::Sql => recipe!("SQL", "version.sql"),
+        Store::Etcd => recipe!("etcd", "etcd.sh"),
+        Store::DynamoDb => recipe!("DynamoDB", "dynamodb.py"),
+        Store::S3 => recipe!("S3", "s3.py"),
+        Store::Http => return None,
+    })
+}
+
+/// Returns the SQL for a row lock. It has a timeout only if the user has stated the work that the
+/// timeout must allow for.
+fn row_lock_recipe(query: &CheckQuery) -> CodeSnippet {
+    let mut code = recipe!("PostgreSQL", "row-lock.sql");
+    let pause = query.required_value(RequirementKey::Pause).unwrap_or_default();
+    match query.required_value(RequirementKey::Work) {
+        Some(work) => {
+            let timeout = format!("'{}s'", round_up_with_margin(work + pause));
+            code.new.iter_mut().for_each(|line| *line = line.replace("'30s'", &timeout));
+        }
+        // These lines are the timeout and its comment.
+        None => drop(code.new.drain(1..3)),
+    }
+    code
+}

@@ -1,0 +1,199 @@
+//! Tests that the checker judges only what the user has stated, with inputs that once misled it.
+
+use locksim_check::adviser::{
+    FindingId, Question, Requirement, Severity, Verdict, drift_tolerance,
+};
+use locksim_check::query::RequirementKey;
+use locksim_model::limits::{Limits, failover_time};
+use locksim_model::{OutageMode, Outcome};
+use locksim_params::{Keyword, Params, schema};
+use locksim_test_support::{B, millis, seconds};
+
+use crate::support::{
+    advice, assert_report_contains, changes, findings, proposed, query, report_text,
+};
+
+#[test]
+fn slow_recovery_is_a_warning_if_no_limit_is_stated() {
+    let job = "library=shedlock&every=5m&work=2h&lease=3h&dbtime=on&hold=30";
+    for (input, time) in [(job, "3 h 6 min"), ("service=postgres&workload=leader", "2 h 12 min")] {
+        assert_eq!(
+            (advice(input).verdict(), findings(input)[0]),
+            (Verdict::Keep, FindingId::SlowFailover)
+        );
+        assert_report_contains(input, &["No errors, but after a crash", time]);
+    }
+}
+
+#[test]
+fn working_settings_are_kept_if_no_requirement_is_stated() {
+    for input in [
+        "library=patroni",
+        "library=shedlock&every=10&work=2&lease=30&hold=5&dbtime=on",
+        "library=laravel&every=1m&work=10&lease=1m&once=on",
+    ] {
+        assert!(
+            advice(input).verdict() == Verdict::Keep && !advice(input).current.has_errors(),
+            "{input}"
+        );
+    }
+}
+
+#[test]
+fn longer_lease_time_is_preferred_to_watchdog_which_starts_from_its_default() {
+    let input = "library=redisson&renew=off&lease=10m&work=12m&freeze=60";
+    assert_eq!(changes(input), "lease=20m");
+    let input = "library=redisson&renew=off&lease=10m&work=12m&pause=5&wait=2m";
+    assert_eq!(changes(input), "lease=30&renew=on");
+    assert_report_contains(
+        input,
+        &["Omit the lease time.", "lockWatchdogTimeout then applies, and defaults to 30 s"],
+    );
+}
+
+#[test]
+fn earlier_renewal_lets_node_redlock_survive_pause_without_slower_failover() {
+    assert_eq!(
+        changes("library=node-redlock&lease=5&renew=on&work=60&freeze=2&wait=15"),
+        "renew-threshold=4"
+    );
+}
+
+#[test]
+fn stated_failover_time_gives_longest_lease_that_fits_and_its_interval() {
+    let input = "library=redis-py&workload=leader&lease=25m&interval=5m&wait=60";
+    assert_eq!(changes(input), "lease=59&interval=19");
+    assert_report_contains(
+        input,
+        &["Set timeout to 59 s and the renewal interval to 19 s.", "A pause of more than"],
+    );
+}
+
+#[test]
+fn campaign_without_recheck_is_an_error() {
+    let input = "library=etcd&workload=leader&lease=15&recheck=off";
+    assert_eq!(
+        (findings(input)[0], changes(input).as_str()),
+        (FindingId::StaleCandidate, "recheck=on")
+    );
+    assert_eq!(FindingId::StaleCandidate.severity(), Severity::Error);
+}
+
+#[test]
+fn conflict_shows_sum_best_value_and_its_settings() {
+    let parts = [
+        "No settings allow failover within 20 s",
+        "takes 20.1 s",
+        "lease to 10 s",
+        "lock-delay to 0 s",
+        "2 × 10 s (the TTL)",
+        "2 × 15 s (the TTL) + 15 s (lock-delay)",
+    ];
+    assert_report_contains("service=consul&workload=leader&lease=15&wait=20", &parts);
+}
+
+#[test]
+fn outage_tolerance_is_the_worst_case_and_names_its_form() {
+    for input in [
+        "library=curator&workload=leader&outage=10",
+        "service=consul&workload=leader&lease=15&outage=10",
+    ] {
+        let (advice, worst) =
+            (advice(input), Limits::of(query(input).run().setup()).worst_outage());
+        let outage = advice.current.measurement(Requirement::Outage).expect(input);
+        assert!(outage.fails() && outage.limit.duration == worst.limit.duration, "{input}");
+        assert_eq!(outage.outage_mode, Some(OutageMode::Refuse), "{input}");
+        assert_report_contains(input, &["if requests are refused"]);
+    }
+}
+
+#[test]
+fn leader_with_long_deadline_steps_down_instead_of_getting_long_session() {
+    let input = "service=zookeeper&workload=leader&lease=40&deadline=5m";
+    assert_eq!(changes(input), "abort=on");
+    assert_report_contains(input, &["Step down as soon as the connection is lost"]);
+}
+
+#[test]
+fn client_go_proposal_keeps_drift_tolerance_and_mentions_restart() {
+    let input = "library=client-go&outage=60";
+    assert_eq!(drift_tolerance(proposed(input).setup()), Some(50));
+    assert_report_contains(input, &["A restart may be acceptable"]);
+}
+
+#[test]
+fn fixed_delay_job_runs_about_once_per_period_with_proposed_settings() {
+    let input = "library=shedlock&schedule=fixed-delay&every=60&lease=30&hold=10&clients=3&work=45&db-time=on";
+    assert_eq!(findings(input), [FindingId::LeaseShorterThanWork, FindingId::JobCanRepeat]);
+    assert_eq!(changes(input), "lease=70&hold=55");
+    assert_report_contains(
+        &format!("{input}&symptom=job-ran-twice"),
+        &[r#""causes":["Likely","Likely""#],
+    );
+    let lock = *proposed(input).params();
+    let short = Params { work: seconds(5), starts: lock.starts.with(B, seconds(20)), ..lock };
+    assert!(Outcome::of(*short.resolve().setup()).work_overlap.is_zero());
+}
+
+#[test]
+fn value_on_which_the_answer_depends_is_asked_for() {
+    let work = Question::Requirement(RequirementKey::Work);
+    for (input, questions) in [
+        ("library=redsync", vec![work]),
+        ("library=redsync&lease=unknown", vec![Question::Setting(&schema::LEASE), work]),
+        ("library=redisson", vec![]),
+        ("library=shedlock&work=1&db-time=unknown", vec![]),
+        (
+            "library=patroni&symptom=primary-demoted",
+            vec![Question::Requirement(RequirementKey::Outage)],
+        ),
+        ("library=patroni&outage=0&symptom=primary-demoted", vec![]),
+    ] {
+        let advice = advice(input);
+        assert!(questions.is_empty() || advice.recommended().is_none(), "{input}");
+        assert_eq!(advice.current.questions, questions, "{input}");
+    }
+}
+
+#[test]
+fn unknown_value_is_neither_judged_nor_changed() {
+    let input = "library=shedlock&every=1m&lease=30&work=40&db-time=unknown";
+    assert!(!findings(input).contains(&FindingId::ClientClocks) && changes(input) == "lease=60");
+    assert_report_contains(input, &["not checked: “usingDbTime” and what the lock protects"]);
+    let pause =
+        *advice("library=client-go").current.measurement(Requirement::Pause).expect("a fact");
+    assert!(pause.is_met.is_none() && pause.limit.duration.is_ok_and(|it| it > millis(9_900)));
+}
+
+#[test]
+fn best_value_of_conflict_is_that_of_its_settings() {
+    let best = advice("library=redisson&work=40&pause=30&wait=10")
+        .conflict
+        .and_then(|it| it.best)
+        .expect("a conflict");
+    assert_eq!(best.measurement.limit.duration, failover_time(best.lock.setup()).duration);
+}
+
+#[test]
+fn storage_recipe_is_shown_only_for_chosen_store() {
+    let input = "library=etcd&work=3&protects=data";
+    assert!(!report_text(input).contains("SELECT") && !report_text(input).contains("boto3"));
+    assert!(report_text(&format!("{input}&store=s3")).contains("IfMatch"));
+    assert_report_contains(
+        &format!("{input}&store=row"),
+        &["you do not need a distributed lock", "FOR UPDATE"],
+    );
+}
+
+#[test]
+fn every_finding_has_section_in_docs_with_its_severity() {
+    let docs = include_str!("../../../../docs/findings.md");
+    let (errors, warnings) = docs.split_once("\n## Warnings").expect("a section of warnings");
+    for id in FindingId::ALL {
+        let section = if id.severity() == Severity::Error { errors } else { warnings };
+        let heading = format!("### {}\n", id.keyword());
+        let (_, text) = section.split_once(&heading).expect(&heading);
+        let example = text.split('\'').nth(1).expect("an example query in quotes");
+        assert!(findings(example).contains(id), "{example}: {:?}", findings(example));
+    }
+}

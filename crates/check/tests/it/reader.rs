@@ -1,0 +1,214 @@
+//! Tests of reading lock settings from a text, and of editing them.
+
+use locksim_check::adviser::advise;
+use locksim_check::input::{Input, Source};
+use locksim_check::query::CheckQuery;
+use locksim_check::reader::{FoundLock, MAX_TEXT_LEN, ReadError, edit, read};
+use locksim_check::text::Report;
+use locksim_check::text::excerpt::excerpt;
+use locksim_check::text::lookup::look_up;
+use locksim_params::library::LibrarySpec;
+use locksim_params::{Key, Params, schema};
+use locksim_test_support::{sample, seconds, sweep};
+use proptest::collection::vec;
+use proptest::prelude::any;
+
+use crate::support::query;
+
+/// A text, and the query of each lock in it.
+struct Config {
+    text: &'static str,
+    expected: &'static str,
+}
+
+fn configs() -> impl Iterator<Item = Config> {
+    let sections = include_str!("configs.txt").split("\n=== ").skip(1);
+    sections.filter_map(|it| it.split_once('\n')).map(|(expected, text)| Config { text, expected })
+}
+
+fn locks(text: &str) -> Vec<FoundLock> {
+    read(text, None).expect("the text should be short")
+}
+
+fn queries(text: &str) -> Vec<String> {
+    locks(text).iter().map(|it| it.query().print()).collect()
+}
+
+/// Returns the lines that the report adds to the only lock in `text`, for these requirements.
+fn edited_lines(text: &str, requirements: &str) -> Vec<String> {
+    let lock = locks(text).remove(0);
+    let advice = advise(&Input::new(Some(lock.clone()), requirements).0.query);
+    let steps = Report::of(&advice).with_edits(text, &lock).recommendations;
+    steps.into_iter().flat_map(|it| it.code).flat_map(|it| it.new).collect()
+}
+
+#[test]
+fn configurations_are_read_exactly() {
+    let wrong = configs().filter_map(|Config { text, expected }| {
+        let expected: Vec<String> = expected.split(" | ").map(|it| query(it).print()).collect();
+        (queries(text) != expected).then(|| format!("{:?} is not {expected:?}", queries(text)))
+    });
+    assert_eq!(wrong.collect::<Vec<String>>(), [""; 0]);
+    assert!(LibrarySpec::all().all(|library| {
+        configs().flat_map(|it| locks(it.text)).filter(|it| it.library == library.id).count() >= 4
+    }));
+}
+
+#[test]
+fn placeholder_fallback_is_offered_but_not_assumed() {
+    let lock = locks(r#"@SchedulerLock(name = "a", lockAtMostFor = "${a.b:${c:PT2M}}")"#).remove(0);
+    let reading = lock.reading(&schema::LEASE).expect("the lease should be found");
+    assert_eq!((&reading.value, reading.fallback.as_deref()), (&None, Some("120")));
+}
+
+#[test]
+fn options_that_are_not_modeled_are_not_taken_for_the_lease() {
+    let lock =
+        locks("m = new InterProcessMutex(zk, path); m.acquire(5, TimeUnit.HOURS);").remove(0);
+    assert!(lock.readings.iter().any(|it| it.name == "acquire" && it.key.is_none()));
+    assert!(lock.query().unknown.contains(&schema::LEASE));
+}
+
+#[test]
+fn stated_values_override_those_that_were_read() {
+    let lock = locks("r.lock('a', timeout=30, sleep=0.5, blocking_timeout=WAIT)").pop();
+    let (input, notices) = Input::new(lock, "lease=45");
+    assert_eq!((input.query.lock.lease, notices), (seconds(45), Vec::new()));
+    let sources = [&schema::LEASE, &schema::RETRY, &schema::RENEW, &schema::MAX_WAIT]
+        .map(|it| input.source(it));
+    assert_eq!(sources, [Source::Stated, Source::Read, Source::Default, Source::Unknown]);
+}
+
+#[test]
+fn edits_keep_the_style_and_names_of_the_text() {
+    for (text, requirements, expected) in [
+        (
+            "RLock l = r.getLock(n);\nl.tryLock(3, 15, TimeUnit.SECONDS);",
+            "work=40&outage=1h",
+            "l.tryLock(3, 60, TimeUnit.SECONDS);",
+        ),
+        ("RLock l = r.getLock(n);\nl.lock(10, TimeUnit.MINUTES);", "work=12m&wait=60", "l.lock();"),
+        ("TTL = 2 * 60\nwith redis.lock('a', timeout=TTL): pass", "work=200", "TTL = 5 * 60"),
+        (
+            "redlock.using([key], 5000, handler)",
+            "work=60&pause=2",
+            "redlock.using([key], 5000, { automaticExtensionThreshold: 4000 }, handler)",
+        ),
+        (
+            "$s->command('a')->hourly()->withoutOverlapping();",
+            "work=5m&wait=2h",
+            "$s->command('a')->hourly()->withoutOverlapping(59);",
+        ),
+        (
+            "s, _ := concurrency.NewSession(cli)\nconcurrency.NewMutex(s, k)",
+            "wait=20",
+            "s, _ := concurrency.NewSession(cli, concurrency.WithTTL(19))",
+        ),
+    ] {
+        assert_eq!(edited_lines(text, requirements), [expected]);
+    }
+}
+
+#[test]
+fn edited_text_is_read_as_the_proposal() {
+    let mut edited_libraries = Vec::new();
+    let requirements = [
+        "work=100&pause=12&abort=on",
+        "work=20&wait=4",
+        "work=7&outage=25&skew=10",
+        "work=3&wait=26h&acquire=90",
+    ];
+    for (Config { text, .. }, requirements) in
+        configs().flat_map(|it| requirements.map(|r| (Config { ..it }, r)))
+    {
+        for (index, lock) in locks(text).into_iter().enumerate() {
+            let advice = advise(&Input::new(Some(lock.clone()), requirements).0.query);
+            let Some(proposed) = advice.proposed.as_ref().map(|it| it.query.lock) else { continue };
+            let keys: Vec<&Key> = advice.changes().iter().map(|it| it.key).collect();
+            let edit = edit(text, &lock, &proposed, &keys);
+            let (mut before, mut after) = (queries(text), queries(&edit.text));
+            let again = CheckQuery::parse(&after.remove(index)).0;
+            // Without a lease time, Redisson's lease is configured elsewhere.
+            for key in edit.keys.iter().filter(|it| !again.unknown.contains(it)) {
+                assert_eq!(again.lock.get(key), proposed.get(key), "{}: {}", key.name, edit.text);
+            }
+            before.remove(index);
+            assert_eq!(before, after, "other locks changed: {}", edit.text);
+            edited_libraries.extend((!edit.keys.is_empty()).then_some(lock.library));
+        }
+    }
+    assert!(LibrarySpec::all().all(|it| edited_libraries.contains(&it.id)), "{edited_libraries:?}");
+}
+
+#[test]
+fn every_fragment_is_part_of_the_example_client_that_the_harness_runs() {
+    for (library, example) in LibrarySpec::all().filter_map(|it| Some((it, it.example_client()?))) {
+        for template in library.syntax().templates {
+            let compact = |text: &str| text.replace(' ', "");
+            let mut parts = template.code.split("{}").map(compact);
+            assert!(parts.all(|it| compact(example.template).contains(&it)), "{}", template.code);
+        }
+    }
+}
+
+/// Does everything with `text` that the page does before it asks the adviser.
+fn exercise(text: &str) {
+    look_up(text);
+    for lock in read(text, None).unwrap_or_default().iter().take(2) {
+        excerpt(text, lock);
+        let proposed = Params { lease: seconds(120), hold: seconds(7), ..lock.query().lock };
+        edit(text, lock, &proposed, &[&schema::LEASE, &schema::HOLD, &schema::RENEW]);
+    }
+}
+
+#[test]
+fn mutated_configurations_never_panic() {
+    const PIECES: [&str; 24] = [
+        "(", ")", "{", "}", "[", "]", ",", "\"", "'", "`", "\\", "\n", "\r\n", "é", "𝄞", "\0",
+        "/*", "#", "=", ":", "-", "1e999", "${", "@",
+    ];
+    let texts: Vec<&str> = configs().map(|it| it.text).collect();
+    let mutations = sample((0..texts.len(), vec((0..4u8, any::<[usize; 2]>()), 1..6)));
+    for (index, steps) in mutations.take(sweep::input_count(40_000)) {
+        let mut text = texts[index].to_string();
+        for (kind, [first, second]) in steps {
+            let [at, other] =
+                [first, second].map(|it| text.floor_char_boundary(it % (text.len() + 1)));
+            match kind {
+                0 => text.insert_str(at, PIECES[second % PIECES.len()]),
+                1 => text.replace_range(at..text.floor_char_boundary(at + second % 12), ""),
+                2 => text.insert_str(at, texts[second % texts.len()]),
+                _ => text = text[at.min(other)..at.max(other)].to_string(),
+            }
+        }
+        assert!(std::panic::catch_unwind(|| exercise(&text)).is_ok(), "{text:?}");
+    }
+}
+
+#[test]
+fn megabyte_of_hostile_text_gets_an_answer() {
+    let prefix =
+        "redis.lock('a', timeout=A) @SchedulerLock(lockAtMostFor = A) x->withoutOverlapping(A) ";
+    for unit in [
+        "(",
+        "A = A + ",
+        "A,",
+        "timeout=1,",
+        "lockAtMostFor=(",
+        "ttl:\n loop_wait: ",
+        "@a()",
+        "\"",
+        ".lock(",
+        "->daily()",
+        "LeaseDuration:",
+        "\u{fffd}",
+    ] {
+        let repeated = unit.repeat((MAX_TEXT_LEN - prefix.len()) / unit.len());
+        exercise(&[prefix, &repeated].concat());
+    }
+    assert_eq!(read(&"x".repeat(MAX_TEXT_LEN + 1), None), Err(ReadError::TooLong));
+    assert_eq!(
+        read(&"@SchedulerLock() void a() {}\n".repeat(101), None),
+        Err(ReadError::TooManyLocks)
+    );
+}

@@ -1,0 +1,115 @@
+//! How client-go is configured in code.
+
+use crate::library::syntax::Site::{Call, Named};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, ValueSyntax,
+};
+use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, SHUTDOWN};
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::Go,
+    excluded_by: &[],
+    locks: &[
+        LockSyntax::new("LeaderElectionConfig"),
+        LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("ctrl.Options") },
+        LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("manager.Options") },
+    ],
+    excerpt_markers: &[
+        "RenewDeadline",
+        "renewDeadline",
+        "LeaseDuration",
+        "leaderElect",
+        "LeaderElectionID",
+        "LeaderElectionReleaseOnCancel",
+        "--leader-elect",
+        "--leader-elect-lease-duration",
+        "--leader-elect-renew-deadline",
+    ],
+    options: &[
+        OptionSyntax::new(
+            "LeaseDuration",
+            &LEASE,
+            ValueSyntax::NANOS,
+            &[
+                Named("LeaseDuration"),
+                Named("leaseDuration"),
+                Named("--leader-elect-lease-duration"),
+                Named("--leader-election-lease-duration"),
+            ],
+        ),
+        OptionSyntax::new(
+            "RenewDeadline",
+            &DEADLINE,
+            ValueSyntax::NANOS,
+            &[
+                Named("RenewDeadline"),
+                Named("renewDeadline"),
+                Named("--leader-elect-renew-deadline"),
+                Named("--leader-election-renew-deadline"),
+            ],
+        ),
+        OptionSyntax::new(
+            "RetryPeriod",
+            &INTERVAL,
+            ValueSyntax::NANOS,
+            &[
+                Named("RetryPeriod"),
+                Named("retryPeriod"),
+                Named("--leader-elect-retry-period"),
+                Named("--leader-election-retry-period"),
+            ],
+        ),
+        OptionSyntax::new(
+            "ReleaseOnCancel",
+            &SHUTDOWN,
+            ValueSyntax::Switch(["auto", "release"]),
+            &[Named("ReleaseOnCancel")],
+        ),
+        OptionSyntax::new(
+            "LeaderElectionReleaseOnCancel",
+            &SHUTDOWN,
+            ValueSyntax::Switch(["auto", "release"]),
+            &[Named("LeaderElectionReleaseOnCancel")],
+        )
+        .implying(&MANAGER, "on"),
+        OptionSyntax::new(
+            "Options",
+            &MANAGER,
+            ValueSyntax::Fixed("on"),
+            &[Call("ctrl.Options"), Call("manager.Options")],
+        ),
+        OptionSyntax::unmodeled(
+            "LeaderElection",
+            ValueSyntax::Switch(["off", "on"]),
+            &[Named("LeaderElection")],
+        )
+        .implying(&MANAGER, "on"),
+    ],
+    external: &[
+        ExternalSetting { key: &LEASE, unless: HAS_DEFAULTS },
+        ExternalSetting { key: &DEADLINE, unless: HAS_DEFAULTS },
+        ExternalSetting { key: &INTERVAL, unless: HAS_DEFAULTS },
+    ],
+    templates: &[
+        Template::new(&LEASE, "LeaseDuration: ptr.To({})", Place::LastArgument)
+            .when(|it| it.manager),
+        Template::new(&DEADLINE, "RenewDeadline: ptr.To({})", Place::LastArgument)
+            .when(|it| it.manager),
+        Template::new(&INTERVAL, "RetryPeriod: ptr.To({})", Place::LastArgument)
+            .when(|it| it.manager),
+        Template::new(&LEASE, "LeaseDuration: {}", Place::LastArgument),
+        Template::new(&DEADLINE, "RenewDeadline: {}", Place::LastArgument),
+        Template::new(&INTERVAL, "RetryPeriod: {}", Place::LastArgument),
+    ],
+};
+
+/// Evidence of a manager or a Kubernetes component. `LeaderElectionConfig` itself has no defaults.
+const HAS_DEFAULTS: &[&str] = &[
+    "ctrl.options{",
+    "manager.options{",
+    "leaderelection:",
+    "leaderelectionid",
+    "leaderelectionreleaseoncancel",
+    "--leader-elect",
+    "leaderelect:",
+];

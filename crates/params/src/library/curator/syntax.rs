@@ -1,0 +1,60 @@
+//! How Curator is configured in code.
+
+use crate::library::syntax::Site::{Argument, Call, Named, Positional};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
+    ValueSyntax,
+};
+use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK, WORKLOAD};
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::Java,
+    excluded_by: &[],
+    locks: &[LockSyntax::new("InterProcessMutex"), LockSyntax::new("LeaderLatch")],
+    excerpt_markers: &["CuratorFrameworkFactory"],
+    options: &[
+        OptionSyntax::new(
+            "LeaderLatch",
+            &WORKLOAD,
+            ValueSyntax::Fixed("leader"),
+            &[Call("LeaderLatch")],
+        ),
+        OptionSyntax::new(
+            "sessionTimeoutMs",
+            &LEASE,
+            ValueSyntax::MILLIS,
+            &[
+                Argument(".sessionTimeoutMs"),
+                Positional { call: "CuratorFrameworkFactory.newClient", index: 1, count: Some(4) },
+                Positional { call: "CuratorFrameworkFactory.newClient", index: 1, count: Some(5) },
+            ],
+        )
+        .reaching(Reach::AllLocks),
+        OptionSyntax::new(
+            "maxSessionTimeout",
+            &MAX_SESSION,
+            ValueSyntax::MILLIS,
+            &[Named("maxSessionTimeout")],
+        )
+        .reaching(Reach::AllLocks),
+        OptionSyntax::new("tickTime", &TICK, ValueSyntax::MILLIS, &[Named("tickTime")])
+            .reaching(Reach::AllLocks),
+        OptionSyntax::unmodeled(
+            "acquire",
+            ValueSyntax::DurationWithTimeUnit,
+            &[Positional { call: ".acquire", index: 0, count: Some(2) }],
+        )
+        .reaching(Reach::SoleLock),
+    ],
+    external: &[
+        ExternalSetting {
+            key: &LEASE,
+            unless: &["curatorframeworkfactory.newclient(", "curatorframeworkfactory.builder("],
+        },
+        ExternalSetting { key: &ABORT, unless: &["leaderlatch("] },
+    ],
+    templates: &[
+        Template::new(&LEASE, ".sessionTimeoutMs({})", Place::Elsewhere),
+        Template::new(&MAX_SESSION, "maxSessionTimeout={}", Place::Elsewhere),
+    ],
+};

@@ -1,0 +1,69 @@
+//! How etcd’s Go client is configured in code.
+
+use crate::library::syntax::Site::{Argument, Call};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
+    ValueSyntax,
+};
+use crate::schema::{LEASE, RECHECK, WORKLOAD};
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::Go,
+    excluded_by: &[],
+    locks: &[LockSyntax {
+        option_prefix: Some("With"),
+        ..LockSyntax::new("concurrency.NewSession")
+    }],
+    excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
+    options: &[
+        OptionSyntax::new(
+            "WithTTL",
+            &LEASE,
+            ValueSyntax::SECONDS,
+            &[Argument("concurrency.WithTTL")],
+        ),
+        OptionSyntax::new(
+            "WithLease",
+            &LEASE,
+            ValueSyntax::Opaque,
+            &[Call("concurrency.WithLease")],
+        ),
+        OptionSyntax::new(
+            "NewMutex",
+            &WORKLOAD,
+            ValueSyntax::Fixed("update"),
+            &[Call("concurrency.NewMutex"), Call("concurrency.NewLocker")],
+        )
+        .reaching(Reach::AllLocks),
+        OptionSyntax::new(
+            "NewElection",
+            &WORKLOAD,
+            ValueSyntax::Fixed("leader"),
+            &[Call("concurrency.NewElection")],
+        )
+        .reaching(Reach::AllLocks),
+        OptionSyntax {
+            unless: &[".proclaim("],
+            ..OptionSyntax::new(
+                "Campaign",
+                &RECHECK,
+                ValueSyntax::Fixed("off"),
+                &[Call(".Campaign")],
+            )
+            .reaching(Reach::AllLocks)
+        },
+        OptionSyntax::new("Proclaim", &RECHECK, ValueSyntax::Fixed("on"), &[Call(".Proclaim")])
+            .reaching(Reach::SoleLock),
+    ],
+    external: &[
+        ExternalSetting { key: &LEASE, unless: &["newsession("] },
+        ExternalSetting {
+            key: &RECHECK,
+            unless: &["concurrency.newmutex(", "concurrency.newlocker("],
+        },
+    ],
+    templates: &[
+        Template::new(&LEASE, "concurrency.WithTTL({})", Place::LastArgument),
+        Template::new(&RECHECK, "err := election.Proclaim(ctx, id)", Place::Elsewhere),
+    ],
+};

@@ -1,0 +1,83 @@
+//! How Laravel is configured in code.
+
+use crate::library::syntax::Site::{Argument, Call, Keyword};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Place, Template,
+    ValueSyntax,
+};
+use crate::schema::{EVERY, LEASE, ONCE};
+
+/// Describes a method that schedules a task, with the shortest gap between its runs.
+macro_rules! frequency {
+    ($method:literal, $gap:literal) => {
+        OptionSyntax::new($method, &EVERY, ValueSyntax::Fixed($gap), &[Call($method)])
+    };
+}
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::Php,
+    excluded_by: &[],
+    locks: &[LockSyntax { scope: LockScope::Statement, ..LockSyntax::new("withoutOverlapping") }],
+    excerpt_markers: &[],
+    options: &[
+        OptionSyntax::new(
+            "withoutOverlapping",
+            &LEASE,
+            ValueSyntax::MINUTES,
+            &[
+                Argument("withoutOverlapping"),
+                Keyword { call: "withoutOverlapping", name: "expiresAt" },
+            ],
+        ),
+        OptionSyntax::new("onOneServer", &ONCE, ValueSyntax::Fixed("on"), &[Call("onOneServer")]),
+        OptionSyntax::new("cron", &EVERY, ValueSyntax::Cron, &[Argument("cron")]),
+        // These accept several times, so their gap depends on the arguments.
+        OptionSyntax::new(
+            "The schedule",
+            &EVERY,
+            ValueSyntax::Opaque,
+            &[
+                Call("twiceDaily"),
+                Call("twiceDailyAt"),
+                Call("weeklyOn"),
+                Call("twiceMonthly"),
+                Call("days"),
+            ],
+        ),
+        frequency!("hourlyAt", "1h"),
+        frequency!("everySecond", "1"),
+        frequency!("everyTwoSeconds", "2"),
+        frequency!("everyFiveSeconds", "5"),
+        frequency!("everyTenSeconds", "10"),
+        frequency!("everyFifteenSeconds", "15"),
+        frequency!("everyTwentySeconds", "20"),
+        frequency!("everyThirtySeconds", "30"),
+        frequency!("everyMinute", "1m"),
+        frequency!("everyTwoMinutes", "2m"),
+        frequency!("everyThreeMinutes", "3m"),
+        frequency!("everyFourMinutes", "4m"),
+        frequency!("everyFiveMinutes", "5m"),
+        frequency!("everyTenMinutes", "10m"),
+        frequency!("everyFifteenMinutes", "15m"),
+        frequency!("everyThirtyMinutes", "30m"),
+        frequency!("hourly", "1h"),
+        frequency!("everyOddHour", "2h"),
+        frequency!("everyTwoHours", "2h"),
+        frequency!("everyThreeHours", "3h"),
+        frequency!("everyFourHours", "4h"),
+        frequency!("everySixHours", "6h"),
+        frequency!("daily", "24h"),
+        frequency!("dailyAt", "24h"),
+        frequency!("weekly", "168h"),
+        frequency!("monthly", "672h"),
+        frequency!("monthlyOn", "672h"),
+        frequency!("lastDayOfMonth", "672h"),
+        frequency!("quarterly", "2160h"),
+        frequency!("yearly", "8760h"),
+    ],
+    external: &[ExternalSetting { key: &EVERY, unless: &[] }],
+    templates: &[
+        Template::new(&LEASE, "withoutOverlapping({})", Place::WholeCall),
+        Template::new(&ONCE, "->onOneServer()", Place::Chained),
+    ],
+};

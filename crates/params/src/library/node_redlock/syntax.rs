@@ -1,0 +1,62 @@
+//! How node-redlock is configured in code.
+
+use crate::library::syntax::Site::{Argument, Call, Positional, Property};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Site, Template,
+    ValueSyntax,
+};
+use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
+
+const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
+
+/// The options objects of the two methods, and that of the constructor.
+const OPTIONS: &[Site] = &[
+    Property { call: ".acquire", index: 2, count: 3 },
+    Property { call: ".using", index: 2, count: 4 },
+    Property { call: "Redlock", index: 1, count: 2 },
+];
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::JavaScript,
+    excluded_by: &["fromredlockimport", "pottery", "timeunit"],
+    locks: &[
+        LockSyntax { arguments: 2..=3, evidence: EVIDENCE, ..LockSyntax::new(".acquire") },
+        LockSyntax { arguments: 3..=4, evidence: EVIDENCE, ..LockSyntax::new(".using") },
+        // This is `acquire()` in version 4.
+        LockSyntax { arguments: 2..=3, ..LockSyntax::new("redlock.lock") },
+    ],
+    excerpt_markers: &["automaticExtensionThreshold", "retryJitter"],
+    options: &[
+        OptionSyntax::new(
+            "duration",
+            &LEASE,
+            ValueSyntax::MILLIS,
+            &[
+                Positional { call: ".acquire", index: 1, count: None },
+                Positional { call: ".using", index: 1, count: None },
+                Positional { call: "redlock.lock", index: 1, count: None },
+            ],
+        ),
+        OptionSyntax::new("using()", &RENEW, ValueSyntax::Fixed("on"), &[Call(".using")]),
+        OptionSyntax::new("extend()", &RENEW, ValueSyntax::Opaque, &[Call("lock.extend")]),
+        OptionSyntax::new("retryCount", &TRIES, ValueSyntax::Retries, OPTIONS)
+            .unset_means(&TRIES, "unlimited")
+            .reaching(Reach::AllLocks),
+        OptionSyntax::new("retryDelay", &RETRY, ValueSyntax::MILLIS, OPTIONS)
+            .reaching(Reach::AllLocks),
+        OptionSyntax::new(
+            "automaticExtensionThreshold",
+            &RENEW_THRESHOLD,
+            ValueSyntax::MILLIS,
+            OPTIONS,
+        )
+        .reaching(Reach::AllLocks),
+        OptionSyntax::new("Redis servers", &NODES, ValueSyntax::Length, &[Argument("Redlock")])
+            .reaching(Reach::AllLocks),
+    ],
+    external: &[ExternalSetting { key: &LEASE, unless: &[] }],
+    templates: &[
+        Template::new(&RENEW_THRESHOLD, "automaticExtensionThreshold: {}", Place::Property(2)),
+        Template::new(&TRIES, "retryCount: {}", Place::Property(2)).when(|it| it.tries.is_some()),
+    ],
+};

@@ -1,0 +1,37 @@
+//! How Patroni is configured in code.
+
+use crate::library::syntax::Site::{Entry, Named};
+use crate::library::syntax::{ConfigSyntax, Dialect, OptionSyntax, Place, Template, ValueSyntax};
+use crate::schema::{DEADLINE, INTERVAL, LEASE};
+
+/// The mappings that hold the dynamic configuration, in Patroni’s own file and in those of its
+/// Kubernetes operators.
+const PARENTS: &[&str] = &["dcs", "patroni", "dynamicConfiguration"];
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::Yaml,
+    excluded_by: &[],
+    locks: &[],
+    excerpt_markers: &["loop_wait", "retry_timeout", "maximum_lag_on_failover", "dcs"],
+    options: &[
+        OptionSyntax::new(
+            "ttl",
+            &LEASE,
+            ValueSyntax::SECONDS,
+            &[Entry { name: "ttl", parents: PARENTS }],
+        ),
+        OptionSyntax::new("loop_wait", &INTERVAL, ValueSyntax::SECONDS, &[Named("loop_wait")]),
+        OptionSyntax::new(
+            "retry_timeout",
+            &DEADLINE,
+            ValueSyntax::SECONDS,
+            &[Entry { name: "retry_timeout", parents: PARENTS }],
+        ),
+    ],
+    external: &[],
+    templates: &[
+        Template::new(&LEASE, "ttl: {}", Place::NextLine),
+        Template::new(&INTERVAL, "loop_wait: {}", Place::NextLine),
+        Template::new(&DEADLINE, "retry_timeout: {}", Place::NextLine),
+    ],
+};

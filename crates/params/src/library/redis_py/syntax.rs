@@ -1,0 +1,95 @@
+//! How redis-py is configured in code.
+
+use crate::library::syntax::Site::{Call, Keyword, Positional};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Place, Reach, Template, ValueSyntax,
+};
+use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
+
+pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    dialect: Dialect::Python,
+    excluded_by: &[
+        "timeunit",
+        "redisson",
+        "redlock",
+        "redis_lock",
+        "etcd",
+        "kazoo",
+        "zookeeper",
+        "portalocker",
+        ",expire=",
+        ",ttl=",
+        ");",
+    ],
+    locks: &[LockSyntax {
+        arguments: 1..=8,
+        evidence: &["redis", "timeout="],
+        ..LockSyntax::new(".lock")
+    }],
+    excerpt_markers: &[],
+    options: &[
+        OptionSyntax::new(
+            "timeout",
+            &LEASE,
+            ValueSyntax::SECONDS,
+            &[
+                Keyword { call: ".lock", name: "timeout" },
+                Positional { call: ".lock", index: 1, count: None },
+            ],
+        )
+        .unset_means(&LEASE, "none"),
+        OptionSyntax::new(
+            "sleep",
+            &RETRY,
+            ValueSyntax::SECONDS,
+            &[
+                Keyword { call: ".lock", name: "sleep" },
+                Positional { call: ".lock", index: 2, count: None },
+            ],
+        ),
+        OptionSyntax::new(
+            "blocking_timeout",
+            &MAX_WAIT,
+            ValueSyntax::SECONDS,
+            &[
+                Keyword { call: ".lock", name: "blocking_timeout" },
+                Keyword { call: ".acquire", name: "blocking_timeout" },
+            ],
+        )
+        .unset_means(&MAX_WAIT, "auto")
+        .reaching(Reach::SoleLock),
+        // The fourth parameter is `blocking_timeout` in old releases and `blocking` in new ones.
+        OptionSyntax::new(
+            "blocking_timeout",
+            &MAX_WAIT,
+            ValueSyntax::Opaque,
+            &[Positional { call: ".lock", index: 3, count: None }],
+        ),
+        OptionSyntax {
+            unless: &["blocking_timeout="],
+            ..OptionSyntax::new(
+                "blocking",
+                &MAX_WAIT,
+                ValueSyntax::Switch(["0", "auto"]),
+                &[
+                    Keyword { call: ".lock", name: "blocking" },
+                    Keyword { call: ".acquire", name: "blocking" },
+                ],
+            )
+            .reaching(Reach::SoleLock)
+        },
+        // A single call does not show that the lock is renewed regularly.
+        OptionSyntax::new(
+            "reacquire()",
+            &RENEW,
+            ValueSyntax::Opaque,
+            &[Call(".reacquire"), Call("lock.extend")],
+        ),
+    ],
+    external: &[],
+    templates: &[
+        Template::new(&LEASE, "timeout={}", Place::LastArgument),
+        Template::new(&MAX_WAIT, "blocking_timeout={}", Place::LastArgument)
+            .when(|it| it.max_wait.is_some()),
+    ],
+};

@@ -1,0 +1,290 @@
+//! The types that describe how a library is configured in source code. Each library's `syntax.rs`
+//! has the data, and the reader in `locksim-check` applies it to a text.
+
+use std::ops::RangeInclusive;
+
+use crate::params::Params;
+use crate::schema::Key;
+
+/// How one library's locks and settings appear in code and configuration files.
+///
+/// *Evidence* is a list of lowercase strings, any of which must occur in the text once its comments
+/// and whitespace have been removed.
+#[derive(Debug)]
+pub struct ConfigSyntax {
+    /// The language in which the library is usually configured.
+    pub dialect: Dialect,
+    /// Evidence that the text is about another library with similar names.
+    pub excluded_by: &'static [&'static str],
+    /// The constructs that create one lock each.
+    pub locks: &'static [LockSyntax],
+    /// The names that identify the library in an excerpt that has none of the `locks`.
+    pub excerpt_markers: &'static [&'static str],
+    /// The options to look for.
+    pub options: &'static [OptionSyntax],
+    /// The settings that are unknown, rather than at their defaults, if the text omits them.
+    pub external: &'static [ExternalSetting],
+    /// The code that adds a setting. The first template that applies is used.
+    pub templates: &'static [Template],
+}
+
+/// A family of languages with the same comments and duration syntax.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Dialect {
+    /// Go, and the YAML and flags of programs that are written in it.
+    Go,
+    /// Java and Kotlin.
+    Java,
+    /// JavaScript and TypeScript.
+    JavaScript,
+    /// PHP.
+    Php,
+    /// Python.
+    Python,
+    /// YAML and JSON, which have no constants.
+    Yaml,
+}
+
+/// A call, annotation or struct literal that creates a lock.
+#[derive(Debug)]
+pub struct LockSyntax {
+    /// The name before the opening bracket, with any required qualifier, such as `.using` or
+    /// `concurrency.NewSession`.
+    pub call: &'static str,
+    /// The code that configures this lock and no other.
+    pub scope: LockScope,
+    /// The allowed number of arguments.
+    pub arguments: RangeInclusive<usize>,
+    /// Evidence that the text uses this library. Empty if the name is distinctive enough.
+    pub evidence: &'static [&'static str],
+    /// The types and factory methods from which the call's receiver must come. Empty for any.
+    pub receivers: &'static [&'static str],
+    /// The prefix of the functional options that follow the first argument. Any other argument may
+    /// hide an option.
+    pub option_prefix: Option<&'static str>,
+}
+
+impl LockSyntax {
+    pub(super) const fn new(call: &'static str) -> LockSyntax {
+        LockSyntax {
+            call,
+            scope: LockScope::Arguments,
+            arguments: 0..=usize::MAX,
+            evidence: &[],
+            receivers: &[],
+            option_prefix: None,
+        }
+    }
+}
+
+/// The extent of the code that configures one lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum LockScope {
+    /// The arguments of the call.
+    Arguments,
+    /// All annotations of the same method.
+    Annotations,
+    /// The statement, which is a chain of calls.
+    Statement,
+}
+
+/// One option of a library.
+#[derive(Debug)]
+pub struct OptionSyntax {
+    /// The library's name for the option.
+    pub name: &'static str,
+    /// The URL parameter that the option sets. `None` for an option that is not modeled, but that
+    /// could be mistaken for one that is.
+    pub key: Option<&'static Key>,
+    /// The places in which the option can be written.
+    pub sites: &'static [Site],
+    /// How the option's value is written.
+    pub value: ValueSyntax,
+    /// The locks that the option applies to if it is written outside the scope of any lock.
+    pub reach: Reach,
+    /// Another URL parameter that the presence of the option sets, and its value.
+    pub implies: Option<(&'static Key, &'static str)>,
+    /// The URL parameter and value that a null or negative value stands for.
+    pub if_unset: Option<(&'static Key, &'static str)>,
+    /// Evidence that cancels the option.
+    pub unless: &'static [&'static str],
+}
+
+impl OptionSyntax {
+    pub(super) const fn new(
+        name: &'static str,
+        key: &'static Key,
+        value: ValueSyntax,
+        sites: &'static [Site],
+    ) -> OptionSyntax {
+        OptionSyntax { key: Some(key), ..OptionSyntax::unmodeled(name, value, sites) }
+    }
+
+    pub(super) const fn unmodeled(
+        name: &'static str,
+        value: ValueSyntax,
+        sites: &'static [Site],
+    ) -> OptionSyntax {
+        OptionSyntax {
+            name,
+            key: None,
+            sites,
+            value,
+            reach: Reach::None,
+            implies: None,
+            if_unset: None,
+            unless: &[],
+        }
+    }
+
+    pub(super) const fn reaching(self, reach: Reach) -> OptionSyntax {
+        OptionSyntax { reach, ..self }
+    }
+
+    pub(super) const fn implying(self, key: &'static Key, value: &'static str) -> OptionSyntax {
+        OptionSyntax { implies: Some((key, value)), ..self }
+    }
+
+    pub(super) const fn unset_means(self, key: &'static Key, value: &'static str) -> OptionSyntax {
+        OptionSyntax { if_unset: Some((key, value)), ..self }
+    }
+}
+
+/// A place in which an option can be written. A call is named as in [`LockSyntax::call`].
+#[derive(Clone, Copy, Debug)]
+pub enum Site {
+    /// `name: value` or `name = value` anywhere. A name that starts with `--` is a flag.
+    Named(&'static str),
+    /// `name: value` in YAML, at the top level or below one of `parents`.
+    Entry {
+        /// The key of the entry.
+        name: &'static str,
+        /// The keys of the mappings that may contain it.
+        parents: &'static [&'static str],
+    },
+    /// The first argument of a call.
+    Argument(&'static str),
+    /// A positional argument of a call.
+    Positional {
+        /// The call.
+        call: &'static str,
+        /// The position of the argument, from 0.
+        index: usize,
+        /// The number of arguments of the overload, or `None` for any.
+        count: Option<usize>,
+    },
+    /// A keyword argument of a call.
+    Keyword {
+        /// The call.
+        call: &'static str,
+        /// The keyword.
+        name: &'static str,
+    },
+    /// A property of the options object of a call. It has the name of the option.
+    Property {
+        /// The call.
+        call: &'static str,
+        /// The position of the object, from 0.
+        index: usize,
+        /// The number of arguments if the object is present.
+        count: usize,
+    },
+    /// A call, whatever its arguments.
+    Call(&'static str),
+    /// A call without arguments.
+    EmptyCall(&'static str),
+}
+
+/// How an option's value is written.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum ValueSyntax {
+    /// A duration. A bare number counts units of this many seconds.
+    Duration(f64),
+    /// A number of the `TimeUnit` that is the call's last argument.
+    DurationWithTimeUnit,
+    /// A duration in milliseconds, or in the `timeUnit` of the same annotation.
+    SpringDuration,
+    /// A cron expression, which stands for the shortest gap between its runs.
+    Cron,
+    /// A number of attempts.
+    Attempts,
+    /// A number of retries, which excludes the first attempt.
+    Retries,
+    /// An array, which stands for its length.
+    Length,
+    /// A Boolean, and the URL value for `false` and for `true`.
+    Switch([&'static str; 2]),
+    /// No value: the option's presence stands for this URL value.
+    Fixed(&'static str),
+    /// The option affects its setting in a way that cannot be read.
+    Opaque,
+}
+
+impl ValueSyntax {
+    pub(super) const NANOS: ValueSyntax = ValueSyntax::Duration(1e-9);
+    pub(super) const MILLIS: ValueSyntax = ValueSyntax::Duration(1e-3);
+    pub(super) const SECONDS: ValueSyntax = ValueSyntax::Duration(1.0);
+    pub(super) const MINUTES: ValueSyntax = ValueSyntax::Duration(60.0);
+}
+
+/// The locks to which an option applies if it is written outside the scope of any lock. For other
+/// locks, its setting becomes unknown, unless they set it themselves.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Reach {
+    /// No lock, because the text does not show where the value ends up.
+    None,
+    /// The lock of a text that has only one.
+    SoleLock,
+    /// All locks, because the option configures the client or the server.
+    AllLocks,
+}
+
+/// A setting that is normally made far from the lock.
+#[derive(Debug)]
+pub struct ExternalSetting {
+    /// The URL parameter of the setting.
+    pub key: &'static Key,
+    /// Evidence that the text includes the place where the setting would be made.
+    pub unless: &'static [&'static str],
+}
+
+/// The smallest piece of code that makes a setting. It must be part of the example client, if the
+/// library has one.
+#[derive(Debug)]
+pub struct Template {
+    /// The URL parameter of the setting.
+    pub key: &'static Key,
+    /// Returns whether the code is right for these settings.
+    pub applies: fn(&Params) -> bool,
+    /// The code, with `{}` in place of the value.
+    pub code: &'static str,
+    /// Where the code goes.
+    pub place: Place,
+}
+
+impl Template {
+    pub(super) const fn new(key: &'static Key, code: &'static str, place: Place) -> Template {
+        Template { key, applies: |_| true, code, place }
+    }
+
+    pub(super) const fn when(self, applies: fn(&Params) -> bool) -> Template {
+        Template { applies, ..self }
+    }
+}
+
+/// Where the code of a [`Template`] goes, relative to the call that creates the lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Place {
+    /// After the last argument of the call.
+    LastArgument,
+    /// In the options object at this position among the call's arguments.
+    Property(usize),
+    /// In place of the call, which the code repeats.
+    WholeCall,
+    /// After the call, as the next call of its chain.
+    Chained,
+    /// On a new line below another setting.
+    NextLine,
+    /// Somewhere that the reader cannot find.
+    Elsewhere,
+}

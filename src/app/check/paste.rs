@@ -1,0 +1,113 @@
+//! The box that takes a configuration, an error message or a library name.
+
+use std::sync::Arc;
+
+use gloo_timers::callback::Timeout;
+use leptos::prelude::*;
+use locksim_check::reader::{FoundLock, read};
+use locksim_check::text::excerpt::{
+    ExcerptLine, Fragment, Mark, describe_found, describe_lock, excerpt,
+};
+use locksim_check::text::lookup::{Match, look_up};
+
+use super::CheckState;
+use crate::app::browser;
+
+/// How long to wait after a keystroke before reading the text, in milliseconds.
+const READ_DELAY_MS: u32 = 150;
+
+/// The text box, and what was found in it.
+#[component]
+pub fn PasteBox(check: CheckState) -> impl IntoView {
+    let status = RwSignal::new(String::new());
+    let (locks, matches) =
+        (RwSignal::new(Vec::<FoundLock>::new()), RwSignal::new(Vec::<Match>::new()));
+    let choose = move |chosen: &Match| {
+        check.open(&chosen.apply_to(&check.query.get_untracked()).print());
+        status.set(format!("{}. Now enter your values.", chosen.label));
+        matches.set(Vec::new());
+    };
+    let interpret = move |text: String| {
+        let result = read(&text, None);
+        let (error, found) = (result.as_ref().err().copied(), result.unwrap_or_default());
+        let lookup = (error.is_none() && found.is_empty()).then(|| look_up(&text)).flatten();
+        // While the user edits their text, stay with the lock that they have chosen.
+        let previous = check.found.get_untracked().map(|it| (it.library, it.ordinal));
+        let same = found.iter().find(|it| Some((it.library, it.ordinal)) == previous);
+        check.text.set(Arc::from(text));
+        check.select(same.or(found.first()).cloned());
+        status.set(match (&lookup, error) {
+            (_, Some(error)) => error.to_string(),
+            (Some(lookup), None) => lookup.message.clone(),
+            (None, None) => describe_found(&found),
+        });
+        locks.set(found);
+        matches.set(lookup.iter().flat_map(|it| it.matches.clone()).collect());
+        lookup.filter(|it| it.is_certain).iter().flat_map(|it| &it.matches).for_each(choose);
+    };
+    let timer = StoredValue::new_local(None);
+    let suggestion = move |it: Match| {
+        let label = it.label.clone();
+        let on_click = move |_| {
+            choose(&it);
+            browser::focus("#field-library");
+        };
+        view! { <button class="btn" on:click=on_click>{label}</button> }
+    };
+    view! {
+        <div class="paste">
+            <label for="paste">"Paste your code, YAML or flags, or an error message"</label>
+            <textarea
+                id="paste"
+                rows="3"
+                placeholder="lock.tryLock(5, 30, TimeUnit.SECONDS)"
+                aria-describedby="paste-status"
+                autocomplete="off"
+                autocapitalize="off"
+                spellcheck="false"
+                on:input:target=move |event| {
+                    let text = event.target().value();
+                    timer.set_value(Some(Timeout::new(READ_DELAY_MS, move || interpret(text))));
+                }
+            ></textarea>
+            <p class="small" id="paste-status" role="status">{status}</p>
+            {move || matches.get().into_iter().map(suggestion).collect_view()}
+            <LockChooser check locks />
+            <Excerpt check />
+        </div>
+    }
+}
+
+/// One button for each lock, if the text has several.
+#[component]
+fn LockChooser(check: CheckState, locks: RwSignal<Vec<FoundLock>>) -> impl IntoView {
+    let button = move |lock: FoundLock| {
+        let (label, chosen) = (describe_lock(&lock), lock.clone());
+        let is_pressed = move || (check.found.read().as_ref() == Some(&lock)).to_string();
+        view! { <button class="btn" aria-pressed=is_pressed on:click=move |_| check.select(Some(chosen.clone()))>{label}</button> }
+    };
+    move || (locks.read().len() > 1).then(|| locks.get().into_iter().map(button).collect_view())
+}
+
+/// The lines of the text that configure the chosen lock, with each setting marked.
+#[component]
+fn Excerpt(check: CheckState) -> impl IntoView {
+    let fragment = |Fragment { text, mark }| match mark {
+        Some(mark) => view! { <mark class:unread=mark == Mark::Unknown>{text}</mark> }.into_any(),
+        None => text.into_any(),
+    };
+    let line = move |ExcerptLine { number, fragments, remarks }| {
+        view! {
+            <li value=number>
+                <code>{fragments.into_iter().map(fragment).collect_view()}</code>
+                " " <small>{remarks}</small>
+            </li>
+        }
+    };
+    move || {
+        let lines = excerpt(&check.text.read(), check.found.read().as_ref()?);
+        Some(
+            view! { <ol class="excerpt" aria-label="What we read">{lines.into_iter().map(line).collect_view()}</ol> },
+        )
+    }
+}
