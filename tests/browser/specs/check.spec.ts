@@ -5,8 +5,6 @@ import { axeViolations, collectErrors, blockRequests, open, caption, scrollsHori
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
 
-/** Matches the label of the outage field, which includes the name of the service. */
-const OUTAGE = /^Longest .+ outage/;
 
 const headline = (page: Page) => page.locator("#answer [aria-busy=false] h2");
 const field = (page: Page, name: string | RegExp) => page.getByRole("textbox", { name });
@@ -140,8 +138,8 @@ test("an invalid value shows an error at its field, keeps other values and block
   await page.goto("check.html?library=redisson&lease=45&outage=soon&protects=money");
   await expect(select(page, "It protects")).toHaveAccessibleDescription(/data, effect or work/);
   await select(page, "It protects").selectOption("data");
-  await expect(field(page, OUTAGE)).toHaveAccessibleDescription(/Invalid value for outage: soon\. Expected 0 to 48h/);
-  await field(page, OUTAGE).fill("3");
+  await expect(field(page, "Longest outage")).toHaveAccessibleDescription(/Invalid value for outage: soon\. Expected 0 to 48h/);
+  await field(page, "Longest outage").fill("3");
   for (const [typed, message] of [["12,000", /is ambiguous/], ["49h", /Expected 0 to 48h/]] as const) {
     await field(page, "Longest work").fill(typed);
     await expect(field(page, "Longest work")).toHaveAccessibleDescription(message);
@@ -164,7 +162,7 @@ test("typing is not blocked by a slow check, and a stale result is never shown a
     };
   });
   for (const outage of ["1", "60"]) {
-    await field(page, OUTAGE).fill(outage);
+    await field(page, "Longest outage").fill(outage);
     await expect(page.locator("body")).toHaveAttribute("data-asked", new RegExp(`outage=${outage}&`));
     await expect(page.getByText("Checking …").first()).toBeVisible();
     await expect(page.locator("#answer [inert] h2")).toHaveText(/^No errors, but/);

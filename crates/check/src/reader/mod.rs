@@ -2,7 +2,8 @@
 //!
 //! The reader never guesses. A setting is *read* only if the text determines its value, it has its
 //! *default* only if the text shows that it is not set, and it is *unknown* otherwise. What to look
-//! for is data in each library's folder; see [`ConfigSyntax`].
+//! for is data in each library's folder; see
+//! [`ConfigSyntax`](locksim_params::library::syntax::ConfigSyntax).
 //!
 //! ```
 //! use locksim_check::reader::read;

@@ -7,7 +7,7 @@ use locksim_params::{Keyword, Params, Resolved, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
-use locksim_view::text::{capitalize, server_software_name};
+use locksim_view::text::{capitalize, service_text};
 use serde::{Deserialize, Serialize};
 
 use super::recommendations::setting_name;
@@ -158,7 +158,7 @@ impl Context<'_> {
     #[expect(clippy::too_many_lines, reason = "one short arm for each finding")]
     fn wording(&self) -> Wording {
         let period = format_exact_nowrap(self.params.every);
-        let service = server_software_name(self.params.service);
+        let service = service_text(self.params.service).backend;
         match self.finding.id {
             FindingId::InvalidSettings => self.invalid_settings(),
             FindingId::TooManyRenewals => wording(
@@ -316,7 +316,7 @@ impl Context<'_> {
     fn session_cap(&self) -> String {
         let granted = self.lock.profile().granted_lease;
         let is_capped = self.lock.service.requested_lease().is_some_and(|it| granted < it);
-        let service = server_software_name(self.params.service);
+        let service = service_text(self.params.service).backend;
         let cap = is_capped.then(|| {
             format!(" {service} caps your session timeout at {}.", format_exact_nowrap(granted))
         });

@@ -6,7 +6,7 @@ use locksim_params::{Key, Keyword, Params, Value, ValueKind, schema};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::settings::choice_label;
-use locksim_view::text::{server_software_name, service_name};
+use locksim_view::text::{service_name, service_text};
 
 use crate::input::{Input, Source};
 use crate::query::{
@@ -181,7 +181,7 @@ impl FormField {
     }
 
     /// Returns the field's label.
-    pub fn label(self, query: &CheckQuery) -> String {
+    pub fn label(self, query: &CheckQuery) -> &'static str {
         match self {
             FormField::Lock => "Library",
             FormField::Workload => "Used for",
@@ -196,13 +196,10 @@ impl FormField {
             FormField::Requirement(RequirementKey::Work) => "Longest work",
             FormField::Requirement(RequirementKey::Pause) => "Longest pause",
             FormField::Requirement(RequirementKey::Skew) => "Scheduler skew",
-            FormField::Requirement(RequirementKey::Outage) => {
-                return format!("Longest {} outage", server_software_name(query.lock.service));
-            }
+            FormField::Requirement(RequirementKey::Outage) => "Longest outage",
             FormField::Requirement(RequirementKey::FailoverTime) => "Max failover time",
             FormField::Requirement(RequirementKey::AcquireTime) => "A waiter must try for",
         }
-        .into()
     }
 
     /// Returns the lock setting that the field edits, if it edits one.
@@ -230,7 +227,12 @@ impl FormField {
             FormField::Requirement(RequirementKey::Work) => "while holding the lock",
             FormField::Requirement(RequirementKey::Pause) => "a GC pause or a blocked event loop",
             FormField::Requirement(RequirementKey::Skew) => "between your servers",
-            FormField::Requirement(RequirementKey::Outage) => "that the lock must survive",
+            FormField::Requirement(RequirementKey::Outage) => {
+                return format!(
+                    "of {} that the lock must survive",
+                    service_text(lock.service).backend
+                );
+            }
             FormField::Requirement(RequirementKey::AcquireTime) => "before it gives up",
             FormField::Requirement(RequirementKey::FailoverTime) => lock
                 .notes_on(NoteTopic::FailoverField)
