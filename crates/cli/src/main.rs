@@ -118,13 +118,7 @@ impl Settings {
     fn query(&self) -> ResolvedQuery {
         let queries: Vec<&str> = self.arguments.iter().map(|it| extract_query(it)).collect();
         parse_query(&queries.join("&")).unwrap_or_else(|message| {
-            clap::Error::raw(
-                clap::error::ErrorKind::ValueValidation,
-                message
-                    + "
-",
-            )
-            .exit()
+            clap::Error::raw(clap::error::ErrorKind::ValueValidation, message + "\n").exit()
         })
     }
 }

@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::adviser::Severity;
+use locksim_check::adviser::{Likelihood, Severity};
 use locksim_check::query::CheckQuery;
-use locksim_check::symptoms::{Cause, Likelihood, symptom_info};
+use locksim_check::symptoms::{Cause, symptom_info};
 use locksim_check::text::form::CheckForm;
 use locksim_check::text::{
     Cell, CodeSnippet, FindingText, LinkedText, QuestionText, Recommendation, Report, Row,

@@ -4,11 +4,10 @@ use locksim_params::Params;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use locksim_view::text::{capitalize, join_with_and};
 
-use super::LinkedText;
 use super::findings::{describe_requirement, failover_sum};
 use super::form::format_setting_for_prose;
-use super::headline::Headline;
 use super::recommendations::{describe_change, setting_name};
+use super::{Headline, LinkedText};
 use crate::adviser::{BestValue, Conflict, Diagnosis, Relaxation, Requirement};
 use crate::query::{CheckQuery, RequirementKey, Setting, changed_settings};
 

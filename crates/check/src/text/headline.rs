@@ -6,20 +6,12 @@ use locksim_view::Resource;
 use locksim_view::text::format_approx;
 use serde::{Deserialize, Serialize};
 
+use super::Headline;
 use super::conflict::describe_conflict;
 use super::findings::FindingText;
 use super::recommendations::setting_name;
 use crate::adviser::{Advice, Question, Severity};
 use crate::query::{CheckQuery, RequirementKey, Setting};
-
-/// The main message of a report.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Headline {
-    /// One sentence.
-    pub title: String,
-    /// The reason for it.
-    pub explanation: String,
-}
 
 /// A request for a value on which the answer depends.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

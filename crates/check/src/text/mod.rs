@@ -15,20 +15,62 @@ mod table;
 mod tradeoffs;
 
 pub use findings::FindingText;
-pub use headline::{Headline, QuestionText};
+pub use headline::QuestionText;
 use locksim_params::Resolved;
 use locksim_view::text::join_with_and;
 use locksim_view::text::library::{LibraryConfig, child_process_caveat, library_config};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
-pub use recommendations::{CodeSnippet, Recommendation};
 pub(super) use recommendations::{describe_change, duration_name};
 use serde::{Deserialize, Serialize};
 pub use table::{Cell, Row};
 
-use crate::adviser::{Advice, Diagnosis};
+use crate::adviser::{Advice, Diagnosis, Likelihood, likelihoods};
 use crate::query::CheckQuery;
 use crate::reader::FoundLock;
-use crate::symptoms::{Likelihood, likelihoods};
+
+/// The main message of a report.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Headline {
+    /// One sentence.
+    pub title: String,
+    /// The reason for it.
+    pub explanation: String,
+}
+
+/// One recommended change.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Recommendation {
+    /// What to do.
+    pub title: String,
+    /// The effect of the change, and any caveats.
+    pub explanation: String,
+    /// The URL parameters of the lock settings that this step changes.
+    pub keys: Vec<String>,
+    /// The code for the change.
+    pub code: Vec<CodeSnippet>,
+}
+
+/// Code that the user can copy.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct CodeSnippet {
+    /// Where the code goes, or which system it is for.
+    pub label: String,
+    /// The lines to remove.
+    pub old: Vec<String>,
+    /// The lines to add.
+    pub new: Vec<String>,
+}
+
+impl CodeSnippet {
+    /// Creates a snippet that replaces nothing.
+    pub fn new(label: &str, code: &str) -> CodeSnippet {
+        CodeSnippet {
+            label: label.into(),
+            old: Vec::new(),
+            new: code.lines().map(String::from).collect(),
+        }
+    }
+}
 
 /// The checker's full report. The fields are in the order in which the page shows them.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]

@@ -7,48 +7,13 @@ use locksim_params::{KEYS, Key, Params, RenewalChoice};
 use locksim_view::text::limits::{format_exact_nowrap, round_down};
 use locksim_view::text::settings::describe_setting;
 use locksim_view::text::{capitalize, join_with_and, service_text};
-use serde::{Deserialize, Serialize};
 
 use super::form::format_setting_for_prose;
 use super::recipes::storage_recommendation;
+use super::{CodeSnippet, Recommendation};
 use crate::adviser::{Advice, Diagnosis, FindingId, Requirement};
 use crate::query::{Setting, default_lock};
 use crate::reader::{FoundLock, edit, fragment};
-
-/// One recommended change.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Recommendation {
-    /// What to do.
-    pub title: String,
-    /// The effect of the change, and any caveats.
-    pub explanation: String,
-    /// The URL parameters of the lock settings that this step changes.
-    pub keys: Vec<String>,
-    /// The code for the change.
-    pub code: Vec<CodeSnippet>,
-}
-
-/// Code that the user can copy.
-#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct CodeSnippet {
-    /// Where the code goes, or which system it is for.
-    pub label: String,
-    /// The lines to remove.
-    pub old: Vec<String>,
-    /// The lines to add.
-    pub new: Vec<String>,
-}
-
-impl CodeSnippet {
-    /// Creates a snippet that replaces nothing.
-    pub fn new(label: &str, code: &str) -> CodeSnippet {
-        CodeSnippet {
-            label: label.into(),
-            old: Vec::new(),
-            new: code.lines().map(String::from).collect(),
-        }
-    }
-}
 
 impl Recommendation {
     fn manual(title: &str, explanation: String) -> Recommendation {

@@ -1,7 +1,8 @@
 //! Tests the checker's URL query, its form, and the message lookup.
 
+use locksim_check::adviser::Likelihood;
 use locksim_check::query::CheckQuery;
-use locksim_check::symptoms::{Likelihood, symptom_info};
+use locksim_check::symptoms::symptom_info;
 use locksim_check::text::Report;
 use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;

@@ -38,7 +38,7 @@ fn json(command: &str, arguments: &[&str]) -> Value {
 }
 
 #[test]
-fn help_examples_succeed() {
+fn help_examples_run_as_given() {
     let help = stdout_of("--help", &[]).replace('\'', "");
     let examples: Vec<&str> =
         help.lines().filter_map(|line| line.strip_prefix("  locksim ")).collect();
@@ -46,7 +46,12 @@ fn help_examples_succeed() {
     for example in examples {
         let arguments: Vec<&str> =
             example.split(' ').take_while(|argument| *argument != ">").collect();
-        assert_ne!(stdout_of(arguments[0], &arguments[1..]), "");
+        let output = locksim(arguments[0], &arguments[1..]);
+        // `check` exits with 1 if the example's lock has an error.
+        let found_error = arguments[0] == "check" && output.status.code() == Some(1);
+        assert!(output.status.success() || found_error, "{example}");
+        assert_eq!(text(&output.stderr), "", "{example}");
+        assert_ne!(text(&output.stdout), "");
     }
 }
 
