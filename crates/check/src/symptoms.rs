@@ -30,7 +30,7 @@ pub struct Cause {
     /// The findings that confirm this cause. Empty if no settings can confirm it or rule it out.
     pub findings: &'static [FindingId],
     /// The value without which the cause cannot be ruled out.
-    depends_on: Option<RequirementKey>,
+    pub(crate) depends_on: Option<RequirementKey>,
     /// A one-sentence description.
     pub text: &'static str,
 }
