@@ -1,13 +1,15 @@
 //! A query together with the source of each of its settings.
 
-use locksim_params::{KEYS, Key, Notice, keyword_enum, schema};
+use locksim_params::{KEYS, Key, Keyword, Notice, keyword_enum, schema};
 
-use crate::query::{CheckQuery, KeySet, Setting, keys_in};
+use crate::query::{
+    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, default_lock, keys_in,
+};
 use crate::reader::{FoundLock, Reading};
 
 keyword_enum! {
     /// Where the value of a setting comes from.
-    Source {
+    ValueSource {
         /// The user has entered the value.
         Stated = "stated",
         /// The value was read from the user's text.
@@ -34,7 +36,7 @@ impl Input {
     /// Combines what was read with the query string `stated`, whose values take precedence.
     pub fn new(found: Option<FoundLock>, stated: &str) -> (Input, Vec<Notice>) {
         let keys = keys_in(stated);
-        let (query, mut notices) = match &found {
+        let (mut query, mut notices) = match &found {
             Some(lock) => CheckQuery::parse(&[&lock.query_string(keys), "&", stated].concat()),
             None => CheckQuery::parse(stated),
         };
@@ -42,6 +44,14 @@ impl Input {
         notices.retain(|it| {
             found.is_none() || *it != Notice::DuplicateKey { key: schema::LIBRARY.name }
         });
+        // Renewal can move the lease to another option, about which the text says nothing.
+        let lease = |query: &CheckQuery| Setting::of(&schema::LEASE, &query.lock);
+        let has_moved = found.as_ref().is_some_and(|it| lease(&it.query()) != lease(&query));
+        if has_moved && !keys.contains(&schema::LEASE) {
+            let default = default_lock(query.lock.library, query.lock.service).get(&schema::LEASE);
+            query = query.with_value(&schema::LEASE, default);
+            query.unknown = query.unknown.with(&schema::LEASE);
+        }
         (Input { query, stated: keys, found }, notices)
     }
 
@@ -66,20 +76,53 @@ impl Input {
     #[must_use]
     pub fn with_found(&self, lock: FoundLock) -> Input {
         let read = lock.query();
-        let is_same = self
-            .found
-            .as_ref()
-            .is_some_and(|it| (it.library, it.ordinal) == (lock.library, lock.ordinal));
+        let is_same = self.found.as_ref().is_some_and(|it| {
+            (it.library, it.ordinal, &it.signature) == (lock.library, lock.ordinal, &lock.signature)
+        });
         let is_open = |key: &&Key| read.unknown.contains(key) || lock.reading(key).is_none();
         let is_kept = |key: &&Key| is_same && is_open(key) && !self.query.unknown.contains(key);
         let stated: KeySet = self.stated.keys().filter(is_kept).collect();
         let symptom = self.query.symptom.filter(|_| self.query.lock.library == read.lock.library);
-        let base = CheckQuery { lock: read.lock, unknown: read.unknown, symptom, ..self.query };
+        let base = CheckQuery {
+            requirements: self.query.requirements,
+            symptom,
+            theme: self.query.theme,
+            ..read
+        };
         let query = stated
             .keys()
             .chain([&schema::STORAGE])
             .fold(base, |query, key| query.with_value(key, self.query.lock.get(key)));
         Input { query, stated, found: Some(lock) }
+    }
+
+    /// Returns the input without its text. The values that were read then count as stated.
+    #[must_use]
+    pub fn without_text(&self) -> Input {
+        let is_given =
+            |it: &&Key| matches!(self.source(it), ValueSource::Stated | ValueSource::Read);
+        Input {
+            query: self.query,
+            stated: KEYS.iter().copied().filter(is_given).collect(),
+            found: None,
+        }
+    }
+
+    /// Returns the command line that makes the same check, with `FILE` in place of the text.
+    pub fn command(&self) -> String {
+        let all = self.query.print();
+        if self.found.is_none() {
+            return format!("locksim check '{all}'");
+        }
+        let stated = self.stated.keys().filter(|it| self.source(it) == ValueSource::Stated);
+        let settings =
+            stated.map(|it| format!("{}={}", it.name, it.kind.print(self.query.lock.get(it))));
+        let is_requirement = |pair: &&str| {
+            let name = pair.split('=').next().unwrap_or_default();
+            RequirementKey::KEYWORDS.iter().chain(&[PROTECTS_KEY, STORE_KEY]).any(|it| *it == name)
+        };
+        let pairs = settings.chain(all.split('&').filter(is_requirement).map(String::from));
+        pairs.fold("locksim check FILE".into(), |command, pair| format!("{command} {pair}"))
     }
 
     /// Returns what the user's text says about a setting, if anything.
@@ -88,12 +131,12 @@ impl Input {
     }
 
     /// Returns where the value of a setting comes from.
-    pub fn source(&self, key: &Key) -> Source {
+    pub fn source(&self, key: &Key) -> ValueSource {
         match self.reading(key) {
-            _ if self.query.unknown.contains(key) => Source::Unknown,
-            _ if self.stated.contains(key) => Source::Stated,
-            Some(_) => Source::Read,
-            None => Source::Default,
+            _ if self.query.unknown.contains(key) => ValueSource::Unknown,
+            _ if self.stated.contains(key) => ValueSource::Stated,
+            Some(_) => ValueSource::Read,
+            None => ValueSource::Default,
         }
     }
 
@@ -105,7 +148,7 @@ impl Input {
             it.key == &schema::EVERY
                 || it.field.is_some()
                 || crate::query::is_configurable(lock, it.key)
-                || matches!(self.source(it.key), Source::Stated | Source::Read)
+                || matches!(self.source(it.key), ValueSource::Stated | ValueSource::Read)
         };
         let workload = Setting::of(&schema::WORKLOAD, lock);
         [workload].into_iter().chain(self.query.settings().into_iter().filter(is_listed)).collect()

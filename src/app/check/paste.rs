@@ -105,7 +105,7 @@ fn Excerpt(check: CheckState) -> impl IntoView {
         }
     };
     move || {
-        let lines = excerpt(&check.text.read(), check.found.read().as_ref()?);
+        let lines = excerpt(&check.text.read(), &check.input().found?);
         Some(
             view! { <ol class="excerpt" aria-label="What we read">{lines.into_iter().map(line).collect_view()}</ol> },
         )

@@ -61,7 +61,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         proposed,
         tradeoffs,
         rows,
-        unchecked,
+        caveats,
         figures,
         caption,
         ..
@@ -90,7 +90,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         {(!rows.is_empty()).then(|| view! {
             <RequirementsTable rows columns />
             <p class="small">
-                "Each number links to its run. " {unchecked} " "
+                "Each number links to its run. " {caveats.join(" ")} " "
                 {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
             </p>
         })}
@@ -99,6 +99,10 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         {example.map(|it| view! { <details><summary>"Complete example"</summary><Snippet code=CodeSnippet::new(&it.provenance, &it.text) /></details> })}
         {(is_complete && advised.lock.profile().expires()).then(|| view! { <Plots query=advised /> })}
         {is_complete.then(|| view! {
+            <details>
+                <summary>"Run this check in CI"</summary>
+                {move || view! { <Snippet code=CodeSnippet::new("It exits with 1 if there is an error", &check.input().command()) /> }}
+            </details>
             <details>
                 <summary>"Assumptions"</summary>
                 <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
@@ -124,7 +128,7 @@ fn QuestionItem(check: CheckState, query: CheckQuery, question: QuestionText) ->
 /// The recommended steps, as edits of the pasted text where possible.
 #[component]
 fn Changes(check: CheckState, report: Report) -> impl IntoView {
-    let steps = Memo::new(move |_| match check.found.get() {
+    let steps = Memo::new(move |_| match check.input().found {
         Some(lock) => report.clone().with_edits(&check.text.read(), &lock).recommendations,
         None => report.recommendations.clone(),
     });

@@ -159,6 +159,12 @@ impl Run {
         longest_overlap(&self.work_overlaps)
     }
 
+    /// Returns the longest interval in which several clients work at the same time, whether on a
+    /// job, as leaders, or on an update that one of them then aborts.
+    pub fn longest_concurrent_work(&self) -> Option<Overlap> {
+        self.longest_work_overlap().cloned().or_else(|| self.longest_update_overlap())
+    }
+
     /// Returns the longest interval in which several clients work on their single update at the
     /// same time. A client works from its read until it sends its write or aborts.
     pub(crate) fn longest_update_overlap(&self) -> Option<Overlap> {

@@ -213,7 +213,7 @@ impl Diagnosis {
                 Finding { requirement: Some(requirement), ..shown }
             });
         // A daily job waits a day for its next run anyway, which is not the lock's doing.
-        let period = lock.setup().workload.period().unwrap_or_default();
+        let period = required.longest_gap.or(lock.setup().workload.period()).unwrap_or_default();
         let is_slow = required.failover_time.is_none()
             && limit(Requirement::FailoverTime)
                 .is_some_and(|it| it.saturating_sub(period) > SLOW_FAILOVER + SLOW_FAILOVER / 100);

@@ -91,10 +91,14 @@ pub fn worst_case_run(
             let mode = required.measure(requirement, lock).outage_mode.unwrap_or(OutageMode::Hang);
             disrupted(Disruption::Outage(mode), required.outage.unwrap_or_default())
         }
-        Requirement::FailoverTime if run.profile().has_lease() => {
+        // A job's worst case depends on when the timers fire, which the crash scenario leaves out.
+        Requirement::FailoverTime if run.profile().has_lease() && workload.period().is_none() => {
             return Evidence::WithUrl(crash().edit(|params| params.tries = None));
         }
-        Requirement::FailoverTime => witness(),
+        Requirement::FailoverTime => {
+            let failover = required.measure(requirement, lock);
+            return Evidence::of(&failover.base, failover.limit.witness);
+        }
         Requirement::Partition => with_max_leader_overlap(witness().with_work(work)),
     };
     Evidence::of(&base, setup)

@@ -96,7 +96,7 @@ pub struct Measurement {
     /// For the outage tolerance, the form of outage that is tolerated least.
     pub outage_mode: Option<OutageMode>,
     /// The fault-free run on which the example run in `limit` is based.
-    base: Resolved,
+    pub base: Resolved,
 }
 
 impl Measurement {
@@ -133,6 +133,8 @@ pub struct RequiredValues {
     pub outage_modes: &'static [OutageMode],
     pub acquire_time: Option<Duration>,
     pub failover_time: Option<Duration>,
+    /// The gap of an irregular schedule within which the failover time must be met.
+    pub longest_gap: Option<Duration>,
 }
 
 /// Adds the safety margin to `duration`, without exceeding the longest supported fault duration.
@@ -152,6 +154,7 @@ impl RequiredValues {
             outage_modes: OUTAGE_MODES,
             acquire_time: query.required_value(RequirementKey::AcquireTime),
             failover_time: query.required_value(RequirementKey::FailoverTime),
+            longest_gap: query.longest_gap,
         }
     }
 
@@ -216,7 +219,10 @@ impl RequiredValues {
 
     /// Checks `lock` against one requirement, with worst-case timing.
     pub fn measure(self, requirement: Requirement, lock: &Resolved) -> Measurement {
-        let base = self.base_run(lock);
+        let mut base = self.base_run(lock);
+        if let Some(gap) = self.longest_gap.filter(|_| requirement == Requirement::FailoverTime) {
+            base = base.edit(|it| it.every = gap);
+        }
         let run = base.setup();
         let mut outage_mode = None;
         let limit = match requirement {

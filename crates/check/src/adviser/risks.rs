@@ -1,6 +1,7 @@
 //! The findings that no requirement measures. Each has a scenario, and is reported only if a run of
 //! that scenario shows the failure.
 
+use locksim_analysis::Run;
 use locksim_model::{
     Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, JobTrigger, LockEndReason,
     OutageMode, Outcome, Property, ReleaseMode, ReleaseTiming, RenewMode, Route, Setup, Start,
@@ -231,13 +232,17 @@ impl Scenarios<'_> {
     }
 
     fn partition(&self) -> Option<Resolved> {
-        let is_exposed = self.setup().has_renewals() && !self.params().workload.repeats();
-        let run = Params {
-            tries: None,
-            max_wait: None,
-            ..self.scenario(Scenario::Partition, self.lease() * 2)
+        let is_exposed = self.setup().has_renewals() && !self.params().workload.is_leader();
+        let duration = Extent::For((self.lease() * 2).min(*ranges::FAULT.end()));
+        let fault = Fault::new(FaultKind::Partition, Target::Connection(A, None), duration);
+        let faults = [fault.with_start(Start::at_anchor(A, Anchor::Work))].into();
+        let run = match self.params().workload.is_scheduled() {
+            true => Params { faults, ..self.params() },
+            false => Params { faults, tries: None, max_wait: None, ..self.params() },
         };
-        is_exposed.then(|| if_violates(run, SHARED_LOCK))?
+        is_exposed
+            .then(|| run.resolve())
+            .filter(|it| Run::of(it).longest_concurrent_work().is_some())
     }
 
     /// The outage is too short for the lease or the renewal deadline to be the cause.

@@ -69,16 +69,16 @@ impl Strategy {
         let without_renewal = with_renewal(&lock, false).filter(|_| required.work.is_some());
         // Aborting at the first sign of trouble tolerates no outage, while a deadline does.
         let has_own_deadline = is_configurable(params, &schema::DEADLINE);
-        let patient =
-            (is_configurable(params, &schema::ABORT) && required.outage.is_some()).then(|| {
-                lock.edit(|it| {
-                    it.abort_on_lease_loss = false;
-                    it.deadline =
-                        setup.renewal_deadline().or(Some(SECOND)).filter(|_| has_own_deadline);
-                })
-            });
+        let can_be_patient = is_configurable(params, &schema::ABORT) && required.outage.is_some();
+        let patient = [Some(lock), with_renewal(&lock, true)].map(|mode| {
+            Some(mode.filter(|_| can_be_patient)?.edit(|it| {
+                it.abort_on_lease_loss = false;
+                it.deadline =
+                    setup.renewal_deadline().or(Some(SECOND)).filter(|_| has_own_deadline);
+            }))
+        });
         let usual = Strategy::usual(lock, required);
-        let others = [without_renewal, patient].into_iter().flatten().map(Strategy::new);
+        let others = [without_renewal].into_iter().chain(patient).flatten().map(Strategy::new);
         let all = usual.iter().copied().chain(others).flat_map(Strategy::escalations);
         all.filter(|it| !usual.contains(it)).collect()
     }
@@ -109,8 +109,7 @@ impl Strategy {
 
     /// Returns the current lease, which for a lock without one is its TCP keepalive.
     pub fn lease(&self) -> Duration {
-        let profile = self.lock.setup().profile();
-        if profile.has_lease() { profile.granted_lease } else { profile.keepalive() }
+        expiry(self.lock.setup())
     }
 
     /// Returns the settings with this lease and a renewal schedule that suits it. The renewal
@@ -125,8 +124,13 @@ impl Strategy {
         let third =
             DurationGrid::coarse(SECOND).longest_passing(|it| it <= lease / 3).unwrap_or(lease / 3);
         let interval = params.interval.or(self.max_interval.finite());
+        // An application that waits before it releases the lock keeps renewing it meanwhile.
+        let limits_hold = lock.setup().profile().has_lease()
+            && (!lock.setup().has_renewals() || params.library_field(&schema::HOLD).is_some());
         lock.edit(|it| {
-            it.hold = it.hold.min(it.lease);
+            if limits_hold {
+                it.hold = it.hold.min(it.lease);
+            }
             if is_configurable(params, &schema::INTERVAL) && lock.setup().profile().has_lease() {
                 it.interval = interval.map(|it| it.min(self.max_interval).min(third));
             }
@@ -150,7 +154,8 @@ impl Strategy {
                     && matches!(it.relation, Relation::Above | Relation::AtLeast)
             })
         };
-        let grid = DurationGrid::fine(SECOND).up_to(lock.setup().profile().finite_lease() * 2);
+        let lease = expiry(lock.setup()).finite().unwrap_or(lock.setup().profile().finite_lease());
+        let grid = DurationGrid::fine(SECOND).up_to(lease * 2);
         let is_accepted = |it: &Resolved| {
             it.params().rule_violation().is_none() && self.keeps_drift_tolerance(it)
         };
@@ -180,6 +185,12 @@ pub fn drift_tolerance(lock: &Setup) -> Option<u64> {
     let step_down = if lock.releases_at_shutdown { deadline * 3 / 2 } else { deadline };
     let percent = (lock.granted_lease().as_millis() * 100).checked_div(step_down.as_millis())?;
     Some(percent.saturating_sub(100))
+}
+
+/// Returns how long a silent holder keeps its lock: the lease, or else the TCP keepalive.
+fn expiry(lock: &Setup) -> Duration {
+    let profile = lock.profile();
+    if profile.has_lease() { profile.granted_lease } else { profile.keepalive() }
 }
 
 fn renews_by_default(lock: &Params) -> bool {

@@ -30,6 +30,9 @@ pub const PROTECTS_KEY: &str = "protects";
 /// The name of the URL parameter for [`Requirements::store`].
 pub const STORE_KEY: &str = "store";
 
+/// The name of the URL parameter for [`CheckQuery::longest_gap`].
+pub const LONGEST_GAP_KEY: &str = "longest-gap";
+
 /// The value of a lock setting that is not known.
 pub const UNKNOWN: &str = "unknown";
 
@@ -87,6 +90,9 @@ pub struct CheckQuery {
     pub lock: Params,
     /// The settings whose values are not known. In `lock`, they have their defaults.
     pub unknown: KeySet,
+    /// The longest time between two runs of a job with an irregular schedule. The period in `lock`
+    /// is then the shortest.
+    pub longest_gap: Option<Duration>,
     /// The user's requirements.
     pub requirements: Requirements,
     /// The symptom that the user is investigating.
@@ -133,7 +139,7 @@ impl CheckQuery {
             default_lock(library, service.unwrap_or(Params::default().service)).into(),
         );
         let (mut requirements, mut symptom) = (Requirements::default(), None);
-        let mut unknown = KeySet::default();
+        let (mut unknown, mut longest_gap) = (KeySet::default(), None);
         for (name, value) in pairs().filter(|(name, value)| !name.is_empty() || !value.is_empty()) {
             let current = canonical(&name);
             let is_named = |key: &&Key| key.name == current;
@@ -148,6 +154,9 @@ impl CheckQuery {
             } else if let Some(key) = RequirementKey::from_keyword(current) {
                 let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, &value);
                 requirements = requirements.with(key, parsed.and_then(Value::duration));
+            } else if current == LONGEST_GAP_KEY {
+                let parsed = parser.parse_extra_key(LONGEST_GAP_KEY, &RequirementKey::KIND, &value);
+                longest_gap = parsed.and_then(Value::duration);
             } else if current == PROTECTS_KEY {
                 requirements.protects = parse_keyword(&mut parser, PROTECTS_KEY, &value);
             } else if current == STORE_KEY {
@@ -179,6 +188,7 @@ impl CheckQuery {
         let mut check = CheckQuery {
             lock: *query.params.resolve().params(),
             unknown,
+            longest_gap: longest_gap.filter(|it| *it > query.params.every),
             requirements,
             symptom,
             theme: query.view.theme,
@@ -207,12 +217,14 @@ impl CheckQuery {
                 (value != (key.get)(&defaults)).then(|| pair(key.name, &key.kind.print(value)))
             }
         });
-        let durations = RequirementKey::ALL.iter().filter_map(|&it| {
-            Some(pair(
-                it.keyword(),
-                &RequirementKey::KIND.print(Value::Duration(self.requirements.get(it)?)),
-            ))
-        });
+        let required =
+            RequirementKey::ALL.iter().map(|&it| (it.keyword(), self.requirements.get(it)));
+        let durations = [(LONGEST_GAP_KEY, self.longest_gap)]
+            .into_iter()
+            .chain(required)
+            .filter_map(|(name, value)| {
+                Some(pair(name, &RequirementKey::KIND.print(Value::Duration(value?))))
+            });
         let keywords = [
             (PROTECTS_KEY, self.requirements.protects.map(Resource::keyword)),
             (STORE_KEY, self.requirements.store.map(Store::keyword)),
@@ -235,6 +247,7 @@ impl CheckQuery {
         CheckQuery {
             lock: without_scenario(&lock),
             unknown: KeySet::default(),
+            longest_gap: None,
             requirements: Requirements::default(),
             symptom: None,
             theme: ThemeChoice::Auto,
@@ -365,6 +378,8 @@ impl CheckQuery {
     pub fn with_settings(self, lock: Params) -> CheckQuery {
         let mut next = CheckQuery {
             lock: *Params { storage: StorageCheckKind::Unchecked, ..lock }.resolve().params(),
+            // The gap belongs to the schedule from which the period was read.
+            longest_gap: self.longest_gap.filter(|_| lock.every == self.lock.every),
             ..self
         };
         if next.supports_storage_check(lock.storage) {

@@ -5,12 +5,15 @@ use locksim_params::library::syntax::Dialect;
 
 use super::source::{Kind, Source, Tokens};
 
+/// The largest number of modifiers and types before a declared name.
+const MAX_MODIFIERS: usize = 5;
+
 /// What a text says about the value of a name.
 pub enum Definition {
     /// The name always has the value of this expression.
     Constant {
         value: Tokens,
-        /// Whether the name is used in more than one place.
+        /// Whether anything else depends on that value, so that an edit must leave it alone.
         is_shared: bool,
     },
     /// The name has the value of this expression unless a caller or a property overrides it.
@@ -21,48 +24,144 @@ pub enum Definition {
     Missing,
 }
 
+/// What the code writes before a name.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Qualifier<'a> {
+    None,
+    /// `self`, `this` or the like.
+    Own,
+    /// The name of a class.
+    Class(&'a str),
+}
+
+/// The words with which a method refers to its own object or class.
+pub const OWN: [&str; 4] = ["self", "this", "cls", "static"];
+
 /// What one occurrence of a name does.
 enum Role {
     Assignment(Tokens),
     /// A parameter or an injected field, with any default.
     Input(Option<Tokens>),
+    /// Anything else that gives the name a value, such as an import, a loop or `+=`.
     Mutation,
+    /// A declaration without a value.
+    Declaration,
     Use,
-    /// A declaration without a value, a keyword argument, or a member of something else.
+    /// A keyword argument, or the key of an entry.
     Other,
 }
 
-/// Returns the definition of `name`, which is used at the token `used_at`.
-pub fn definition(source: &Source, name: &str, used_at: usize) -> Definition {
+/// Returns the definition of the name at the token `used_at`.
+pub fn definition(source: &Source, qualifier: Qualifier, used_at: usize) -> Definition {
+    let name = source.at(used_at);
     let words = source.occurrences(name).iter().filter(|it| source.kind(**it) == Some(Kind::Word));
-    let (mut uses, mut definitions) = (0, Vec::new());
-    for &at in words {
+    let mut is_shared = source.interpolates(name) || states_its_value(name);
+    let (mut is_declared, mut definitions) = (false, Vec::new());
+    for &at in words.filter(|it| **it != used_at) {
         match role(source, at) {
-            _ if at == used_at => uses += 1,
-            Role::Use => uses += 1,
+            Role::Use => is_shared = true,
+            Role::Declaration => is_declared = true,
             Role::Other => {}
-            Role::Assignment(_) if !is_visible(source, at, used_at) => return Definition::Variable,
-            role => definitions.push(role),
+            role => definitions.push((at, role)),
         }
     }
     match &definitions[..] {
         [] => Definition::Missing,
-        [Role::Assignment(value)] => {
-            Definition::Constant { value: value.clone(), is_shared: uses > 1 }
+        // Two declarations are two variables.
+        [(at, Role::Assignment(_))] if is_declared && declares(source, *at) => Definition::Variable,
+        [(at, Role::Assignment(value))] if is_visible(source, *at, qualifier, used_at) => {
+            match is_overridable(source, *at) {
+                true => Definition::Fallback(value.clone()),
+                false => Definition::Constant { value: value.clone(), is_shared },
+            }
         }
-        [Role::Input(Some(value))] => Definition::Fallback(value.clone()),
+        [(_, Role::Input(Some(value)))] => Definition::Fallback(value.clone()),
         _ => Definition::Variable,
     }
 }
 
+/// Returns whether a name such as `MINUTE` or `fiveSeconds` would be a lie with another value.
+fn states_its_value(name: &str) -> bool {
+    const NUMBERS: &str = "half one two three four five six seven eight nine ten eleven twelve \
+        thirteen fourteen fifteen twenty thirty forty fifty sixty ninety";
+    const UNITS: [&str; 6] = ["milli", "sec", "min", "hour", "day", "ms"];
+    let name = name.to_ascii_lowercase().replace(['_', '$'], "");
+    let mut after_number = NUMBERS.split(' ').chain([""]).filter_map(|it| name.strip_prefix(it));
+    after_number.any(|rest| UNITS.iter().any(|unit| rest.starts_with(unit)))
+}
+
+/// Returns whether an assignment also declares its Go variable.
+fn declares(source: &Source, name: usize) -> bool {
+    source.at(name + 1) == ":="
+        || matches!(source.before(name, 1), "const" | "var")
+        || source.parent(name).is_some_and(|it| source.is_declaration_group(it))
+}
+
+/// Returns the name of the class in whose body the token is, outside any method.
+fn class_of<'a>(source: &Source<'a>, index: usize) -> Option<&'a str> {
+    const MAX_HEADER_TOKENS: usize = 40;
+    if source.dialect == Dialect::Python {
+        let header = source.outer_line(index).filter(|it| source.at(*it) == "class")?;
+        return Some(source.at(header + 1));
+    }
+    let mut open = source.parent(index).filter(|it| source.at(*it) == "{")?;
+    if source.before(open, 2) == "companion" {
+        open = source.parent(open)?;
+    }
+    let header = (open.saturating_sub(MAX_HEADER_TOKENS)..open).rev();
+    let keyword =
+        header.take_while(|it| !matches!(source.at(*it), ";" | "{" | "}")).find(|it| {
+            matches!(source.at(*it), "class" | "interface" | "object")
+                && source.before(*it, 1) != "."
+        })?;
+    Some(source.at(keyword + 1))
+}
+
 /// Returns whether an assignment applies at a use. One inside another block may be conditional, or
-/// belong to another function. Go's flags are assigned in a function of their own.
-fn is_visible(source: &Source, assignment: usize, used_at: usize) -> bool {
-    let is_member = matches!(source.before(used_at, 1), "." | "::");
-    let block = source.parent(assignment).filter(|it| source.at(*it) == "{");
-    is_member
-        || block
-            .is_none_or(|open| open < used_at && source.partner(open).is_none_or(|it| used_at < it))
+/// belong to another function.
+fn is_visible(source: &Source, assignment: usize, qualifier: Qualifier, used_at: usize) -> bool {
+    let (class, is_member) = (class_of(source, assignment), is_own_member(source, assignment));
+    let encloses_use = || match source.dialect {
+        Dialect::Python => source.outer_line(assignment).is_none_or(|block| {
+            let mut around =
+                std::iter::successors(source.outer_line(used_at), |it| source.outer_line(*it));
+            assignment < used_at && class.is_none() && around.any(|it| it == block)
+        }),
+        _ => source.parent(assignment).filter(|it| source.at(*it) == "{").is_none_or(|open| {
+            let is_earlier = class.is_some() || assignment < used_at;
+            is_earlier && open < used_at && source.partner(open).is_none_or(|it| used_at < it)
+        }),
+    };
+    match qualifier {
+        Qualifier::Class(name) => class == Some(name),
+        // An excerpt may have the fields of a class without its header.
+        Qualifier::Own => is_member || class.is_some() || has_modifier(source, assignment, ACCESS),
+        Qualifier::None => !is_member && encloses_use(),
+    }
+}
+
+const ACCESS: &[&str] = &["private", "protected", "public"];
+
+/// Returns whether the declaration of `name` has one of these modifiers.
+fn has_modifier(source: &Source, name: usize, modifiers: &[&str]) -> bool {
+    let earlier = (name.saturating_sub(MAX_MODIFIERS)..name).rev();
+    let mut words = earlier.take_while(|it| source.kind(*it) == Some(Kind::Word));
+    words.any(|it| source.line(it) == source.line(name) && modifiers.contains(&source.at(it)))
+}
+
+/// Returns whether an assignment is only the default of a field, which a framework or a constructor
+/// can set without naming it.
+fn is_overridable(source: &Source, name: usize) -> bool {
+    let is_field = class_of(source, name).is_some() || has_modifier(source, name, ACCESS);
+    match source.dialect {
+        Dialect::Python => is_field && source.at(name + 1) == ":" && source.at(name + 2) != "Final",
+        Dialect::Java => is_field && !has_modifier(source, name, &["final", "const", "val"]),
+        Dialect::Go | Dialect::JavaScript | Dialect::Php | Dialect::Yaml => false,
+    }
+}
+
+fn is_own_member(source: &Source, name: usize) -> bool {
+    matches!(source.before(name, 1), "." | "::" | "->") && OWN.contains(&source.before(name, 2))
 }
 
 fn role(source: &Source, at: usize) -> Role {
@@ -70,42 +169,83 @@ fn role(source: &Source, at: usize) -> Role {
     let call =
         source.parent(at).filter(|it| source.at(*it) == "(" && !source.is_declaration_group(*it));
     let value = assigned_value(source, at);
-    let is_own_member = matches!(source.before(at, 2), "self" | "this" | "cls" | "static");
     match call {
-        Some(open) if previous == "&" => match &source.split(open)[..] {
-            [target, _, default, _]
-                if source.before(open, 1).ends_with("Var") && target.contains(&at) =>
-            {
-                Role::Assignment(default.clone())
+        // This binds a Go flag to the variable.
+        Some(open)
+            if previous == "&" && at == open + 2 && source.before(open, 1).ends_with("Var") =>
+        {
+            match &source.split(open)[..] {
+                [_, _, default, _] => Role::Assignment(default.clone()),
+                _ => Role::Mutation,
             }
-            _ => Role::Mutation,
-        },
-        Some(open) if is_parameter_list(source, open) && source.before(at, 1) != "=" => {
+        }
+        Some(_) if previous == "&" => Role::Mutation,
+        Some(open) if is_parameter_list(source, open) && previous != "=" => {
             Role::Input(value.or_else(|| injected_value(source, at)))
         }
-        _ if matches!(source.at(at + 1), "+=" | "-=" | "*=" | "/=" | "++" | "--" | "=>") => {
+        _ if is_modified(source, at) || is_bound(source, at) || is_in_pattern(source, at) => {
             Role::Mutation
         }
-        _ if matches!(previous, "for" | "as" | "lambda") => Role::Mutation,
         _ if let Some(placeholder) = injected_value(source, at) => Role::Input(Some(placeholder)),
         Some(_) if value.is_some() => Role::Other,
         _ if let Some(value) = value => match previous {
-            "." | "::" | "->" if !is_own_member => Role::Mutation,
+            "." | "::" | "->" if !is_own_member(source, at) => Role::Mutation,
             // In `a, b = 1, 2`, the first value is not b's.
             "," => Role::Mutation,
+            // This is the body of a condition without braces.
+            ")" | ":" | "else" if !source.starts_line(at) => Role::Mutation,
             _ => Role::Assignment(value),
         },
         None if is_assigned_with_others(source, at) => Role::Mutation,
-        _ if is_declaration(source, at) => Role::Other,
+        _ if source.at(at + 1) == ":" && matches!(previous, "{" | ",") => Role::Other,
+        _ if has_go_type(source, at) => Role::Declaration,
         _ => Role::Use,
     }
+}
+
+/// Returns whether an operator such as `+=`, `<<=` or `++` changes the name's value.
+fn is_modified(source: &Source, name: usize) -> bool {
+    let rest = source.text_after(name).trim_start_matches([' ', '\t']);
+    let operands = rest.trim_start_matches(|it| "+-*/%&|^<>?=!".contains(it));
+    let operator = &rest[..rest.len() - operands.len()];
+    operator.ends_with('=') && !["=", "==", "===", "!=", "!==", "<=", ">="].contains(&operator)
+        || [operator, source.before(name, 1)].iter().any(|it| matches!(*it, "++" | "--"))
+}
+
+/// Returns whether a loop, a lambda or an import introduces the name.
+fn is_bound(source: &Source, name: usize) -> bool {
+    let is_import = source.dialect == Dialect::Python
+        && matches!(source.at(source.head(name)), "from" | "import");
+    is_import
+        || matches!(source.before(name, 1), "for" | "as" | "lambda" | "import")
+        || matches!(source.at(name + 1), "in" | "of" | "=>")
+        || source.at(name + 1) == "->" && source.dialect == Dialect::Java
+}
+
+/// Returns whether the name is destructured, as in `const { ttl } = options` or `({ ttl }) => …`.
+fn is_in_pattern(source: &Source, name: usize) -> bool {
+    const MAX_NESTING: usize = 4;
+    let is_pattern = |open: &usize| {
+        source.starts_line(*open) && source.at(*open) != "{"
+            || matches!(
+                source.before(*open, 1),
+                "(" | "[" | "," | ":" | "const" | "let" | "var" | "val" | "import" | "for"
+            ) && !source.is_declaration_group(*open)
+    };
+    let around = std::iter::successors(source.parent(name), |it| source.parent(*it));
+    around.take(MAX_NESTING).take_while(is_pattern).any(|open| {
+        let is_parameter = source
+            .parent(open)
+            .is_some_and(|it| source.at(it) == "(" && is_parameter_list(source, it));
+        is_parameter || matches!(source.at(source.next(open)), "=" | "of" | "in" | "from")
+    })
 }
 
 /// Returns the expression in `name = …`, `name := …`, `name Type = …` or `name: Type = …`.
 fn assigned_value(source: &Source, name: usize) -> Option<Tokens> {
     const MAX_TYPE_TOKENS: usize = 5;
     let has_type = match source.dialect {
-        Dialect::Go => source.kind(name + 1) == Some(Kind::Word),
+        Dialect::Go => has_go_type(source, name),
         _ => source.at(name + 1) == ":",
     };
     let rest = (name + 1..).take(if has_type { MAX_TYPE_TOKENS + 1 } else { 1 });
@@ -126,17 +266,15 @@ fn is_assigned_with_others(source: &Source, name: usize) -> bool {
     at > name + 1 && matches!(source.at(at), "=" | ":=" | "in")
 }
 
-/// Returns whether a name is declared without a value, or is the key of an entry.
-fn is_declaration(source: &Source, name: usize) -> bool {
-    source.at(name + 1) == ":" && matches!(source.before(name, 1), "{" | ",")
-        || source.dialect == Dialect::Go
-            && source.line(name + 1) == source.line(name)
-            && source.kind(name + 1) == Some(Kind::Word)
+/// Returns whether a type follows the name, as in Go's declarations.
+fn has_go_type(source: &Source, name: usize) -> bool {
+    source.dialect == Dialect::Go
+        && source.line(name + 1) == source.line(name)
+        && source.kind(name + 1) == Some(Kind::Word)
 }
 
 /// Returns the placeholder in Spring's `@Value("…")` on the field or parameter at `name`.
 fn injected_value(source: &Source, name: usize) -> Option<Tokens> {
-    const MAX_MODIFIERS: usize = 5;
     let earlier = (name.saturating_sub(MAX_MODIFIERS)..name).rev();
     let close = earlier.into_iter().find(|it| source.kind(*it) != Some(Kind::Word))?;
     let open = source.partner(close).filter(|it| *it < close)?;
@@ -157,12 +295,4 @@ fn is_parameter_list(source: &Source, open: usize) -> bool {
     let is_call =
         matches!(keyword, "." | "->" | "new" | "@") || matches!(name, "if" | "while" | "switch");
     is_declared || is_go_method || has_body && !is_call
-}
-
-impl Source<'_> {
-    /// Returns whether the text declares a class, interface or object of this name.
-    pub fn declares_class(&self, name: &str) -> bool {
-        let mut first = self.occurrences(name).iter().take(64);
-        first.any(|it| matches!(self.before(*it, 1), "class" | "interface" | "object"))
-    }
 }

@@ -22,6 +22,8 @@ pub struct Edit {
     pub text: String,
     /// The settings that were changed in it.
     pub keys: Vec<&'static Key>,
+    /// The [`fragment`] of each other setting, if it suits the text.
+    pub fragments: Vec<String>,
     /// The lines that differ from the original.
     pub hunks: Vec<Hunk>,
 }
@@ -43,7 +45,8 @@ type Replacement = (Range<usize>, String);
 /// Changes the settings `keys` of `lock` in `text` to their values in `proposed`, as far as that is
 /// possible without affecting any other setting or lock.
 pub fn edit(text: &str, lock: &FoundLock, proposed: &Params, keys: &[&'static Key]) -> Edit {
-    let mut edited = Edit { text: text.into(), keys: Vec::new(), hunks: Vec::new() };
+    let mut edited =
+        Edit { text: text.into(), keys: Vec::new(), fragments: Vec::new(), hunks: Vec::new() };
     // Renewal comes first, because it decides which option sets the lease.
     let (first, rest): (Vec<_>, Vec<_>) = keys.iter().partition(|it| **it == &schema::RENEW);
     for key in first.into_iter().chain(rest) {
@@ -57,6 +60,11 @@ pub fn edit(text: &str, lock: &FoundLock, proposed: &Params, keys: &[&'static Ke
         edited.text = text;
         edited.keys.push(key);
     }
+    if let Some(scan) = Scan::new(text, lock.library.spec()) {
+        let rest = keys.iter().filter(|it| !edited.keys.contains(it));
+        let templates = rest.filter_map(|key| template_for(&scan.source, key, proposed));
+        edited.fragments = templates.map(|it| render(it, proposed)).collect();
+    }
     edited.hunks = diff(text, &edited.text);
     edited
 }
@@ -68,6 +76,12 @@ pub fn fragment(key: &Key, lock: &Params) -> Option<String> {
 
 fn template(key: &Key, lock: &Params) -> Option<&'static Template> {
     lock.library()?.syntax().templates.iter().find(|it| it.key == key && (it.applies)(lock))
+}
+
+/// Returns the template for `key` if its code can be part of `source`.
+fn template_for(source: &Source, key: &Key, lock: &Params) -> Option<&'static Template> {
+    let is_same_language = source.dialect == lock.library()?.syntax().dialect;
+    template(key, lock).filter(|it| is_same_language && !source.mentions(it.unless))
 }
 
 fn render(template: &Template, lock: &Params) -> String {
@@ -118,6 +132,7 @@ impl Editor<'_, '_> {
     fn attempts(&self) -> Vec<Vec<Replacement>> {
         let claims = self.scan.claims(self.lock, self.key);
         let changes = match &claims[..] {
+            [(it, _)] if !(it.option.is_editable)(self.proposed) => Vec::new(),
             [(it, _)] if it.option.key != Some(self.key) => vec![self.remove_argument(it)],
             [(it, _)] => {
                 vec![self.scale(it), self.rewrite(it), self.change_time_unit(it), self.replace(it)]
@@ -146,7 +161,9 @@ impl Editor<'_, '_> {
             }
             expected == actual
         };
-        after.locks.len() == self.scan.locks.len() && (0..after.locks.len()).all(is_right)
+        after.source.unused_variable_count() <= self.source().unused_variable_count()
+            && after.locks.len() == self.scan.locks.len()
+            && (0..after.locks.len()).all(is_right)
     }
 
     fn source(&self) -> &Source<'_> {
@@ -230,7 +247,10 @@ impl Editor<'_, '_> {
     fn change_time_unit(&self, occurrence: &Occurrence) -> Option<Vec<Replacement>> {
         let source = self.source();
         let unit = sibling_arguments(source, occurrence).pop()?;
-        let mut all = vec![self.replacing(&unit, "TimeUnit.SECONDS".into())];
+        // Without that qualifier, the text may have imported only the constant.
+        let is_imported = source.at(unit.start) == "TimeUnit";
+        let package = if is_imported { "" } else { "java.util.concurrent." };
+        let mut all = vec![self.replacing(&unit, format!("{package}TimeUnit.SECONDS"))];
         for it in self.time_unit_arguments(occurrence) {
             let is_changed = it.tokens == occurrence.tokens;
             let seconds = if is_changed {
@@ -266,9 +286,10 @@ impl Editor<'_, '_> {
 
     /// Adds a setting that the text does not have.
     fn insert(&self) -> Option<Vec<Replacement>> {
-        let (source, template) = (self.source(), template(self.key, self.proposed)?);
-        let (code, call) =
-            (render(template, self.proposed), self.scan.locks[self.lock].call.as_ref());
+        let (source, site) = (self.source(), &self.scan.locks[self.lock]);
+        let template = template_for(source, self.key, self.proposed)?;
+        let code = render(template, self.proposed);
+        let call = site.call.as_ref().filter(|_| !site.has_hidden_options);
         // An existing option would be duplicated, and not every language rejects that.
         if self.scan.options_of(Some(self.lock)).any(|it| it.option.key == Some(self.key)) {
             return None;
@@ -276,7 +297,9 @@ impl Editor<'_, '_> {
         let replacement = match (template.place, call) {
             (Place::LastArgument, Some(call)) => self.append(call.tokens.start + 1, &code),
             (Place::Property(index), Some(call)) => self.add_property(call, index, &code),
-            (Place::WholeCall, Some(call)) => self.replacing(&call.tokens, code),
+            (Place::WholeCall, Some(call)) if call.arguments.is_empty() => {
+                self.replacing(&call.tokens, code)
+            }
             (Place::Chained, Some(call)) => {
                 let end = source.bytes(&call.tokens).end;
                 (end..end, code)

@@ -6,7 +6,7 @@ use std::cell::Cell;
 use jiff::{Span, SpanRelativeTo};
 use locksim_params::library::syntax::Dialect;
 
-use super::constants::{Definition, definition};
+use super::constants::{Definition, OWN, Qualifier, definition};
 use super::source::{Kind, Source, Tokens, unquote};
 
 /// The number of tokens that one evaluation may visit. It stops cycles among constants.
@@ -85,6 +85,11 @@ fn unit_seconds(name: &str) -> Option<f64> {
         "day" => 86_400.0,
         _ => return None,
     })
+}
+
+/// Returns the result of a unit conversion without its floating-point error.
+fn rounded_number<'a>(count: f64) -> Scalar<'a> {
+    Scalar::Number((count * 1e6).round() / 1e6)
 }
 
 /// Returns the innermost fallback of a placeholder such as `${a:${b:100}}` or `${A:-30}`.
@@ -190,9 +195,7 @@ impl<'a> Evaluator<'_, 'a> {
                 Some(Evaluated { factor: Some(index), ..value(Scalar::Number(number)) })
             }
             // YAML and flags write a duration such as `15s` without quotes.
-            (Kind::Number, None)
-                if !text.starts_with("0") && self.source.dialect == Dialect::Go =>
-            {
+            (Kind::Number, None) if text.ends_with(['s', 'm', 'h']) => {
                 Some(value(Scalar::Text(text)))
             }
             (Kind::Text, _) if text.len() > 1 && text.ends_with(&text[..1]) => {
@@ -265,20 +268,16 @@ impl<'a> Evaluator<'_, 'a> {
             }
             (_, [it]) if let Some(unit) = method.strip_prefix("to") => {
                 let Scalar::Unit(from) = receiver()?.value else { return None };
-                self.integer(scaled(
-                    it,
-                    (from / unit_seconds(unit)? * 1e6).round() / 1e6,
-                    Scalar::Number,
-                )?)
+                self.integer(scaled(it, from / unit_seconds(unit)?, rounded_number)?)
             }
             (_, []) => {
-                let unit = ["total_", "to", "get", ""]
+                let unit = ["total_", "to", ""]
                     .iter()
-                    .find_map(|it| unit_seconds(method.strip_prefix(it)?))?;
+                    .find_map(|it| unit_seconds(method.strip_prefix(it)?))
+                    .or((method == "getSeconds").then_some(1.0))?;
                 let duration = receiver()?;
                 let Scalar::Duration(seconds) = duration.value else { return None };
-                let count = (seconds / unit * 1e6).round() / 1e6;
-                self.integer(duration.converted(Scalar::Number(count), tokens.clone()))
+                self.integer(duration.converted(rounded_number(seconds / unit), tokens.clone()))
             }
             _ => None,
         }
@@ -288,7 +287,7 @@ impl<'a> Evaluator<'_, 'a> {
         let source = self.source;
         let parts: Vec<&str> = tokens.clone().map(|it| source.at(it)).collect();
         let value = |it| Some(Evaluated::new(it, tokens.clone()));
-        let name = match parts[..] {
+        let qualifier = match parts[..] {
             ["true" | "True"] => return value(Scalar::Bool(true)),
             ["false" | "False"] => return value(Scalar::Bool(false)),
             ["None" | "null"] => return value(Scalar::Null),
@@ -296,12 +295,14 @@ impl<'a> Evaluator<'_, 'a> {
             ["Duration", ".", "ZERO"] => return value(Scalar::Duration(0.0)),
             [.., "TimeUnit", ".", unit] => return value(Scalar::Unit(unit_seconds(unit)?)),
             _ if source.dialect == Dialect::Yaml => return None,
-            [name] | ["self" | "this" | "cls" | "static", "." | "::", name] => name,
-            [class, "." | "::", name] if source.declares_class(class) => name,
+            [_] => Qualifier::None,
+            [own, "." | "::", _] if OWN.contains(&own) => Qualifier::Own,
+            [class, "." | "::", _] => Qualifier::Class(class),
             _ => return None,
         };
+        let name = source.at(tokens.end - 1);
         self.spend(source.occurrences(name).len())?;
-        match definition(source, name, tokens.end - 1) {
+        match definition(source, qualifier, tokens.end - 1) {
             Definition::Constant { value, is_shared: false } => self.expression(value),
             Definition::Constant { value, is_shared: true } => {
                 Some(Evaluated { origin: Some(tokens), factor: None, ..self.expression(value)? })
@@ -311,7 +312,9 @@ impl<'a> Evaluator<'_, 'a> {
             }
             // This is a statically imported `TimeUnit`.
             Definition::Missing
-                if source.dialect == Dialect::Java && name == name.to_uppercase() =>
+                if source.dialect == Dialect::Java
+                    && qualifier == Qualifier::None
+                    && name == name.to_uppercase() =>
             {
                 value(Scalar::Unit(unit_seconds(name)?))
             }

@@ -3,14 +3,15 @@
 use std::fmt;
 use std::ops::Range;
 
-use locksim_params::library::syntax::{ConfigSyntax, Reach, ValueSyntax};
+use locksim_model::Duration;
+use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, ValueSyntax};
 use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::{Key, Keyword, Value, schema};
 
 use super::sites::{LockSite, Occurrence, find_locks, find_options};
 use super::source::Source;
 use super::values::{OptionValue, interpret};
-use crate::query::{CheckQuery, KeySet, UNKNOWN};
+use crate::query::{CheckQuery, KeySet, LONGEST_GAP_KEY, UNKNOWN};
 
 /// The longest text that is read, in bytes.
 pub const MAX_TEXT_LEN: usize = 1 << 20;
@@ -53,6 +54,9 @@ pub struct FoundLock {
     pub line: usize,
     /// The byte range of the name that identifies the lock.
     pub span: Range<usize>,
+    /// The receiver and the first argument of the call, which tell the lock from that of another
+    /// text while its settings are being edited.
+    pub signature: String,
     /// The options that the text has for this lock, in its order.
     pub readings: Vec<Reading>,
     /// The settings that are unknown because the text does not show them.
@@ -70,6 +74,8 @@ pub struct Reading {
     pub value: Option<String>,
     /// The value that applies if the option's placeholder is not set.
     pub fallback: Option<String>,
+    /// For an irregular schedule, whose value is its shortest gap, the longest one.
+    pub longest_gap: Option<Duration>,
     /// Why the value is unknown, or how it was derived. May be empty.
     pub remark: String,
     /// The line of the option, from 1.
@@ -88,9 +94,11 @@ impl FoundLock {
         let pairs = read
             .chain(self.absent.iter().map(|key| (*key, UNKNOWN)))
             .filter(|(key, _)| !except.contains(key));
-        pairs.fold(format!("library={}", self.library.keyword()), |all, (key, value)| {
-            format!("{all}&{}={value}", key.name)
-        })
+        let schedule = self.reading(&schema::EVERY).filter(|_| !except.contains(&schema::EVERY));
+        let gap =
+            schedule.and_then(|it| it.longest_gap).map(|it| format!("&{LONGEST_GAP_KEY}={it}"));
+        let library = format!("library={}{}", self.library.keyword(), gap.unwrap_or_default());
+        pairs.fold(library, |all, (key, value)| format!("{all}&{}={value}", key.name))
     }
 
     /// Returns the lock's settings, without any requirements.
@@ -144,7 +152,9 @@ pub(super) struct Scan<'a> {
     pub locks: Vec<LockSite>,
     library: &'static LibrarySpec,
     syntax: &'static ConfigSyntax,
-    /// Each option, with the innermost lock whose scope contains it.
+    /// Whether the text creates more than one client.
+    has_several_clients: bool,
+    /// Each option, with the lock that it belongs to.
     options: Vec<(Occurrence, Option<usize>)>,
 }
 
@@ -156,23 +166,37 @@ impl<'a> Scan<'a> {
             syntax.locks.iter().map(|it| it.call).chain(syntax.excerpt_markers.iter().copied());
         // Tokenizing takes much longer than this search.
         let source =
-            names.any(|it| text.contains(it)).then(|| Source::new(text, syntax.dialect))?;
+            names.any(|it| text.contains(it)).then(|| Source::new(text, dialect(text, syntax)))?;
         let locks = find_locks(&source, syntax, MAX_LOCKS + 1);
         if locks.is_empty() || source.mentions(syntax.excluded_by) {
             return None;
         }
+        let variables: Vec<Option<&str>> = locks.iter().map(|it| it.variable(&source)).collect();
         let with_owner = |it: Occurrence| {
-            let around =
-                locks.iter().enumerate().filter(|(_, lock)| lock.scope.contains(&it.tokens.start));
+            let at = it.tokens.start;
+            let around = locks.iter().enumerate().filter(|(_, lock)| lock.scope.contains(&at));
             let owner = around.min_by_key(|(_, lock)| lock.scope.len()).map(|(index, _)| index);
-            (it.is_certain.then_some(owner).flatten(), it)
+            if it.option.reach != Reach::Receiver {
+                let owner = owner.filter(|_| it.is_certain);
+                return Some((it, owner));
+            }
+            let method =
+                if it.value.is_empty() { at } else { source.parent(at)?.checked_sub(1)? };
+            let receiver = source.before(method, 2);
+            let is_receiver = |index: &usize| {
+                let (lock, variable) = (&locks[*index], variables[*index]);
+                lock.name == method
+                    || lock.scope.end + 1 == method
+                    || lock.name < method && variable == Some(receiver)
+            };
+            let owner = (0..locks.len()).rfind(is_receiver);
+            let may_be_lock =
+                variables.contains(&Some(receiver)) || receiver.to_lowercase().contains("lock");
+            (owner.is_some() || may_be_lock).then_some((it, owner))
         };
-        let options = find_options(&source, syntax)
-            .into_iter()
-            .map(with_owner)
-            .map(|(owner, it)| (it, owner))
-            .collect();
-        Some(Scan { source, locks, library, syntax, options })
+        let options = find_options(&source, syntax).into_iter().filter_map(with_owner).collect();
+        let has_several_clients = syntax.clients.iter().flat_map(|it| source.calls(it)).count() > 1;
+        Some(Scan { source, locks, library, syntax, has_several_clients, options })
     }
 
     /// Returns the options within the scope of a lock, or with `None`, those outside all scopes.
@@ -206,6 +230,11 @@ impl<'a> Scan<'a> {
                 it.option.reach != Reach::AllLocks || self.locks[lock].call.is_some()
             });
         }
+        // An option that sets no limit leaves that to the others.
+        let is_auto = |it: &Reading| it.value.as_deref() == Some("auto");
+        if let Some(name) = own.iter().find(|(_, it)| !is_auto(it)).map(|(_, it)| it.name) {
+            own.retain(|(_, it)| !is_auto(it) || it.name == name);
+        }
         if own.is_empty() { find(None) } else { own }
     }
 
@@ -213,9 +242,9 @@ impl<'a> Scan<'a> {
     fn reaches(&self, occurrence: &Occurrence) -> bool {
         occurrence.is_certain
             && match occurrence.option.reach {
-                Reach::None => false,
+                Reach::None | Reach::Receiver => false,
                 Reach::SoleLock => self.locks.len() == 1,
-                Reach::AllLocks => true,
+                Reach::AllLocks => !self.has_several_clients,
             }
     }
 
@@ -238,6 +267,7 @@ impl<'a> Scan<'a> {
             key,
             value: None,
             fallback: None,
+            longest_gap: None,
             remark: remark.into(),
             line: self.source.line(occurrence.tokens.start),
             span: self.source.bytes(&occurrence.tokens),
@@ -247,7 +277,7 @@ impl<'a> Scan<'a> {
             ..unknown(Some(key), "")
         };
         let implied = option.implies.map(fixed);
-        if !applies {
+        if !applies && !matches!(option.value, ValueSyntax::Opaque(_)) {
             let keys = [option.key].into_iter().chain(implied.map(|it| it.key));
             return keys
                 .map(|key| unknown(key, "the text does not show how this applies to the lock"))
@@ -255,7 +285,8 @@ impl<'a> Scan<'a> {
         }
         let Some(interpreted) = interpret(&self.source, occurrence) else {
             let remark = match option.value {
-                ValueSyntax::Opaque => "its effect cannot be read from the code",
+                ValueSyntax::Opaque(reason) => reason,
+                ValueSyntax::Frequency(_) => "its argument may list several times",
                 _ => "its value is not in the text",
             };
             return [unknown(option.key, remark)].into_iter().chain(implied).collect();
@@ -271,7 +302,11 @@ impl<'a> Scan<'a> {
                 fallback: Some(value),
                 ..unknown(option.key, "it can be overridden from outside")
             },
-            Ok((value, remark)) => Reading { value: Some(value), ..unknown(option.key, remark) },
+            Ok((value, remark)) => Reading {
+                value: Some(value),
+                longest_gap: interpreted.value.longest_gap(),
+                ..unknown(option.key, remark)
+            },
             Err(remark) => unknown(option.key, &remark),
         };
         [own].into_iter().chain(implied).collect()
@@ -282,24 +317,31 @@ impl<'a> Scan<'a> {
         let (mut readings, mut absent) = (Vec::new(), Vec::new());
         for &key in schema::KEYS {
             let claims = self.claims(ordinal, key);
-            let is_external =
-                self.syntax.external.iter().any(|it| it.key == key && !source.mentions(it.unless));
+            let is_external = self
+                .syntax
+                .external
+                .iter()
+                .any(|it| it.key == key && source.satisfies(it.condition));
             let is_hidden = site.has_hidden_options
                 && self.syntax.options.iter().any(|it| {
                     it.key == Some(key)
-                        && !matches!(it.value, ValueSyntax::Fixed(_) | ValueSyntax::Opaque)
+                        && !matches!(it.value, ValueSyntax::Fixed(_) | ValueSyntax::Opaque(_))
                 });
             let Some((_, first)) = claims.first() else {
                 absent.extend((is_external || is_hidden).then_some(key));
                 continue;
             };
-            let is_agreed = claims.len() <= MAX_OCCURRENCES
-                && claims.iter().all(|(_, it)| it.value == first.value);
-            readings.push(match is_agreed {
-                true => first.clone(),
-                false => Reading {
+            // Two schedules add up, even if each has the same period.
+            let max_claims = if key == &schema::EVERY { 1 } else { MAX_OCCURRENCES };
+            let is_agreed =
+                claims.len() <= max_claims && claims.iter().all(|(_, it)| it.value == first.value);
+            let unreadable = claims.iter().map(|(_, it)| it).find(|it| it.value.is_none());
+            readings.push(match unreadable {
+                _ if is_agreed => first.clone(),
+                Some(it) => Reading { fallback: None, ..it.clone() },
+                None => Reading {
                     value: None,
-                    fallback: None,
+                    longest_gap: None,
                     remark: "the text sets it more than once".into(),
                     ..first.clone()
                 },
@@ -315,7 +357,10 @@ impl<'a> Scan<'a> {
         );
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));
+        let first_argument = site.call.as_ref().and_then(|it| it.arguments.first());
+        let name = first_argument.map_or("", |it| source.slice(it));
         FoundLock {
+            signature: [source.before(site.name, 2), name].join(" "),
             library: self.library.id,
             ordinal,
             line: source.line(site.name),
@@ -325,6 +370,13 @@ impl<'a> Scan<'a> {
         }
         .without_unsupported_values()
     }
+}
+
+/// Returns the dialect of `text`, which decides what a comment is.
+fn dialect(text: &str, syntax: &ConfigSyntax) -> Dialect {
+    const CODE: &[&str] = &["func ", ":=", "time.Second", "time.Minute", "Options{", "Config{"];
+    let has = |markers: &[&str]| markers.iter().any(|it| text.contains(it));
+    if has(syntax.yaml_markers) && !has(CODE) { Dialect::Yaml } else { syntax.dialect }
 }
 
 /// Returns a value as the URL parameter `key` prints it, with a remark on how it was derived.
@@ -348,11 +400,8 @@ fn to_url_value(key: Option<&Key>, value: OptionValue) -> Result<(String, &'stat
         }
         _ => key.kind.parse(text),
     });
-    let remark = if let OptionValue::ShortestGap(_) = value {
-        "the shortest gap of this schedule"
-    } else {
-        ""
-    };
+    let remark =
+        if let OptionValue::Gaps { .. } = value { "the shortest gap of this schedule" } else { "" };
     parsed.map(|it| (key.kind.print(it), remark)).ok_or_else(|| {
         let shown =
             value.seconds().map(|it| format!("{it} s")).or(text).unwrap_or("this value".into());

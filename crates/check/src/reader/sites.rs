@@ -21,6 +21,23 @@ pub struct LockSite {
     pub has_hidden_options: bool,
 }
 
+impl LockSite {
+    /// Returns the variable or field to which the lock is assigned.
+    pub fn variable<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
+        const MAX_DISTANCE: usize = 12;
+        let call = &self.call.as_ref()?.tokens;
+        if source.at(call.end) == "as" {
+            return Some(source.at(call.end + 1));
+        }
+        let earlier = (call.start.saturating_sub(MAX_DISTANCE)..call.start).rev();
+        let mut same_line = earlier.take_while(|it| source.line(*it) == source.line(call.start));
+        let equals = same_line.find(|it| source.at(*it) == "=")?;
+        let colon = (equals.saturating_sub(4)..equals)
+            .find(|it| source.at(*it) == ":" && source.line(*it) == source.line(equals));
+        Some(source.before(colon.unwrap_or(equals), 1))
+    }
+}
+
 /// One place where an option is written.
 #[derive(Clone, Debug)]
 pub struct Occurrence {
@@ -64,13 +81,20 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
             source.kind(*at) == Some(Kind::Flag)
                 || [":", "=", "(", "."].contains(&source.at(at + 1))
         };
-        let name = markers.filter(is_code).min();
-        locks.extend(name.map(|name| LockSite {
-            call: None,
-            name,
-            scope: source.all(),
-            has_hidden_options: false,
-        }));
+        let mut names: Vec<usize> = markers.filter(is_code).collect();
+        names.sort_unstable();
+        let excerpts = source.documents().into_iter().filter_map(|scope| {
+            let name = *names.get(names.partition_point(|it| *it < scope.start))?;
+            // This is a YAML merge key.
+            let has_hidden_options = source.slice(&scope).contains("<<:");
+            scope.contains(&name).then_some(LockSite {
+                call: None,
+                name,
+                scope,
+                has_hidden_options,
+            })
+        });
+        locks.extend(excerpts.take(limit));
     }
     locks
 }
@@ -82,9 +106,7 @@ fn lock_site(source: &Source, lock: &LockSyntax, call: Call) -> LockSite {
             || source.at(it.start) == "*" && source.dialect == Dialect::Python
     };
     let is_unknown_option = |it: &Tokens| {
-        let callee =
-            source.partner(it.end.saturating_sub(1)).map_or("", |open| source.before(open, 1));
-        lock.option_prefix.is_some_and(|prefix| !callee.starts_with(prefix))
+        lock.option_prefix.is_some_and(|prefix| !source.slice(it).starts_with(prefix))
     };
     LockSite {
         name,

@@ -1,10 +1,10 @@
 //! Splits a text into tokens, and finds its brackets, statements and calls. This is deliberately
 //! not a parser: it must cope with excerpts in six languages, and with text that is not code at all.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use locksim_params::library::syntax::Dialect;
+use locksim_params::library::syntax::{Dialect, TextCondition};
 use logos::{Filter, Lexer, Logos};
 
 /// A range of token indices.
@@ -37,9 +37,13 @@ pub enum Kind {
 fn finish_string(lexer: &mut Lexer<Kind>) -> Filter<()> {
     let (quote, rest) = (lexer.slice(), lexer.remainder());
     let before = &lexer.source()[..lexer.span().start];
-    let is_flag_char = |it: char| it.is_ascii_alphanumeric() || "-=.".contains(it);
+    let is_flag_char = |it: char| it.is_ascii_alphanumeric() || "-=.${}()_:".contains(it);
     let last_word = before.chars().rev().take(MAX_FLAG_LEN).take_while(|it| is_flag_char(*it));
-    if rest.starts_with("--") || before[before.len() - last_word.count()..].starts_with("--") {
+    let opens_flag =
+        rest.starts_with("--") && rest.trim_start_matches(is_flag_char).starts_with(quote);
+    let word = &before[..before.len() - last_word.count()];
+    let closes_flag = word.ends_with(quote) && before[word.len()..].starts_with("--");
+    if matches!(lexer.extras, Dialect::Go | Dialect::Yaml) && (opens_flag || closes_flag) {
         return Filter::Skip;
     }
     let is_multiline = quote.len() > 1 || quote == "`";
@@ -63,15 +67,16 @@ const MAX_FLAG_LEN: usize = 80;
 fn skip_comment(lexer: &mut Lexer<Kind>) -> Filter<()> {
     let has_only_hash = matches!(lexer.extras, Dialect::Python | Dialect::Yaml);
     let rest = lexer.remainder();
-    let follows_word = lexer.source()[..lexer.span().start].ends_with(char::is_alphabetic);
+    let before = &lexer.source()[..lexer.span().start];
     let end = match lexer.slice() {
         // In JavaScript, this starts a private name.
         "#" if lexer.extras == Dialect::JavaScript && !rest.starts_with(' ') => None,
         "#" => Some(rest.find('\n').unwrap_or(rest.len())),
         _ if has_only_hash => None,
+        "//" if before.ends_with("http:") || before.ends_with("https:") => None,
         "//" => Some(rest.find('\n').unwrap_or(rest.len())),
         // This is a wildcard in a path.
-        _ if follows_word => None,
+        _ if before.ends_with(char::is_alphabetic) => None,
         _ => Some(rest.find("*/").map_or(rest.len(), |at| at + 2)),
     };
     end.map_or(Filter::Emit(()), |end| {
@@ -85,13 +90,22 @@ struct Token {
     bytes: Range<usize>,
     /// The line number, from 1.
     line: usize,
-    /// The byte offset in the line.
-    column: usize,
     starts_line: bool,
+    /// The first token of the line, or of the line on which the enclosing brackets open.
+    head: usize,
+    /// The first token of the nearest earlier line that is indented less than that of `head`.
+    outer_line: Option<usize>,
     /// The innermost opening bracket around the token.
     parent: Option<usize>,
     /// The matching bracket, if the token is one.
     partner: Option<usize>,
+}
+
+/// The indentation of a line.
+struct Indent {
+    column: usize,
+    /// The first token of the line.
+    token: usize,
 }
 
 /// A call, annotation or struct literal.
@@ -110,6 +124,8 @@ pub struct Source<'a> {
     tokens: Vec<Token>,
     /// The tokens of each name, flag and quoted name.
     index: BTreeMap<&'a str, Vec<usize>>,
+    /// The names that string literals may interpolate.
+    interpolated: BTreeSet<&'a str>,
     /// The text in lowercase, without comments and whitespace.
     compact: String,
 }
@@ -121,9 +137,11 @@ impl<'a> Source<'a> {
             dialect,
             tokens: Vec::new(),
             index: BTreeMap::new(),
+            interpolated: BTreeSet::new(),
             compact: String::new(),
         };
         let mut open: Vec<usize> = Vec::new();
+        let mut indents: Vec<Indent> = Vec::new();
         let (mut line, mut line_start, mut scanned) = (1, 0, 0);
         for (kind, bytes) in Kind::lexer_with_extras(text, dialect).spanned() {
             let (index, kind) = (source.tokens.len(), kind.unwrap_or(Kind::Symbol));
@@ -139,11 +157,17 @@ impl<'a> Source<'a> {
                 source.tokens[opening].partner = Some(index);
             }
             let previous_end = source.tokens.last().map_or(0, |it| it.bytes.end);
+            let (starts_line, column) = (line_start >= previous_end, bytes.start - line_start);
+            if starts_line && open.is_empty() && partner.is_none() {
+                indents.truncate(indents.partition_point(|it| it.column < column));
+                indents.push(Indent { column, token: index });
+            }
             source.tokens.push(Token {
                 kind,
                 line,
-                column: bytes.start - line_start,
-                starts_line: line_start >= previous_end,
+                starts_line,
+                head: indents.last().map_or(index, |it| it.token),
+                outer_line: indents.iter().nth_back(1).map(|it| it.token),
                 parent: open.last().copied(),
                 partner,
                 bytes,
@@ -151,6 +175,11 @@ impl<'a> Source<'a> {
             open.extend(matches!(slice, "(" | "[" | "{").then_some(index));
             if matches!(kind, Kind::Word | Kind::Flag | Kind::Text) {
                 source.index.entry(unquote(slice)).or_default().push(index);
+            }
+            if kind == Kind::Text && slice.contains(['{', '$']) {
+                source
+                    .interpolated
+                    .extend(slice.split(|it: char| !it.is_alphanumeric() && !"_$".contains(it)));
             }
             source.compact.push_str(slice);
         }
@@ -205,6 +234,37 @@ impl<'a> Source<'a> {
         self.tokens.get(index).is_some_and(|it| it.starts_line)
     }
 
+    /// Returns the first token of the line on which a token's outermost brackets open.
+    pub fn head(&self, index: usize) -> usize {
+        self.tokens.get(index).map_or(index, |it| it.head)
+    }
+
+    /// Returns the first token of the line below which a token's line is indented.
+    pub fn outer_line(&self, index: usize) -> Option<usize> {
+        self.tokens.get(index)?.outer_line
+    }
+
+    /// Returns the text that follows a token.
+    pub fn text_after(&self, index: usize) -> &'a str {
+        &self.text[self.bytes(&(index..index + 1)).end..]
+    }
+
+    /// Returns the documents of a YAML stream, or all tokens for any other dialect.
+    pub fn documents(&self) -> Vec<Tokens> {
+        let is_separator = |it: &usize| {
+            self.dialect == Dialect::Yaml
+                && self.starts_line(*it)
+                && self.at(*it) == "--"
+                && self.text_after(*it).starts_with('-')
+        };
+        let bounds: Vec<usize> = [0]
+            .into_iter()
+            .chain(self.all().filter(is_separator))
+            .chain([self.all().end])
+            .collect();
+        bounds.windows(2).map(|it| it[0]..it[1]).collect()
+    }
+
     /// Returns the index after a token, or after its closing bracket if it opens one.
     pub fn next(&self, index: usize) -> usize {
         self.partner(index).unwrap_or(index).max(index) + 1
@@ -213,6 +273,25 @@ impl<'a> Source<'a> {
     /// Returns whether the code contains any of these lowercase strings.
     pub fn mentions(&self, evidence: &[&str]) -> bool {
         evidence.iter().any(|it| self.compact.contains(it))
+    }
+
+    pub fn satisfies(&self, condition: TextCondition) -> bool {
+        match condition {
+            TextCondition::Has(evidence) => self.mentions(evidence),
+            TextCondition::Lacks(evidence) => !self.mentions(evidence),
+        }
+    }
+
+    /// Returns whether a string literal may use the value of `name`.
+    pub fn interpolates(&self, name: &str) -> bool {
+        self.interpolated.contains(name)
+    }
+
+    /// Returns the number of Go variables that are declared but never used, which is an error.
+    pub fn unused_variable_count(&self) -> usize {
+        let is_unused = |at: usize| self.at(at + 1) == ":=" || self.before(at, 1) == "var";
+        let single = self.index.values().filter(|it| self.dialect == Dialect::Go && it.len() == 1);
+        single.filter(|it| is_unused(it[0])).count()
     }
 
     /// Returns the tokens that spell `name`, whether quoted or not.
@@ -334,14 +413,10 @@ impl<'a> Source<'a> {
 
     /// Returns the key of the YAML or JSON mapping that contains the key at `index`.
     pub fn parent_key(&self, index: usize) -> Option<&'a str> {
-        const MAX_DISTANCE: usize = 2_000;
         if let Some(open) = self.parent(index).filter(|it| self.at(*it) == "{") {
             return (self.before(open, 1) == ":").then(|| unquote(self.before(open, 2)));
         }
-        let column = self.tokens.get(index).filter(|it| it.starts_line)?.column;
-        let mut earlier = (index.saturating_sub(MAX_DISTANCE)..index).rev();
-        let parent = earlier.find(|&it| self.starts_line(it) && self.tokens[it].column < column);
-        parent.map(|it| unquote(self.at(it))).or((index > MAX_DISTANCE && column > 0).then_some(""))
+        self.outer_line(index).filter(|_| self.starts_line(index)).map(|it| unquote(self.at(it)))
     }
 }
 

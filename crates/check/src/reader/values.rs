@@ -2,6 +2,7 @@
 
 use croner::Cron;
 use croner::parser::{CronParser, Seconds};
+use jiff::SignedDuration;
 use jiff::civil::{DateTime, date};
 use locksim_model::Duration;
 use locksim_params::library::syntax::ValueSyntax;
@@ -9,7 +10,7 @@ use locksim_params::ranges;
 
 use super::evaluate::{Evaluated, Scalar, evaluate, parse_duration, parse_number};
 use super::sites::{Occurrence, entry_value};
-use super::source::{Source, Tokens};
+use super::source::{Source, Tokens, unquote};
 
 /// The number of consecutive runs among which the shortest gap of a schedule is sought.
 const SCHEDULE_SAMPLE: usize = 130;
@@ -19,8 +20,11 @@ const SCHEDULE_SAMPLE: usize = 130;
 pub enum OptionValue {
     /// A duration, in seconds.
     Seconds(f64),
-    /// The shortest gap of a schedule whose gaps differ, in seconds.
-    ShortestGap(f64),
+    /// The range of the gaps between the runs of a schedule, in seconds.
+    Gaps {
+        shortest: f64,
+        longest: f64,
+    },
     Count(f64),
     /// A value as it is written in a URL.
     Keyword(&'static str),
@@ -32,7 +36,7 @@ impl OptionValue {
     /// Returns the value as it is written in a URL, which may be out of its key's range.
     pub fn to_url(self) -> Option<String> {
         match self {
-            OptionValue::Seconds(it) | OptionValue::ShortestGap(it) => {
+            OptionValue::Seconds(it) | OptionValue::Gaps { shortest: it, .. } => {
                 let millis = (it * 1e3).round();
                 // The model has no finer unit, and a rounded value would be a wrong value.
                 ((it * 1e3 - millis).abs() < 1e-3 && it.is_finite())
@@ -47,10 +51,16 @@ impl OptionValue {
     /// Returns the duration in seconds, if the value is one.
     pub fn seconds(self) -> Option<f64> {
         match self {
-            OptionValue::Seconds(it) | OptionValue::ShortestGap(it) => Some(it),
+            OptionValue::Seconds(it) | OptionValue::Gaps { shortest: it, .. } => Some(it),
             OptionValue::Keyword(it) => parse_duration(it),
             OptionValue::Count(_) | OptionValue::Unset => None,
         }
+    }
+
+    /// Returns the longest gap of an irregular schedule, up to the longest period that is modeled.
+    pub fn longest_gap(self) -> Option<Duration> {
+        let OptionValue::Gaps { longest, .. } = self else { return None };
+        Some(Duration::from_secs(longest as u64).min(*ranges::EVERY.end()))
     }
 
     /// Returns the longest job period that the model supports, if this period is longer.
@@ -73,7 +83,17 @@ pub fn interpret<'a>(source: &Source<'a>, occurrence: &Occurrence) -> Option<Int
     let plain = |value| Some(Interpreted { value, expression: None });
     let syntax = match occurrence.option.value {
         ValueSyntax::Fixed(value) => return plain(OptionValue::Keyword(value)),
-        ValueSyntax::Opaque => return None,
+        ValueSyntax::Frequency(period) => {
+            let is_one_time = |it: &Tokens| {
+                unquote(source.slice(it)).chars().all(|it| it.is_ascii_digit() || it == ':')
+            };
+            let arguments = source.split(occurrence.tokens.start + 1);
+            return arguments
+                .iter()
+                .all(is_one_time)
+                .then(|| plain(OptionValue::Keyword(period)))?;
+        }
+        ValueSyntax::Opaque(_) => return None,
         ValueSyntax::Length => {
             let is_array =
                 source.at(tokens.start) == "[" && source.next(tokens.start) == tokens.end;
@@ -136,7 +156,8 @@ pub fn bare_unit(source: &Source, occurrence: &Occurrence) -> Option<f64> {
         | ValueSyntax::Length
         | ValueSyntax::Switch(_)
         | ValueSyntax::Fixed(_)
-        | ValueSyntax::Opaque => None,
+        | ValueSyntax::Frequency(_)
+        | ValueSyntax::Opaque(_) => None,
     }
 }
 
@@ -145,17 +166,25 @@ pub fn sibling_arguments(source: &Source, occurrence: &Occurrence) -> Vec<Tokens
     source.parent(occurrence.tokens.start).map(|it| source.split(it)).unwrap_or_default()
 }
 
-/// Returns the shortest gap between the runs of a cron expression with five or six fields.
+/// Returns the gaps between the runs of a cron expression with five or six fields.
 fn schedule_gap(expression: &str) -> Option<OptionValue> {
     // The start is fixed, so that the result does not depend on today's date.
     const START: DateTime = date(2025, 1, 1).at(0, 0, 0, 0);
     let parser = CronParser::builder().seconds(Seconds::Optional).sloppy_ranges(true).build();
     let cron: Cron = parser.parse(expression).ok().filter(|_| expression.len() < 200)?;
+    // A frequent job may rest at night, on weekends or in some months, which its first runs do not
+    // show. Such a rest includes one of these times, and ends with the run that follows it.
+    let hours = (0..24).chain((1..366).map(|day| day * 24 + 12));
+    let rests = hours.filter_map(|hour| {
+        let at = START.checked_add(SignedDuration::from_hours(hour)).ok()?;
+        let previous = cron.find_previous_occurrence(&at, true).ok()?;
+        Some(cron.find_next_occurrence(&at, false).ok()?.duration_since(previous).as_secs())
+    });
     let runs: Vec<DateTime> = cron.iter_after(START).take(SCHEDULE_SAMPLE).collect();
     let gaps = || runs.windows(2).map(|pair| pair[1].duration_since(pair[0]).as_secs());
-    let (shortest, longest) = (gaps().min()?, gaps().max()?);
+    let (shortest, longest) = (gaps().min()? as f64, gaps().chain(rests).max()? as f64);
     Some(match shortest == longest {
-        true => OptionValue::Seconds(shortest as f64),
-        false => OptionValue::ShortestGap(shortest as f64),
+        true => OptionValue::Seconds(shortest),
+        false => OptionValue::Gaps { shortest, longest },
     })
 }

@@ -49,7 +49,7 @@ fn describe_best(best: &BestValue, query: &CheckQuery) -> String {
         (Requirement::FailoverTime, Ok(time)) => format!(
             "The fastest failover that meets your other requirements takes {}, {settings}. That is {}.",
             format_exact_nowrap(round_up(time)),
-            failover_sum(&best.lock, time)
+            failover_sum(&best.measurement.base, time)
         ),
         (_, Ok(limit)) if !best.requirement.is_upper_bound() => {
             let condition =

@@ -1,5 +1,6 @@
 //! The wording of each finding.
 
+use locksim_analysis::Run;
 use locksim_model::limits::NoLimit;
 use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
@@ -7,7 +8,7 @@ use locksim_params::{Keyword, Params, Resolved, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
-use locksim_view::text::{capitalize, service_text};
+use locksim_view::text::{backend_name, capitalize};
 use serde::{Deserialize, Serialize};
 
 use super::recommendations::setting_name;
@@ -111,8 +112,9 @@ pub fn failover_sum(run: &Resolved, total: Duration) -> String {
         }
     }
     add(1, profile.lock_delay(), "lock-delay");
-    add(1, run.setup().workload.period().unwrap_or_default(), "until the next run is due");
-    add(1, Duration::FOREVER, "until a waiter notices");
+    let period = run.setup().workload.period();
+    add(1, period.unwrap_or_default(), "until the next run is due");
+    add(1, Duration::FOREVER, period.map_or("until a waiter notices", |_| "latency and rounding"));
     terms.join(" + ")
 }
 
@@ -158,7 +160,7 @@ impl Context<'_> {
     #[expect(clippy::too_many_lines, reason = "one short arm for each finding")]
     fn wording(&self) -> Wording {
         let period = format_exact_nowrap(self.params.every);
-        let service = service_text(self.params.service).backend;
+        let service = backend_name(self.params.service);
         match self.finding.id {
             FindingId::InvalidSettings => self.invalid_settings(),
             FindingId::TooManyRenewals => wording(
@@ -257,7 +259,7 @@ impl Context<'_> {
             ),
             FindingId::WorkAfterLockLoss => wording(
                 "a partitioned holder can keep working after it has lost the lock",
-                "It learns too late, or never, that its renewals have failed. Stop the work on a local timer, or add a check in storage.",
+                self.late_notice(),
             ),
             FindingId::LateStepDown => wording(
                 format!(
@@ -316,7 +318,7 @@ impl Context<'_> {
     fn session_cap(&self) -> String {
         let granted = self.lock.profile().granted_lease;
         let is_capped = self.lock.service.requested_lease().is_some_and(|it| granted < it);
-        let service = service_text(self.params.service).backend;
+        let service = backend_name(self.params.service);
         let cap = is_capped.then(|| {
             format!(" {service} caps your session timeout at {}.", format_exact_nowrap(granted))
         });
@@ -331,7 +333,31 @@ impl Context<'_> {
             ),
             Err(_) => "A partitioned leader never steps down.".into(),
         };
-        wording("two leaders can be active at the same time", explanation)
+        let release =
+            self.params.library_field(&schema::SHUTDOWN).filter(|_| self.lock.releases_at_shutdown);
+        let cause = release.map(|it| {
+            format!(" With {}, it first waits for its release request to time out.", it.name)
+        });
+        wording(
+            "two leaders can be active at the same time",
+            explanation + &cause.unwrap_or_default(),
+        )
+    }
+
+    fn late_notice(&self) -> String {
+        let run = self.finding.evidence.and_then(|it| it.resolved().map(Run::of));
+        let overlap = run.and_then(|it| it.longest_concurrent_work());
+        let overlap =
+            overlap.map(|it| round_down(it.span.duration())).filter(|it| !it.is_zero()).map(|it| {
+                format!(
+                    " In our run, two clients then work at the same time for {}.",
+                    format_exact_nowrap(it)
+                )
+            });
+        format!(
+            "It learns too late, or never, that its renewals have failed.{} Stop the work on a local timer, or add a check in storage.",
+            overlap.unwrap_or_default()
+        )
     }
 
     fn late_start(&self) -> Wording {
@@ -357,17 +383,15 @@ impl Context<'_> {
                     .into()
             }
             Ok(it) if round_down(it) > Duration::ZERO => format!(
-                "In the worst case, your settings tolerate only {}{condition}.",
-                self.tolerance(requirement)
+                "In the worst case, your settings tolerate only {}{condition}.{}",
+                self.tolerance(requirement),
+                self.session_cap()
             ),
             Ok(_) | Err(_) => {
                 format!("In the worst case, your settings tolerate none at all{condition}.")
             }
         };
-        wording(
-            format!("{} can {effect}", self.required(requirement)),
-            explanation + &self.session_cap(),
-        )
+        wording(format!("{} can {effect}", self.required(requirement)), explanation)
     }
 
     fn slow_failover(&self) -> Wording {
@@ -376,7 +400,8 @@ impl Context<'_> {
         } else {
             "work stops"
         };
-        let Ok(time) = self.limit(Requirement::FailoverTime) else {
+        let failover = self.diagnosis.measurement(Requirement::FailoverTime);
+        let (Some(failover), Ok(time)) = (failover, self.limit(Requirement::FailoverTime)) else {
             return wording(
                 "we cannot verify the failover time",
                 "A crash takes too many steps to simulate.",
@@ -386,7 +411,7 @@ impl Context<'_> {
             true => format!("You require {}.", self.required(Requirement::FailoverTime)),
             false => "If that is too long, state the failover time that you accept (wait).".into(),
         };
-        let sum = failover_sum(&self.params.resolve(), time);
+        let sum = failover_sum(&failover.base, time);
         wording(
             format!(
                 "after a crash, {effect} for up to {}",

@@ -6,9 +6,9 @@ use locksim_params::{Key, Keyword, Params, Value, ValueKind, schema};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::settings::choice_label;
-use locksim_view::text::{service_name, service_text};
+use locksim_view::text::{backend_name, service_name};
 
-use crate::input::{Input, Source};
+use crate::input::{Input, ValueSource};
 use crate::query::{
     CheckQuery, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, Store, UNKNOWN, default_lock,
     differs_from_default, is_configurable, relevant_settings,
@@ -228,10 +228,7 @@ impl FormField {
             FormField::Requirement(RequirementKey::Pause) => "a GC pause or a blocked event loop",
             FormField::Requirement(RequirementKey::Skew) => "between your servers",
             FormField::Requirement(RequirementKey::Outage) => {
-                return format!(
-                    "of {} that the lock must survive",
-                    service_text(lock.service).backend
-                );
+                return format!("of {} that the lock must survive", backend_name(lock.service));
             }
             FormField::Requirement(RequirementKey::AcquireTime) => "before it gives up",
             FormField::Requirement(RequirementKey::FailoverTime) => lock
@@ -432,10 +429,10 @@ pub fn describe_source(input: &Input, key: &'static Key) -> String {
         remark => format!("line {}: {remark}", it.line),
     });
     match (input.source(key), place) {
-        (Source::Read, Some(place)) => format!("read from {place}"),
-        (Source::Unknown, Some(place)) => format!("unknown; {place}"),
-        (Source::Unknown, None) if input.found.is_some() => "unknown; not in your text".into(),
-        (Source::Default, _) if !Setting::of(key, &input.query.lock).has_default() => {
+        (ValueSource::Read, Some(place)) => format!("read from {place}"),
+        (ValueSource::Unknown, Some(place)) => format!("unknown; {place}"),
+        (ValueSource::Unknown, None) if input.found.is_some() => "unknown; not in your text".into(),
+        (ValueSource::Default, _) if !Setting::of(key, &input.query.lock).has_default() => {
             "the simulator’s default".into()
         }
         (source, _) => source.keyword().into(),

@@ -16,7 +16,8 @@ mod tradeoffs;
 
 pub use findings::FindingText;
 pub use headline::QuestionText;
-use locksim_params::Resolved;
+use locksim_params::library::NoteTopic;
+use locksim_params::{RenewalChoice, Resolved};
 use locksim_view::text::join_with_and;
 use locksim_view::text::library::{LibraryConfig, child_process_caveat, library_config};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
@@ -93,8 +94,8 @@ pub struct Report {
     pub tradeoffs: Vec<String>,
     /// The rows of the table of limits.
     pub rows: Vec<Row>,
-    /// A sentence about the unknown inputs that were left unchecked, if there are any.
-    pub unchecked: Option<String>,
+    /// What the table assumes about the application, and the unknown inputs that it leaves out.
+    pub caveats: Vec<String>,
     /// The title and query string of each timeline.
     pub figures: Vec<LinkedText>,
     /// The caption of the timelines. Empty if there are none.
@@ -149,7 +150,7 @@ impl Report {
             proposed: advice.proposed.as_ref().map(|it| it.query.print()),
             tradeoffs: tradeoffs::describe_tradeoffs(advice),
             rows: table::rows(advice),
-            unchecked: describe_unchecked(current),
+            caveats: table_caveats(advice),
             figures: figures.flatten().collect(),
             caption: caption.unwrap_or_default(),
             causes: likelihoods(current),
@@ -165,8 +166,16 @@ impl Report {
         if let Some(proposed) = proposed.filter(|it| it.library == Some(lock.library)) {
             self.recommendations.iter_mut().for_each(|it| it.show_as_edit(text, lock, &proposed));
         }
+        self.recommendations.iter_mut().for_each(|it| it.acknowledge_enabled_option(lock));
         self
     }
+}
+
+fn table_caveats(advice: &Advice) -> Vec<String> {
+    let lock = advice.recommended().unwrap_or(&advice.current).query.lock;
+    let renewal =
+        lock.notes_on(NoteTopic::Renewal).filter(|_| lock.renewal() != RenewalChoice::Off);
+    renewal.map(String::from).chain(describe_unchecked(&advice.current)).collect()
 }
 
 fn describe_unchecked(diagnosis: &Diagnosis) -> Option<String> {

@@ -11,7 +11,7 @@ use locksim_view::text::{capitalize, join_with_and, service_text};
 use super::form::format_setting_for_prose;
 use super::recipes::storage_recommendation;
 use super::{CodeSnippet, Recommendation};
-use crate::adviser::{Advice, Diagnosis, FindingId, Requirement};
+use crate::adviser::{Advice, Diagnosis, Finding, FindingId, Requirement};
 use crate::query::{Setting, default_lock};
 use crate::reader::{FoundLock, edit, fragment};
 
@@ -24,10 +24,10 @@ impl Recommendation {
     pub(super) fn show_as_edit(&mut self, text: &str, lock: &FoundLock, proposed: &Params) {
         let keys: Vec<&Key> =
             KEYS.iter().copied().filter(|key| self.keys.iter().any(|it| it == key.name)).collect();
-        let edit = edit(text, lock, proposed, &keys);
-        if edit.keys.is_empty() {
+        if keys.is_empty() {
             return;
         }
+        let edit = edit(text, lock, proposed, &keys);
         let hunks = edit.hunks.into_iter().map(|it| CodeSnippet {
             label: match it.old.len() {
                 0 => format!("Insert after line {}", it.line - 1),
@@ -38,13 +38,24 @@ impl Recommendation {
             new: it.new,
         });
         let is_shown = |code: &String| self.code.iter().any(|it| it.new.contains(code));
-        let rest = keys
-            .iter()
-            .filter(|it| !edit.keys.contains(it))
-            .filter_map(|it| fragment(it, proposed))
-            .filter(is_shown);
-        self.code = hunks.chain(fragments("Elsewhere in your code", rest.collect())).collect();
+        let rest = edit.fragments.into_iter().filter(is_shown).collect();
+        let label = if edit.keys.is_empty() { "In your code" } else { "Elsewhere in your code" };
+        self.code = hunks.chain(fragments(label, rest)).collect();
     }
+
+    /// Rewords the step if it is to turn on an option that `lock` has on already.
+    pub(super) fn acknowledge_enabled_option(&mut self, lock: &FoundLock) {
+        let enabled = lock.readings.iter().filter(|it| it.value.as_deref() == Some("on"));
+        for option in enabled.map(|it| it.name) {
+            if self.title == enabling_title(option) {
+                self.title = format!("You have {option} on, which may be enough.");
+            }
+        }
+    }
+}
+
+fn enabling_title(option: &str) -> String {
+    format!("Turn on {option}.")
 }
 
 fn fragments(label: &str, lines: Vec<String>) -> Option<CodeSnippet> {
@@ -118,7 +129,13 @@ fn settings_recommendation(
         .findings
         .iter()
         .filter(|it| proposed.finding(it.id).is_none() && settings.iter().any(is_timing));
-    let tolerance = fixed.filter_map(|it| describe_timing(it.requirement?, proposed));
+    let is_padded = |it: &Finding| {
+        it.requirement.is_some_and(|it| Requirement::TOLERANCES.contains(&it))
+            && proposed.finding(FindingId::LowMargin).is_none()
+    };
+    let margin =
+        fixed.clone().any(is_padded).then(|| "That leaves a safety margin of at least 50%.".into());
+    let tolerance = fixed.filter_map(|it| describe_timing(it.requirement?, proposed)).chain(margin);
     let effects = settings.iter().filter_map(|it| describe_effect(it, lock));
     Recommendation {
         title: numbers.into_iter().chain(others).collect::<Vec<String>>().join(" "),
@@ -265,7 +282,7 @@ fn describe_effect(setting: &Setting, lock: &Params) -> Option<&'static str> {
 fn outage_recommendation(current: &Diagnosis) -> Option<Recommendation> {
     current.finding(FindingId::OutageNotTolerated)?;
     let remedy = current.query.lock.library()?.outage_remedy.as_ref()?;
-    Some(Recommendation::manual(remedy.action, remedy.explanation.into()))
+    Some(Recommendation::manual(&enabling_title(remedy.option), remedy.explanation.into()))
 }
 
 /// Explains how to free a lock that the user reports as stuck, because new settings do not affect a

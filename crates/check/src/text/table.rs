@@ -9,7 +9,7 @@ use locksim_view::Resource;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
-use crate::adviser::{Advice, Diagnosis, Measurement, Requirement};
+use crate::adviser::{Advice, Diagnosis, FindingId, Measurement, Requirement};
 
 /// The table row for one requirement.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -126,7 +126,7 @@ fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
             format_exact_nowrap(round_down(duration).max(required.unwrap_or_default()))
         }
         (_, Err(NoLimit::Unbounded)) => "unlimited".into(),
-        (Requirement::Work, Err(NoLimit::Impossible)) => "none".into(),
+        (Requirement::Work | Requirement::Outage, Err(NoLimit::Impossible)) => "none".into(),
         (_, Err(NoLimit::Impossible)) => "none (fails anyway)".into(),
     }
 }
@@ -144,7 +144,12 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
             restart.into_iter().chain(notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
-            vec!["This includes waiting up to one job period for the next scheduled run."]
+            vec![match advice.current.query.longest_gap {
+                Some(_) => "This includes the longest gap in your schedule, up to 48 h.",
+                None => {
+                    "This includes one job period, because a timer may fire just before the lock expires."
+                }
+            }]
         }
         Requirement::FailoverTime => notes_on(NoteTopic::Failover).collect(),
         Requirement::Pause
@@ -176,13 +181,18 @@ fn protection_row(advice: &Advice) -> Option<Row> {
         Resource::Data | Resource::Work => "Lost update",
     };
     let cell = |it: &Diagnosis| {
-        it.protection
-            .map(|it| Cell::new(&it, if it.fails() { "possible" } else { "ruled out" }.into()))
+        let text = if it.protection?.fails() { "possible" } else { "ruled out" };
+        // This is a risk, which the user has not ruled out with a requirement.
+        Some(Cell { is_met: None, ..Cell::new(&it.protection?, text.into()) })
     };
+    let note = advice
+        .current
+        .finding(FindingId::LockNotNeeded)
+        .map(|_| "The other rows describe the distributed lock, for as long as you keep it.");
     Some(Row {
         name: name.into(),
-        required: "never".into(),
+        required: String::new(),
         cells: columns(advice).map(cell).collect::<Option<_>>()?,
-        note: String::new(),
+        note: note.unwrap_or_default().into(),
     })
 }

@@ -105,7 +105,7 @@ fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> 
         name::TRIES => "A waiter takes longer to report a stuck lock.".into(),
         name::POOL => "Each holder ties up a connection.".into(),
         name::LOCK_DELAY if lock.lock_delay == Some(Duration::ZERO) => "The next client can start while the previous holder is merely paused.".into(),
-        name::STORAGE if proposed.finding(FindingId::LockNotNeeded).is_some() => "The transaction stays open during the work.".into(),
+        name::STORAGE if proposed.finding(FindingId::LockNotNeeded).is_some() => "The transaction stays open during the work, and PostgreSQL aborts it if it exceeds its timeout.".into(),
         name::STORAGE if lock.storage == StorageCheckKind::Conditional => "A client whose write is rejected must read the data again.".into(),
         _ => return None,
     })

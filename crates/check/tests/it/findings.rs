@@ -4,6 +4,7 @@ use locksim_check::adviser::{
     FindingId, Question, Requirement, Severity, Verdict, drift_tolerance,
 };
 use locksim_check::query::RequirementKey;
+use locksim_check::text::Report;
 use locksim_model::limits::{Limits, failover_time};
 use locksim_model::{OutageMode, Outcome};
 use locksim_params::{Keyword, Params, schema};
@@ -183,6 +184,28 @@ fn storage_recipe_is_shown_only_for_chosen_store() {
         &format!("{input}&store=row"),
         &["you do not need a distributed lock", "FOR UPDATE"],
     );
+}
+
+#[test]
+fn proposal_that_lets_work_outlast_the_lock_says_so() {
+    for input in
+        ["library=curator&outage=10&work=10m", "library=shedlock&every=60&work=2h&wait=5m&pause=20"]
+    {
+        let tradeoffs = Report::of(&advice(input)).tradeoffs.join(" ");
+        assert!(tradeoffs.contains("two clients then work at the same time for"), "{tradeoffs}");
+    }
+}
+
+#[test]
+fn settings_that_exist_are_not_reported_as_conflict() {
+    for input in [
+        "service=postgres&workload=leader&outage=20",
+        "service=postgres&workload=cron&work=1&skew=20&wait=2m",
+        "service=etcd&workload=cron&every=5m&work=1&skew=100&wait=320",
+        "library=curator&renew=off&work=200&outage=1&wait=8",
+    ] {
+        assert_eq!(advice(input).verdict(), Verdict::Change, "{input}");
+    }
 }
 
 #[test]

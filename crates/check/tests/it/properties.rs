@@ -77,15 +77,19 @@ fn acquisition(trace: &Trace, since: Time) -> Option<(ClientId, Time)> {
     trace.events.iter().find(is_acquisition).and_then(|it| Some((it.client()?, it.at)))
 }
 
+/// Returns `lock` with the scheduler skew of `query`. The simulator's default is not a requirement.
+fn with_stated_skew(lock: Params, query: &CheckQuery) -> Params {
+    let skew = query.required_value(RequirementKey::Skew).unwrap_or_default();
+    let starts = if lock.workload.is_scheduled() { lock.starts.with(B, skew) } else { lock.starts };
+    Params { starts, ..lock }
+}
+
 /// Returns the requirements that `query` violates, determined by simulating it directly instead of
 /// asking the adviser. Each fault is injected at several points while the first client holds the
 /// lock.
 fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     let required = |key| query.required_value(key).filter(|it| !it.is_zero());
-    let mut protected = *query.run().to_custom().params();
-    if let Some(skew) = required(RequirementKey::Skew) {
-        protected.starts = protected.starts.with(B, skew);
-    }
+    let protected = with_stated_skew(*query.run().to_custom().params(), query);
     // A storage check would mask the loss of the lock.
     let lock =
         Params { storage: StorageCheckKind::Unchecked, pool: PoolMode::Session, ..protected };
@@ -186,6 +190,8 @@ fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
             FindingId::SplitBrain,
             FindingId::InvalidSettings,
             FindingId::TooManyRenewals,
+            // A minimum hold exposes a short job to faults for longer.
+            FindingId::SkewNotTolerated,
         ];
         let is_forced = forcing.iter().any(|it| advice.current.finding(*it).is_some())
             || advice.current.has_errors() && proposed.requirements.failover_time.is_some();
@@ -492,9 +498,6 @@ fn search_finds_no_violation_within_reported_tolerances() {
             pool: PoolMode::Session,
             ..*proposed.run().params()
         };
-        let starts = proposed
-            .required_value(RequirementKey::Skew)
-            .map_or(lock.starts, |skew| lock.starts.with(B, skew));
         [
             (Requirement::Pause, &[FaultKind::Pause][..]),
             (Requirement::Outage, &[FaultKind::Outage, FaultKind::RefusingOutage]),
@@ -512,7 +515,7 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 max_faults: 1,
                 kinds: FaultKinds::of(kinds),
             };
-            let found = start_search(&Params { starts, ..lock }.resolve(), bounds)
+            let found = start_search(&with_stated_skew(lock, &proposed).resolve(), bounds)
                 .with_budget(200_000)
                 .finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));

@@ -1,7 +1,7 @@
 //! Tests of reading lock settings from a text, and of editing them.
 
 use locksim_check::adviser::advise;
-use locksim_check::input::{Input, Source};
+use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::CheckQuery;
 use locksim_check::reader::{FoundLock, MAX_TEXT_LEN, ReadError, edit, read};
 use locksim_check::text::Report;
@@ -54,6 +54,178 @@ fn configurations_are_read_exactly() {
     }));
 }
 
+/// Asserts that the first lock in each text has no known value for `key`.
+fn assert_unknown(key: &Key, texts: &[&str]) {
+    let is_read = |text: &&&str| !locks(text).first().expect(text).query().unknown.contains(key);
+    assert_eq!(texts.iter().filter(is_read).collect::<Vec<_>>(), [&""; 0]);
+}
+
+#[test]
+fn name_that_can_have_another_value_is_not_a_constant() {
+    assert_unknown(
+        &schema::LEASE,
+        &[
+            "if DEBUG:\n    TTL = 5\nr.lock('a', timeout=TTL)",
+            "if DEBUG: TTL = 5\nr.lock('a', timeout=TTL)",
+            "from app import TTL\nTTL = 5 if x else TTL\nr.lock('a', timeout=TTL)",
+            "try:\n    from app import TTL\nexcept ImportError:\n    TTL = 5\nr.lock('a', timeout=TTL)",
+            "def f():\n    ttl = 5\ndef g():\n    r.lock('a', timeout=ttl)",
+            "@dataclass\nclass A:\n    ttl: int = 5\n    def f(self):\n        r.lock('a', timeout=self.ttl)",
+            "def f(self):\n    ttl = 5\n    r.lock('a', timeout=self.ttl)",
+            "class A:\n    TTL = 5\nclass B(Base):\n    pass\nr.lock('a', timeout=B.TTL)",
+            "ttl = 5\nfor name, ttl in jobs:\n    r.lock(name, timeout=ttl)",
+            "ttl = 60\nttl //= 2\nr.lock('a', timeout=ttl)",
+            "let ttl = 1000; ttl <<= 2; redlock.acquire([a], ttl)",
+            "let ttl = 1000; ++ttl; redlock.acquire([a], ttl)",
+            "const ttl = 1000;\nfunction f(o) { const { ttl } = o; redlock.acquire([a], ttl) }",
+            "const ttl = 1000;\nconst f = ({ key, ttl }) => redlock.acquire([key], ttl)",
+            "const ttl = 1000;\nfunction f() { redlock.acquire([a], this.ttl) }",
+            "@ConfigurationProperties class A { private long ttl = 5; void f() { l.lock(ttl, TimeUnit.SECONDS); } }",
+            "const ttl = 5\nfunc f() {\n\tvar ttl int\n\tconcurrency.NewSession(c, concurrency.WithTTL(ttl))\n}",
+            "l.lock(Duration.ofSeconds(5).getNano(), TimeUnit.NANOSECONDS);",
+        ],
+    );
+}
+
+#[test]
+fn constant_is_read_wherever_its_scope_is_clear() {
+    for text in [
+        "def f():\n    ttl = 30\n    if x:\n        r.lock('a', timeout=ttl)",
+        "class A:\n    TTL = 30\n    def f(self):\n        r.lock('a', timeout=self.TTL)",
+        "class A:\n    def __init__(self):\n        self.ttl = 30\n    def f(self):\n        r.lock('a', timeout=self.ttl)",
+        "class A { void f() { l.lock(TTL, TimeUnit.SECONDS); }\nprivate static final long TTL = 30; }",
+        "class A { static final long TTL = 30; }\nl.lock(A.TTL, TimeUnit.SECONDS);",
+        "l.lock(TimeUnit.SECONDS.toMillis(30), TimeUnit.MILLISECONDS);",
+        "l.lock(TimeUnit.MILLISECONDS.toSeconds(30000), TimeUnit.SECONDS);",
+        "const f = async () => {\n  const ttl = 30_000;\n  await redlock.acquire([a], ttl);\n}",
+        "kube-scheduler --master=https://api:6443 --leader-elect --leader-elect-lease-duration=30s",
+        "args: [--paths=/*, --leader-elect, \"--leader-elect-lease-duration=30s\"]",
+    ] {
+        let query = locks(text).first().expect(text).query();
+        assert!(
+            query.lock.lease == seconds(30) && !query.unknown.contains(&schema::LEASE),
+            "{text}"
+        );
+    }
+}
+
+#[test]
+fn setting_that_may_be_made_out_of_sight_does_not_get_its_default() {
+    assert_unknown(
+        &schema::LEASE,
+        &[
+            "dcs:\n  <<: *timeouts\n  loop_wait: 5",
+            "rs.NewMutex(name, config.WithDefaults())",
+            "rs.NewMutex(name, options...)",
+            "manager --leader-elect --lease-duration=5s",
+            "args: [--leader-elect, 'sh -c x --leader-elect-lease-duration=5s']",
+            "a = CuratorFrameworkFactory.builder().sessionTimeoutMs(5000).build();\nb = CuratorFrameworkFactory.builder().build();\nnew InterProcessMutex(b, path);",
+        ],
+    );
+    assert_unknown(
+        &schema::TRIES,
+        &["import { redlock } from './redis';\nredlock.acquire([a], 5000)"],
+    );
+    assert_unknown(
+        &schema::RENEW,
+        &[
+            "guard = r.lock('a', timeout=5)\nguard.extend(5)",
+            "const guard = await redlock.acquire([a], 5000); await guard.extend(5000);",
+        ],
+    );
+}
+
+#[test]
+fn schedule_with_several_times_is_not_read_as_one_period() {
+    assert_unknown(
+        &schema::EVERY,
+        &[
+            "$s->job($a)->hourlyAt([0, 15])->withoutOverlapping();",
+            "$s->job($a)->hourlyAt('*/5')->withoutOverlapping();",
+            "$s->job($a)->weekly()->weekdays()->withoutOverlapping();",
+            r#"@Scheduled(cron = "0 0 9 * * *") @Scheduled(cron = "0 5 9 * * *") @SchedulerLock(name = "a")"#,
+        ],
+    );
+}
+
+#[test]
+fn failover_of_irregular_schedule_includes_its_longest_gap() {
+    for (cron, gap) in [("0 0 9,10 * * MON-FRI", 48 * 3_600), ("0 * 9-16 * * *", 16 * 3_600 + 60)] {
+        let text = format!(r#"@Scheduled(cron = "{cron}") @SchedulerLock(lockAtMostFor = "50s")"#);
+        let query = Input::new(locks(&text).pop(), "work=10&wait=2h").0.query;
+        assert_eq!(query.longest_gap, Some(seconds(gap)));
+        assert!(advise(&query).conflict.is_some(), "{cron}");
+    }
+}
+
+#[test]
+fn options_do_not_leak_between_locks() {
+    for (text, expected) in [
+        (
+            "a = r.lock('a', timeout=5)\nb = r.lock('b', timeout=5, blocking_timeout=2)\na.acquire(blocking=False)\nb.acquire(blocking=True)\nsem.acquire(blocking=False)\nitems.extend(more)",
+            ["library=redis-py&lease=5&max-wait=0", "library=redis-py&lease=5&max-wait=2"],
+        ),
+        (
+            "ttl: 60\nloop_wait: 5\n---\nretry_timeout: 4",
+            ["library=patroni&lease=60&interval=5", "library=patroni&deadline=4"],
+        ),
+    ] {
+        assert_eq!(queries(text), expected.map(|it| query(it).print()));
+    }
+}
+
+#[test]
+fn disabled_leader_election_is_not_a_lock() {
+    assert_eq!(locks("ctrl.Options{LeaderElection: false, LeaderElectionID: id}"), []);
+}
+
+#[test]
+fn lease_time_does_not_become_watchdog_timeout_if_renewal_is_stated() {
+    let (input, _) = Input::new(locks("l.lock(5, TimeUnit.SECONDS);").pop(), "renew=on");
+    assert_eq!(input.source(&schema::LEASE), ValueSource::Unknown);
+}
+
+#[test]
+fn answers_are_kept_for_the_same_lock_only() {
+    let (input, _) = Input::new(locks("r.lock('a', timeout=X)").pop(), "lease=45&work=3");
+    assert_eq!(input.command(), "locksim check FILE lease=45 work=3");
+    let source = |text| input.with_found(locks(text).remove(0)).source(&schema::LEASE);
+    assert_eq!(source("r.lock('a', timeout=X, sleep=1)"), ValueSource::Stated);
+    assert_eq!(source("r.lock('b', timeout=Y)"), ValueSource::Unknown);
+}
+
+#[test]
+fn edits_leave_alone_what_they_could_break() {
+    for (text, requirements, expected) in [
+        ("MINUTE = 60\nr.lock('a', timeout=MINUTE)", "work=200", &["r.lock('a', timeout=300)"][..]),
+        ("T = 60\nlog(f'{T}')\nr.lock('a', timeout=T)", "work=200", &["r.lock('a', timeout=300)"]),
+        (
+            "RLock l = r.getLock(n);\nl.lock(1, MINUTES);",
+            "work=60&outage=1h",
+            &["l.lock(90, java.util.concurrent.TimeUnit.SECONDS);"],
+        ),
+        (
+            "$s->job($a)->hourly()->withoutOverlapping(other: 1);",
+            "work=5m&wait=2h",
+            &["withoutOverlapping(59)"],
+        ),
+        (
+            "rs.NewMutex(name, options...)",
+            "lease=8&tries=1&retry=100&work=20",
+            &["redsync.WithExpiry(35 * time.Second)"],
+        ),
+        ("redlock.using([a], 5000, { retryCount: 3 }, f)", "work=60&acquire=15", &[]),
+        ("args: [--leader-elect]", "outage=20", &[]),
+        (
+            r#"@Scheduled(cron = "0 * * * * *") @SchedulerLock(lockAtMostForString = "PT50S")"#,
+            "work=5&skew=5",
+            &[],
+        ),
+    ] {
+        assert_eq!(edited_lines(text, requirements), expected, "{text}");
+    }
+}
+
 #[test]
 fn placeholder_fallback_is_offered_but_not_assumed() {
     let lock = locks(r#"@SchedulerLock(name = "a", lockAtMostFor = "${a.b:${c:PT2M}}")"#).remove(0);
@@ -76,7 +248,10 @@ fn stated_values_override_those_that_were_read() {
     assert_eq!((input.query.lock.lease, notices), (seconds(45), Vec::new()));
     let sources = [&schema::LEASE, &schema::RETRY, &schema::RENEW, &schema::MAX_WAIT]
         .map(|it| input.source(it));
-    assert_eq!(sources, [Source::Stated, Source::Read, Source::Default, Source::Unknown]);
+    assert_eq!(
+        sources,
+        [ValueSource::Stated, ValueSource::Read, ValueSource::Default, ValueSource::Unknown]
+    );
 }
 
 #[test]
@@ -193,6 +368,9 @@ fn megabyte_of_hostile_text_gets_an_answer() {
         "(",
         "A = A + ",
         "A,",
+        "f(&A,",
+        "---\nloop_wait: 1\n",
+        "l.extend(1)\n",
         "timeout=1,",
         "lockAtMostFor=(",
         "ttl:\n loop_wait: ",

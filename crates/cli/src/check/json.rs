@@ -1,7 +1,7 @@
 //! The JSON output of `locksim check`. `docs/command-line.md` documents its keys.
 
 use locksim_check::adviser::{Advice, Diagnosis, Measurement};
-use locksim_check::input::{Input, Source};
+use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::Setting;
 use locksim_check::text::FindingText;
 use locksim_params::{Keyword, Resolved};
@@ -43,9 +43,9 @@ pub fn format(lock: &CheckedLock) -> Value {
 fn settings(input: &Input) -> Map<String, Value> {
     let entry = |setting: Setting| {
         let (key, source) = (setting.key, input.source(setting.key));
-        let value =
-            (source != Source::Unknown).then(|| key.kind.print(setting.value(&input.query.lock)));
-        let line = input.reading(key).filter(|_| source != Source::Stated).map(|it| it.line);
+        let value = (source != ValueSource::Unknown)
+            .then(|| key.kind.print(setting.value(&input.query.lock)));
+        let line = input.reading(key).filter(|_| source != ValueSource::Stated).map(|it| it.line);
         (
             key.name.into(),
             json!({ "name": setting.name(), "value": value, "source": source.keyword(), "line": line }),

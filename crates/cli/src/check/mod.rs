@@ -17,7 +17,7 @@ use locksim_check::reader::{MAX_TEXT_LEN, read};
 use locksim_check::text::Report;
 use locksim_check::text::lookup::unsupported_tool;
 use locksim_params::library::LibrarySpec;
-use locksim_params::{Keyword, Notice};
+use locksim_params::{Keyword, Notice, schema};
 
 use super::{Format, extract_query, replace_nbsp, text_output, write_output};
 
@@ -114,9 +114,17 @@ fn is_file(argument: &str) -> bool {
     !(argument.contains('=') || argument.contains("://")) || Path::new(argument).is_file()
 }
 
+fn names_lock(pairs: &str) -> bool {
+    let mut names = pairs.trim_start_matches('?').split('&').filter_map(|it| it.split('=').next());
+    names.any(|it| it == schema::LIBRARY.name || it == schema::SERVICE.name)
+}
+
 /// Returns the inputs for the locks in `file`, or for the pairs alone if there is no file.
 fn inputs(file: Option<&SourceFile>, pairs: &str) -> Result<Vec<Input>, String> {
     let locks = match file {
+        None if !names_lock(pairs) => {
+            return Err("there is no lock to check. Give a file, library=… or service=….".into());
+        }
         None => vec![None],
         Some(SourceFile { name, text }) => {
             let locks = read(text, CheckQuery::parse(pairs).0.lock.library)

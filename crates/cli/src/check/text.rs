@@ -2,7 +2,7 @@
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
 use locksim_check::adviser::{Question, Severity};
-use locksim_check::input::Source;
+use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
 use locksim_check::text::form::{FormField, describe_source, format_setting_for_prose, lock_name};
 use locksim_check::text::{Cell, Recommendation, Report};
@@ -22,7 +22,7 @@ fn diagnostic<'a>(
     let snippet = lock.file.zip(input.found.as_ref()).map(|(file, found)| {
         let reading = keys
             .iter()
-            .filter(|it| input.source(it) != Source::Stated)
+            .filter(|it| input.source(it) != ValueSource::Stated)
             .find_map(|it| found.reading(it));
         let span = reading.map_or(&found.span, |it| &it.span).clone();
         Snippet::source(&file.text).path(&file.name).annotation(AnnotationKind::Primary.span(span))
@@ -89,7 +89,7 @@ pub fn format(lock: &CheckedLock, is_verbose: bool) -> String {
     );
     sections.extend(list("Trade-offs", &report.tradeoffs));
     sections.extend([format_settings(lock), format_table(report)]);
-    sections.extend(report.unchecked.clone());
+    sections.extend(report.caveats.clone());
     if is_verbose {
         sections.extend(list("Assumptions", &report.assumptions));
         sections.extend(
@@ -121,8 +121,8 @@ fn format_settings(lock: &CheckedLock) -> String {
     let line = |setting: Setting| {
         let source = describe_source(input, setting.key);
         match input.source(setting.key) {
-            Source::Unknown => format!("{}: {source}", setting.name()),
-            Source::Stated | Source::Read | Source::Default => format!(
+            ValueSource::Unknown => format!("{}: {source}", setting.name()),
+            ValueSource::Stated | ValueSource::Read | ValueSource::Default => format!(
                 "{}: {} ({source})",
                 setting.name(),
                 format_setting_for_prose(&setting, params)

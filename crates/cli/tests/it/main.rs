@@ -47,9 +47,9 @@ fn help_examples_run_as_given() {
         let arguments: Vec<&str> =
             example.split(' ').take_while(|argument| *argument != ">").collect();
         let output = locksim(arguments[0], &arguments[1..]);
-        // `check` exits with 1 if the example's lock has an error.
-        let found_error = arguments[0] == "check" && output.status.code() == Some(1);
-        assert!(output.status.success() || found_error, "{example}");
+        // In this example, the work outlasts the lease.
+        let has_error = example.starts_with("check library=redisson");
+        assert_eq!(output.status.code(), Some(i32::from(has_error)), "{example}");
         assert_eq!(text(&output.stderr), "", "{example}");
         assert_ne!(text(&output.stdout), "");
     }

@@ -202,6 +202,8 @@ impl Note {
 pub enum NoteTopic {
     /// The recommendation to change this URL parameter.
     Change(&'static Key),
+    /// What all limits assume about the way in which the application renews the lock.
+    Renewal,
     /// The outage tolerance.
     Outage,
     /// The trade-offs of a change that is made to tolerate an outage.
@@ -243,8 +245,8 @@ impl Remedy {
 /// A fix that the checker recommends but cannot verify in a simulated run.
 #[derive(Debug)]
 pub struct ManualRemedy {
-    /// What to do, in one sentence.
-    pub action: &'static str,
+    /// The option that turns the feature on.
+    pub option: &'static str,
     /// What the action achieves, and its limits.
     pub explanation: &'static str,
 }

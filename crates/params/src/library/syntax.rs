@@ -14,10 +14,14 @@ use crate::schema::Key;
 pub struct ConfigSyntax {
     /// The language in which the library is usually configured.
     pub dialect: Dialect,
-    /// Evidence that the text is about another library with similar names.
+    /// Strings that show that a text without any code is YAML or a command line instead.
+    pub yaml_markers: &'static [&'static str],
+    /// Evidence that the text is about another library with similar names, or turns the lock off.
     pub excluded_by: &'static [&'static str],
     /// The constructs that create one lock each.
     pub locks: &'static [LockSyntax],
+    /// The calls that create a client. With several, the text does not show which one a lock uses.
+    pub clients: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
     /// The options to look for.
@@ -28,10 +32,26 @@ pub struct ConfigSyntax {
     pub templates: &'static [Template],
 }
 
+impl ConfigSyntax {
+    pub(super) const fn new(dialect: Dialect) -> ConfigSyntax {
+        ConfigSyntax {
+            dialect,
+            yaml_markers: &[],
+            excluded_by: &[],
+            locks: &[],
+            clients: &[],
+            excerpt_markers: &[],
+            options: &[],
+            external: &[],
+            templates: &[],
+        }
+    }
+}
+
 /// A family of languages with the same comments and duration syntax.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Dialect {
-    /// Go, and the YAML and flags of programs that are written in it.
+    /// Go.
     Go,
     /// Java and Kotlin.
     Java,
@@ -41,7 +61,7 @@ pub enum Dialect {
     Php,
     /// Python.
     Python,
-    /// YAML and JSON, which have no constants.
+    /// YAML, JSON and command lines, which have no constants.
     Yaml,
 }
 
@@ -59,8 +79,8 @@ pub struct LockSyntax {
     pub evidence: &'static [&'static str],
     /// The types and factory methods from which the call's receiver must come. Empty for any.
     pub receivers: &'static [&'static str],
-    /// The prefix of the functional options that follow the first argument. Any other argument may
-    /// hide an option.
+    /// The prefix of the functional options that follow the first argument, with their package. Any
+    /// other argument may hide an option.
     pub option_prefix: Option<&'static str>,
 }
 
@@ -108,6 +128,8 @@ pub struct OptionSyntax {
     pub if_unset: Option<(&'static Key, &'static str)>,
     /// Evidence that cancels the option.
     pub unless: &'static [&'static str],
+    /// Returns whether a new value for these settings can be written in place of the old one.
+    pub is_editable: fn(&Params) -> bool,
 }
 
 impl OptionSyntax {
@@ -134,6 +156,7 @@ impl OptionSyntax {
             implies: None,
             if_unset: None,
             unless: &[],
+            is_editable: |_| true,
         }
     }
 
@@ -216,11 +239,16 @@ pub enum ValueSyntax {
     Switch([&'static str; 2]),
     /// No value: the option's presence stands for this URL value.
     Fixed(&'static str),
-    /// The option affects its setting in a way that cannot be read.
-    Opaque,
+    /// A method that schedules a task with this period, unless an argument lists several times.
+    Frequency(&'static str),
+    /// The option affects its setting in a way that cannot be read, for the given reason.
+    Opaque(&'static str),
 }
 
 impl ValueSyntax {
+    /// A call that renews the lock once.
+    pub(super) const RENEWAL: ValueSyntax =
+        ValueSyntax::Opaque("one call does not show that the lock is renewed throughout the work");
     pub(super) const NANOS: ValueSyntax = ValueSyntax::Duration(1e-9);
     pub(super) const MILLIS: ValueSyntax = ValueSyntax::Duration(1e-3);
     pub(super) const SECONDS: ValueSyntax = ValueSyntax::Duration(1.0);
@@ -233,19 +261,44 @@ impl ValueSyntax {
 pub enum Reach {
     /// No lock, because the text does not show where the value ends up.
     None,
+    /// The lock on which the option's method is called. The option is ignored if the receiver is
+    /// neither a lock's variable nor named like one.
+    Receiver,
     /// The lock of a text that has only one.
     SoleLock,
     /// All locks, because the option configures the client or the server.
     AllLocks,
 }
 
-/// A setting that is normally made far from the lock.
+/// A setting that may be made where the reader cannot see it.
 #[derive(Debug)]
 pub struct ExternalSetting {
     /// The URL parameter of the setting.
     pub key: &'static Key,
-    /// Evidence that the text includes the place where the setting would be made.
-    pub unless: &'static [&'static str],
+    /// The texts for which that is possible.
+    pub condition: TextCondition,
+}
+
+impl ExternalSetting {
+    /// Describes a setting that is normally made far from the lock. `evidence` shows that the text
+    /// includes that place.
+    pub(super) const fn unless(key: &'static Key, evidence: &'static [&'static str]) -> Self {
+        ExternalSetting { key, condition: TextCondition::Lacks(evidence) }
+    }
+
+    /// Describes a setting that is made elsewhere only if the text has `evidence`.
+    pub(super) const fn when(key: &'static Key, evidence: &'static [&'static str]) -> Self {
+        ExternalSetting { key, condition: TextCondition::Has(evidence) }
+    }
+}
+
+/// A condition on the evidence in a text.
+#[derive(Clone, Copy, Debug)]
+pub enum TextCondition {
+    /// The text has any of this evidence.
+    Has(&'static [&'static str]),
+    /// The text has none of this evidence.
+    Lacks(&'static [&'static str]),
 }
 
 /// The smallest piece of code that makes a setting. It must be part of the example client, if the
@@ -256,6 +309,8 @@ pub struct Template {
     pub key: &'static Key,
     /// Returns whether the code is right for these settings.
     pub applies: fn(&Params) -> bool,
+    /// Evidence that the text uses another version of the API, for which the code is wrong.
+    pub unless: &'static [&'static str],
     /// The code, with `{}` in place of the value.
     pub code: &'static str,
     /// Where the code goes.
@@ -264,7 +319,7 @@ pub struct Template {
 
 impl Template {
     pub(super) const fn new(key: &'static Key, code: &'static str, place: Place) -> Template {
-        Template { key, applies: |_| true, code, place }
+        Template { key, applies: |_| true, unless: &[], code, place }
     }
 
     pub(super) const fn when(self, applies: fn(&Params) -> bool) -> Template {
@@ -279,7 +334,7 @@ pub enum Place {
     LastArgument,
     /// In the options object at this position among the call's arguments.
     Property(usize),
-    /// In place of the call, which the code repeats.
+    /// In place of the call, which the code repeats. The call must have no arguments.
     WholeCall,
     /// After the call, as the next call of its chain.
     Chained,

@@ -129,7 +129,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         Note {
             topic: NoteTopic::Change(&LEASE),
-            text: "Use the same values on all replicas. In Go, ptr.To is in k8s.io/utils/ptr.",
+            text: "Use the same values on all replicas. If you use ptr.To, import k8s.io/utils/ptr.",
         },
         Note {
             topic: NoteTopic::OutageAlternative,

@@ -7,8 +7,14 @@ use crate::library::syntax::{
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, SHUTDOWN};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Go,
-    excluded_by: &[],
+    yaml_markers: &[
+        "--leader-elect",
+        "leaderElection:",
+        "leaderElect:",
+        "leaseDuration:",
+        "renewDeadline:",
+    ],
+    excluded_by: &["leaderelection:false", "leaderelect:false", "--leader-elect=false"],
     locks: &[
         LockSyntax::new("LeaderElectionConfig"),
         LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("ctrl.Options") },
@@ -86,9 +92,13 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         .implying(&MANAGER, "on"),
     ],
     external: &[
-        ExternalSetting { key: &LEASE, unless: HAS_DEFAULTS },
-        ExternalSetting { key: &DEADLINE, unless: HAS_DEFAULTS },
-        ExternalSetting { key: &INTERVAL, unless: HAS_DEFAULTS },
+        ExternalSetting::unless(&LEASE, HAS_DEFAULTS),
+        ExternalSetting::unless(&DEADLINE, HAS_DEFAULTS),
+        ExternalSetting::unless(&INTERVAL, HAS_DEFAULTS),
+        // Each operator has its own names for these flags and environment variables.
+        ExternalSetting::when(&LEASE, &["lease-duration", "lease_duration"]),
+        ExternalSetting::when(&DEADLINE, &["renew-deadline", "renew_deadline"]),
+        ExternalSetting::when(&INTERVAL, &["retry-period", "retry_period"]),
     ],
     templates: &[
         Template::new(&LEASE, "LeaseDuration: ptr.To({})", Place::LastArgument)
@@ -101,6 +111,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         Template::new(&DEADLINE, "RenewDeadline: {}", Place::LastArgument),
         Template::new(&INTERVAL, "RetryPeriod: {}", Place::LastArgument),
     ],
+    ..ConfigSyntax::new(Dialect::Go)
 };
 
 /// Evidence of a manager or a Kubernetes component. `LeaderElectionConfig` itself has no defaults.

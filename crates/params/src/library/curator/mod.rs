@@ -129,11 +129,17 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[Note {
-        topic: NoteTopic::Change(&MAX_SESSION),
-        text: "Set maxSessionTimeout in zoo.cfg on every server and restart the servers. \
+    notes: &[
+        Note {
+            topic: NoteTopic::Change(&ABORT),
+            text: "Curator recommends stopping on SUSPENDED, because LOST can come after another client has acquired the lock.",
+        },
+        Note {
+            topic: NoteTopic::Change(&MAX_SESSION),
+            text: "Set maxSessionTimeout in zoo.cfg on every server and restart the servers. \
             Otherwise they cap the session timeout.",
-    }],
+        },
+    ],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {

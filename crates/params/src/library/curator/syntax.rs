@@ -8,9 +8,8 @@ use crate::library::syntax::{
 use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK, WORKLOAD};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Java,
-    excluded_by: &[],
     locks: &[LockSyntax::new("InterProcessMutex"), LockSyntax::new("LeaderLatch")],
+    clients: &["CuratorFrameworkFactory.newClient", "CuratorFrameworkFactory.builder"],
     excerpt_markers: &["CuratorFrameworkFactory"],
     options: &[
         OptionSyntax::new(
@@ -47,14 +46,15 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         .reaching(Reach::SoleLock),
     ],
     external: &[
-        ExternalSetting {
-            key: &LEASE,
-            unless: &["curatorframeworkfactory.newclient(", "curatorframeworkfactory.builder("],
-        },
-        ExternalSetting { key: &ABORT, unless: &["leaderlatch("] },
+        ExternalSetting::unless(
+            &LEASE,
+            &["curatorframeworkfactory.newclient(", "curatorframeworkfactory.builder("],
+        ),
+        ExternalSetting::unless(&ABORT, &["leaderlatch("]),
     ],
     templates: &[
         Template::new(&LEASE, ".sessionTimeoutMs({})", Place::Elsewhere),
         Template::new(&MAX_SESSION, "maxSessionTimeout={}", Place::Elsewhere),
     ],
+    ..ConfigSyntax::new(Dialect::Java)
 };

@@ -8,10 +8,8 @@ use crate::library::syntax::{
 use crate::schema::{LEASE, RECHECK, WORKLOAD};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Go,
-    excluded_by: &[],
     locks: &[LockSyntax {
-        option_prefix: Some("With"),
+        option_prefix: Some("concurrency.With"),
         ..LockSyntax::new("concurrency.NewSession")
     }],
     excerpt_markers: &["concurrency.NewMutex", "concurrency.NewElection", "concurrency.WithTTL"],
@@ -25,7 +23,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::new(
             "WithLease",
             &LEASE,
-            ValueSyntax::Opaque,
+            ValueSyntax::Opaque("the session has the TTL of an existing lease"),
             &[Call("concurrency.WithLease")],
         ),
         OptionSyntax::new(
@@ -56,14 +54,12 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             .reaching(Reach::SoleLock),
     ],
     external: &[
-        ExternalSetting { key: &LEASE, unless: &["newsession("] },
-        ExternalSetting {
-            key: &RECHECK,
-            unless: &["concurrency.newmutex(", "concurrency.newlocker("],
-        },
+        ExternalSetting::unless(&LEASE, &["newsession("]),
+        ExternalSetting::unless(&RECHECK, &["concurrency.newmutex(", "concurrency.newlocker("]),
     ],
     templates: &[
         Template::new(&LEASE, "concurrency.WithTTL({})", Place::LastArgument),
         Template::new(&RECHECK, "err := election.Proclaim(ctx, id)", Place::Elsewhere),
     ],
+    ..ConfigSyntax::new(Dialect::Go)
 };

@@ -10,15 +10,12 @@ use crate::schema::{EVERY, LEASE, ONCE};
 /// Describes a method that schedules a task, with the shortest gap between its runs.
 macro_rules! frequency {
     ($method:literal, $gap:literal) => {
-        OptionSyntax::new($method, &EVERY, ValueSyntax::Fixed($gap), &[Call($method)])
+        OptionSyntax::new($method, &EVERY, ValueSyntax::Frequency($gap), &[Call($method)])
     };
 }
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Php,
-    excluded_by: &[],
     locks: &[LockSyntax { scope: LockScope::Statement, ..LockSyntax::new("withoutOverlapping") }],
-    excerpt_markers: &[],
     options: &[
         OptionSyntax::new(
             "withoutOverlapping",
@@ -31,17 +28,27 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ),
         OptionSyntax::new("onOneServer", &ONCE, ValueSyntax::Fixed("on"), &[Call("onOneServer")]),
         OptionSyntax::new("cron", &EVERY, ValueSyntax::Cron, &[Argument("cron")]),
-        // These accept several times, so their gap depends on the arguments.
         OptionSyntax::new(
             "The schedule",
             &EVERY,
-            ValueSyntax::Opaque,
+            ValueSyntax::Opaque("the runs of this schedule are not evenly spaced"),
             &[
                 Call("twiceDaily"),
                 Call("twiceDailyAt"),
                 Call("weeklyOn"),
                 Call("twiceMonthly"),
                 Call("days"),
+                Call("weekdays"),
+                Call("weekends"),
+                Call("mondays"),
+                Call("tuesdays"),
+                Call("wednesdays"),
+                Call("thursdays"),
+                Call("fridays"),
+                Call("saturdays"),
+                Call("sundays"),
+                Call("between"),
+                Call("unlessBetween"),
             ],
         ),
         frequency!("hourlyAt", "1h"),
@@ -75,9 +82,10 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         frequency!("quarterly", "2160h"),
         frequency!("yearly", "8760h"),
     ],
-    external: &[ExternalSetting { key: &EVERY, unless: &[] }],
+    external: &[ExternalSetting::unless(&EVERY, &[])],
     templates: &[
         Template::new(&LEASE, "withoutOverlapping({})", Place::WholeCall),
         Template::new(&ONCE, "->onOneServer()", Place::Chained),
     ],
+    ..ConfigSyntax::new(Dialect::Php)
 };

@@ -159,11 +159,18 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[Note {
-        topic: NoteTopic::Change(&TRIES),
-        text: "using() counts the duration from its first attempt, so with using(), set retryCount \
-            to 0 and retry around the call, as the complete example does.",
-    }],
+    notes: &[
+        Note {
+            topic: NoteTopic::Change(&TRIES),
+            text: "If you call using(), do not pass this number to it: pass retryCount: 0, and \
+                retry around the call, as the complete example does.",
+        },
+        Note {
+            topic: NoteTopic::Renewal,
+            text: "The limits assume that a waiter retries around using(). Its own retries count \
+                against the duration, so a long wait makes it abort the work.",
+        },
+    ],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {

@@ -9,6 +9,20 @@ use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
 
 const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
 
+/// Evidence that the client is created in another of the application's modules.
+const IMPORTED: &[&str] = &[
+    "redlockfrom'.",
+    "redlockfrom\".",
+    "redlock}from'.",
+    "redlock}from\".",
+    "redlock}from'@/",
+    "redlock}from\"@/",
+    "redlock=require('.",
+    "redlock=require(\".",
+    "redlock}=require('.",
+    "redlock}=require(\".",
+];
+
 /// The options objects of the two methods, and that of the constructor.
 const OPTIONS: &[Site] = &[
     Property { call: ".acquire", index: 2, count: 3 },
@@ -17,7 +31,6 @@ const OPTIONS: &[Site] = &[
 ];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::JavaScript,
     excluded_by: &["fromredlockimport", "pottery", "timeunit"],
     locks: &[
         LockSyntax { arguments: 2..=3, evidence: EVIDENCE, ..LockSyntax::new(".acquire") },
@@ -25,6 +38,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         // This is `acquire()` in version 4.
         LockSyntax { arguments: 2..=3, ..LockSyntax::new("redlock.lock") },
     ],
+    clients: &["Redlock"],
     excerpt_markers: &["automaticExtensionThreshold", "retryJitter"],
     options: &[
         OptionSyntax::new(
@@ -38,10 +52,15 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ],
         ),
         OptionSyntax::new("using()", &RENEW, ValueSyntax::Fixed("on"), &[Call(".using")]),
-        OptionSyntax::new("extend()", &RENEW, ValueSyntax::Opaque, &[Call("lock.extend")]),
-        OptionSyntax::new("retryCount", &TRIES, ValueSyntax::Retries, OPTIONS)
-            .unset_means(&TRIES, "unlimited")
-            .reaching(Reach::AllLocks),
+        OptionSyntax::new("extend()", &RENEW, ValueSyntax::RENEWAL, &[Call(".extend")])
+            .reaching(Reach::Receiver),
+        // With `using()`, the retries belong around the call.
+        OptionSyntax {
+            is_editable: |it| !it.renews(),
+            ..OptionSyntax::new("retryCount", &TRIES, ValueSyntax::Retries, OPTIONS)
+                .unset_means(&TRIES, "unlimited")
+                .reaching(Reach::AllLocks)
+        },
         OptionSyntax::new("retryDelay", &RETRY, ValueSyntax::MILLIS, OPTIONS)
             .reaching(Reach::AllLocks),
         OptionSyntax::new(
@@ -54,9 +73,17 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::new("Redis servers", &NODES, ValueSyntax::Length, &[Argument("Redlock")])
             .reaching(Reach::AllLocks),
     ],
-    external: &[ExternalSetting { key: &LEASE, unless: &[] }],
+    external: &[
+        ExternalSetting::unless(&LEASE, &[]),
+        ExternalSetting::when(&TRIES, IMPORTED),
+        ExternalSetting::when(&RETRY, IMPORTED),
+        ExternalSetting::when(&RENEW_THRESHOLD, IMPORTED),
+        ExternalSetting::when(&NODES, IMPORTED),
+    ],
     templates: &[
         Template::new(&RENEW_THRESHOLD, "automaticExtensionThreshold: {}", Place::Property(2)),
-        Template::new(&TRIES, "retryCount: {}", Place::Property(2)).when(|it| it.tries.is_some()),
+        Template::new(&TRIES, "retryCount: {}", Place::Property(2))
+            .when(|it| it.tries.is_some() && !it.renews()),
     ],
+    ..ConfigSyntax::new(Dialect::JavaScript)
 };

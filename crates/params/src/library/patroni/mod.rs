@@ -117,10 +117,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         change: &[(&LEASE, "30"), (&DEADLINE, "14")],
     }],
     outage_remedy: Some(ManualRemedy {
-        action: "Turn on failsafe_mode.",
-        explanation: "The primary then survives an outage of any duration, as long as it can \
-            reach every member. If that is enough for you, keep your settings. The next change \
-            also covers the case where a member is down.",
+        option: "failsafe_mode",
+        explanation: "With it, the primary survives an outage of any duration, as long as it can \
+            reach every member. If that is enough for you, keep your timeouts. Only longer timeouts \
+            help while a member is down too.",
     }),
     notes: &[
         Note {
@@ -147,7 +147,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
                 primary_start_timeout (300 s by default). Lower that timeout to fit your failover \
                 time.",
         },
-        Note { topic: NoteTopic::ChildProcess, text: "Set watchdog.mode to required." },
+        Note {
+            topic: NoteTopic::ChildProcess,
+            text: "watchdog.mode: required prevents this, so you can allow this finding once that is set.",
+        },
     ],
 };
 

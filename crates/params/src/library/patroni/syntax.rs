@@ -9,9 +9,6 @@ use crate::schema::{DEADLINE, INTERVAL, LEASE};
 const PARENTS: &[&str] = &["dcs", "patroni", "dynamicConfiguration"];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Yaml,
-    excluded_by: &[],
-    locks: &[],
     excerpt_markers: &["loop_wait", "retry_timeout", "maximum_lag_on_failover", "dcs"],
     options: &[
         OptionSyntax::new(
@@ -27,11 +24,17 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::SECONDS,
             &[Entry { name: "retry_timeout", parents: PARENTS }],
         ),
+        OptionSyntax::unmodeled(
+            "failsafe_mode",
+            ValueSyntax::Switch(["off", "on"]),
+            &[Named("failsafe_mode")],
+        ),
+        OptionSyntax::unmodeled("watchdog", ValueSyntax::Fixed("on"), &[Named("watchdog")]),
     ],
-    external: &[],
     templates: &[
         Template::new(&LEASE, "ttl: {}", Place::NextLine),
         Template::new(&INTERVAL, "loop_wait: {}", Place::NextLine),
         Template::new(&DEADLINE, "retry_timeout: {}", Place::NextLine),
     ],
+    ..ConfigSyntax::new(Dialect::Yaml)
 };

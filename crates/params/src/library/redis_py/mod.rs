@@ -13,8 +13,8 @@ use locksim_model::{
 
 use super::settings::abort_on;
 use super::{
-    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Remedy,
-    SymptomId, Unit, Variant,
+    ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,
+    NoteTopic, Remedy, SymptomId, Unit, Variant,
 };
 use crate::Params;
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
@@ -122,7 +122,11 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[],
+    notes: &[Note {
+        topic: NoteTopic::Renewal,
+        text: "The limits assume that you renew with reacquire(). extend() adds to the remaining \
+            time unless you pass replace_ttl=True, so the lock can then outlive a crash for much longer.",
+    }],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {

@@ -7,7 +7,6 @@ use crate::library::syntax::{
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Python,
     excluded_by: &[
         "timeunit",
         "redisson",
@@ -26,7 +25,6 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         evidence: &["redis", "timeout="],
         ..LockSyntax::new(".lock")
     }],
-    excerpt_markers: &[],
     options: &[
         OptionSyntax::new(
             "timeout",
@@ -57,39 +55,42 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ],
         )
         .unset_means(&MAX_WAIT, "auto")
-        .reaching(Reach::SoleLock),
-        // The fourth parameter is `blocking_timeout` in old releases and `blocking` in new ones.
+        .reaching(Reach::Receiver),
         OptionSyntax::new(
             "blocking_timeout",
             &MAX_WAIT,
-            ValueSyntax::Opaque,
-            &[Positional { call: ".lock", index: 3, count: None }],
-        ),
-        OptionSyntax {
-            unless: &["blocking_timeout="],
-            ..OptionSyntax::new(
-                "blocking",
-                &MAX_WAIT,
-                ValueSyntax::Switch(["0", "auto"]),
-                &[
-                    Keyword { call: ".lock", name: "blocking" },
-                    Keyword { call: ".acquire", name: "blocking" },
-                ],
-            )
-            .reaching(Reach::SoleLock)
-        },
-        // A single call does not show that the lock is renewed regularly.
+            ValueSyntax::Opaque("the order of these parameters depends on the release"),
+            &[
+                Positional { call: ".lock", index: 3, count: None },
+                Positional { call: ".acquire", index: 0, count: None },
+            ],
+        )
+        .reaching(Reach::Receiver),
         OptionSyntax::new(
-            "reacquire()",
+            "blocking",
+            &MAX_WAIT,
+            ValueSyntax::Switch(["0", "auto"]),
+            &[
+                Keyword { call: ".lock", name: "blocking" },
+                Keyword { call: ".acquire", name: "blocking" },
+            ],
+        )
+        .reaching(Reach::Receiver),
+        OptionSyntax::new("reacquire()", &RENEW, ValueSyntax::RENEWAL, &[Call(".reacquire")]),
+        OptionSyntax::new(
+            "extend()",
             &RENEW,
-            ValueSyntax::Opaque,
-            &[Call(".reacquire"), Call("lock.extend")],
-        ),
+            ValueSyntax::Opaque(
+                "extend() adds to the remaining time unless you pass replace_ttl=True",
+            ),
+            &[Call(".extend")],
+        )
+        .reaching(Reach::Receiver),
     ],
-    external: &[],
     templates: &[
         Template::new(&LEASE, "timeout={}", Place::LastArgument),
         Template::new(&MAX_WAIT, "blocking_timeout={}", Place::LastArgument)
             .when(|it| it.max_wait.is_some()),
     ],
+    ..ConfigSyntax::new(Dialect::Python)
 };

@@ -12,7 +12,6 @@ use crate::schema::{LEASE, MAX_WAIT, RENEW};
 const RECEIVERS: &[&str] = &["RLock", "getLock", "getFairLock", "getFencedLock"];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Java,
     excluded_by: &["hazelcast"],
     locks: &[
         LockSyntax { arguments: 0..=2, receivers: RECEIVERS, ..LockSyntax::new(".lock") },
@@ -26,6 +25,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         LockSyntax { arguments: 2..=2, evidence: &["timeunit."], ..LockSyntax::new(".lock") },
         LockSyntax { arguments: 3..=3, evidence: &["timeunit."], ..LockSyntax::new(".tryLock") },
     ],
+    clients: &["Redisson.create"],
     excerpt_markers: &["setLockWatchdogTimeout", "lockWatchdogTimeout"],
     options: &[
         OptionSyntax::new(
@@ -63,7 +63,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[EmptyCall(".tryLock")],
         ),
     ],
-    external: &[ExternalSetting { key: &LEASE, unless: &[] }],
+    external: &[ExternalSetting::unless(&LEASE, &[])],
     templates: &[
         Template::new(&LEASE, "config.setLockWatchdogTimeout({});", Place::Elsewhere)
             .when(Params::renews),
@@ -71,4 +71,5 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             .when(|it| it.max_wait.is_none()),
         Template::new(&RENEW, ".lock()", Place::Elsewhere).when(|it| it.max_wait.is_none()),
     ],
+    ..ConfigSyntax::new(Dialect::Java)
 };

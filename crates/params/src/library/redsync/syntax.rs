@@ -7,12 +7,11 @@ use crate::library::syntax::{
 use crate::schema::{LEASE, RENEW, RETRY, TRIES};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Go,
     excluded_by: &["concurrency.newmutex("],
     locks: &[LockSyntax {
         arguments: 1..=usize::MAX,
         evidence: &["redsync", "rs.newmutex("],
-        option_prefix: Some("With"),
+        option_prefix: Some("redsync.With"),
         ..LockSyntax::new(".NewMutex")
     }],
     excerpt_markers: &["redsync.WithExpiry", "redsync.WithTries"],
@@ -25,18 +24,18 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::NANOS,
             &[Argument("WithRetryDelay")],
         ),
-        // A single call does not show that the lock is renewed regularly.
         OptionSyntax::new(
             "Extend()",
             &RENEW,
-            ValueSyntax::Opaque,
+            ValueSyntax::RENEWAL,
             &[EmptyCall(".Extend"), Call(".ExtendContext")],
         ),
     ],
-    external: &[ExternalSetting { key: &LEASE, unless: &[".newmutex("] }],
+    external: &[ExternalSetting::unless(&LEASE, &[".newmutex("])],
     templates: &[
         Template::new(&LEASE, "redsync.WithExpiry({})", Place::LastArgument),
         Template::new(&TRIES, "redsync.WithTries({})", Place::LastArgument)
             .when(|it| it.tries.is_some()),
     ],
+    ..ConfigSyntax::new(Dialect::Go)
 };

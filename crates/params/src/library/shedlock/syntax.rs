@@ -7,9 +7,10 @@ use crate::library::syntax::{
 };
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE};
 
+/// Evidence of the annotation from before version 4, whose plain attributes are numbers.
+const OLD_ANNOTATION: &[&str] = &["forstring="];
+
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    dialect: Dialect::Java,
-    excluded_by: &[],
     locks: &[
         LockSyntax { scope: LockScope::Annotations, ..LockSyntax::new("SchedulerLock") },
         LockSyntax { arguments: 4..=4, ..LockSyntax::new("LockConfiguration") },
@@ -121,14 +122,21 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         .reaching(Reach::AllLocks),
     ],
     external: &[
-        ExternalSetting { key: &LEASE, unless: &[] },
-        ExternalSetting { key: &EVERY, unless: &[] },
-        ExternalSetting { key: &SCHEDULE, unless: &[] },
-        ExternalSetting { key: &DB_TIME, unless: &["jdbctemplatelockprovider("] },
+        ExternalSetting::unless(&LEASE, &[]),
+        ExternalSetting::unless(&EVERY, &[]),
+        ExternalSetting::unless(&SCHEDULE, &[]),
+        ExternalSetting::unless(&DB_TIME, &["jdbctemplatelockprovider("]),
     ],
     templates: &[
-        Template::new(&LEASE, "lockAtMostFor = \"{}\"", Place::LastArgument),
-        Template::new(&HOLD, "lockAtLeastFor = \"{}\"", Place::LastArgument),
+        Template {
+            unless: OLD_ANNOTATION,
+            ..Template::new(&LEASE, "lockAtMostFor = \"{}\"", Place::LastArgument)
+        },
+        Template {
+            unless: OLD_ANNOTATION,
+            ..Template::new(&HOLD, "lockAtLeastFor = \"{}\"", Place::LastArgument)
+        },
         Template::new(&DB_TIME, ".usingDbTime()", Place::Elsewhere),
     ],
+    ..ConfigSyntax::new(Dialect::Java)
 };

@@ -4,7 +4,7 @@ use super::ServiceText;
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Redlock",
-    backend: "Redlock",
+    backend: "Redis",
     server_software: "Redis",
     server_prefix: "redis",
     no_token_reason: Some("Redlock has no fencing token: its lock value is random."),
