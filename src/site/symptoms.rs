@@ -207,7 +207,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         cause: "The holder could not reach the lock service for a full lease period, but it could still reach its database and kept working. node-redlock also refuses to extend a lock if acquiring it took longer than the lock duration.",
         run_query: "library=redisson&scenario=partition&pause=60",
         check_query: "library=redisson&work=60&outage=60&protects=work",
-        risk: Some(FindingId::WorkAfterLockLoss),
+        risk: None,
         incidents: &["redisson#5698", "redisson#3636", "curator#727", "consul#9788"],
         reports: &[],
     },

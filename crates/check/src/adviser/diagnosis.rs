@@ -8,7 +8,7 @@ use locksim_view::Resource;
 use super::evidence::{Evidence, measure_protection, worst_case_run};
 use super::finding::{Finding, FindingId};
 use super::requirement::{Measurement, RequiredValues, Requirement};
-use super::risks::risks;
+use super::risks::{concurrent_work, risks};
 use super::sizing::SLOW_FAILOVER;
 use crate::query::{CheckQuery, RequirementKey, Store};
 use crate::symptoms::symptom_info;
@@ -46,6 +46,8 @@ pub struct Diagnosis {
     /// Whether a single fault can corrupt the protected data or repeat the side effect. `None` if
     /// the lock is not known to protect either.
     pub protection: Option<Measurement>,
+    /// How long two clients work at the same time in the run of [`FindingId::WorkAfterLockLoss`].
+    pub concurrent_work: Option<Duration>,
 }
 
 impl Diagnosis {
@@ -58,6 +60,7 @@ impl Diagnosis {
             findings: Vec::new(),
             measurements: Vec::new(),
             protection: None,
+            concurrent_work: None,
         };
         if diagnosis.questions.is_empty() {
             diagnosis.measure();
@@ -109,6 +112,8 @@ impl Diagnosis {
             self.protection = query.is_protected().map(|it| measure_protection(&query, it));
             let warnings = self.warnings(required);
             self.findings.extend(warnings.into_iter().chain(risks(&query, required)));
+            let partition = self.finding(FindingId::WorkAfterLockLoss).and_then(|it| it.evidence);
+            self.concurrent_work = partition.and_then(|it| concurrent_work(it.resolved()?));
         }
         self.findings.sort_by_key(|it| it.id.rank());
     }

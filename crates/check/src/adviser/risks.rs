@@ -52,6 +52,11 @@ pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
     shown.chain(orphan).map(|(id, evidence)| Finding { id, requirement: None, evidence }).collect()
 }
 
+/// Returns the longest time for which two clients work at the same time in `run`, if they ever do.
+pub fn concurrent_work(run: &Resolved) -> Option<Duration> {
+    Run::of(run).longest_concurrent_work().map(|it| it.span.duration())
+}
+
 /// Returns `run` if it shows one of these violations.
 fn if_violates(run: Params, violations: &[Property]) -> Option<Resolved> {
     let run = run.resolve();
@@ -240,9 +245,7 @@ impl Scenarios<'_> {
             true => Params { faults, ..self.params() },
             false => Params { faults, tries: None, max_wait: None, ..self.params() },
         };
-        is_exposed
-            .then(|| run.resolve())
-            .filter(|it| Run::of(it).longest_concurrent_work().is_some())
+        is_exposed.then(|| run.resolve()).filter(|it| concurrent_work(it).is_some())
     }
 
     /// The outage is too short for the lease or the renewal deadline to be the cause.

@@ -1,6 +1,5 @@
 //! The wording of each finding.
 
-use locksim_analysis::Run;
 use locksim_model::limits::NoLimit;
 use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
@@ -345,10 +344,8 @@ impl Context<'_> {
     }
 
     fn late_notice(&self) -> String {
-        let run = self.finding.evidence.and_then(|it| it.resolved().map(Run::of));
-        let overlap = run.and_then(|it| it.longest_concurrent_work());
         let overlap =
-            overlap.map(|it| round_down(it.span.duration())).filter(|it| !it.is_zero()).map(|it| {
+            self.diagnosis.concurrent_work.map(round_down).filter(|it| !it.is_zero()).map(|it| {
                 format!(
                     " In our run, two clients then work at the same time for {}.",
                     format_exact_nowrap(it)

@@ -47,7 +47,8 @@ fn invalid_or_incomplete_query_exits_with_2_and_explains_error() {
         ("library=redsync", "Missing key: work."),
         ("no-such-file.java", "cannot read no-such-file.java"),
         ("../../Cargo.toml", "no lock found in ../../Cargo.toml"),
-        ("work=1&wait=soon", "Invalid value for wait: soon. Expected 0 to 48h"),
+        ("work=45", "there is no lock to check"),
+        ("service=etcd&work=1&wait=soon", "Invalid value for wait: soon. Expected 0 to 48h"),
     ] {
         let output = locksim("check", &[query]);
         assert_eq!((output.status.code(), text(&output.stdout)), (Some(2), ""));
