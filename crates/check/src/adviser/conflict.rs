@@ -102,7 +102,7 @@ impl Conflict {
         Conflict {
             requirement,
             conflicts_with: (requirement == Requirement::Skew).then_some(Requirement::Period),
-            best: Some(best(requirement, closest)),
+            best: Some(best(requirement, simplified(lock, closest, RequiredValues::of(&patient)))),
             relaxations: longer_period
                 .into_iter()
                 .chain(lower_tolerances.or_else(with_slower_failover))
@@ -156,6 +156,16 @@ fn closest_settings(lock: Resolved, required: RequiredValues) -> Option<Resolved
     let sized = |it: Strategy| size(&it, Goal::bare(required));
     let usual = Strategy::usual(lock, required).into_iter().filter_map(sized).min_by_key(shortfall);
     usual.or_else(|| Strategy::last_resorts(lock, required).into_iter().find_map(sized))
+}
+
+/// Returns the settings with the shortest lease that achieve as much as `closest` does.
+fn simplified(lock: Resolved, closest: Resolved, required: RequiredValues) -> Resolved {
+    let achieved = required.achieved_by(&closest, required);
+    let mut strategies = Strategy::usual(lock, required).into_iter();
+    let shortest = strategies.find_map(|it| {
+        shortest(&it, Goal::bare(achieved), DurationGrid::coarse, it.lease().finite()?)
+    });
+    shortest.unwrap_or(closest)
 }
 
 /// Relaxes the failover time far enough for the safety margin, or else for any settings at all.

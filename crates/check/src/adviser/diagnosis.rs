@@ -168,6 +168,9 @@ impl Diagnosis {
         lock: &Setup,
     ) -> Option<FindingId> {
         let fails_anyway = failed.limit.duration == Err(NoLimit::Impossible);
+        let pause = self.measurement(Requirement::Pause).filter(|it| it.fails());
+        let loses_lock_anyway =
+            pause.is_some_and(|it| it.limit.duration == Err(NoLimit::Impossible));
         Some(match requirement {
             Requirement::LibraryRules => FindingId::InvalidSettings,
             Requirement::Pause | Requirement::Outage | Requirement::Skew
@@ -182,7 +185,7 @@ impl Diagnosis {
             Requirement::Work => FindingId::RenewalTooSlow,
             Requirement::Pause if fails_anyway => FindingId::RenewalTooSlow,
             Requirement::Pause => FindingId::PauseNotTolerated,
-            Requirement::Outage if fails_anyway && self.fails(Requirement::Pause) => return None,
+            Requirement::Outage if fails_anyway && loses_lock_anyway => return None,
             Requirement::Outage => FindingId::OutageNotTolerated,
             Requirement::Attempts => FindingId::AcquireTimeoutTooShort,
             Requirement::Period => FindingId::HoldLongerThanPeriod,

@@ -227,13 +227,12 @@ impl Scenarios<'_> {
     }
 
     fn state_loss(&self) -> Option<Resolved> {
-        let mut run = self.outage(OutageMode::LoseState, SECOND);
-        // A job makes only one attempt, so B's timer has to fire after the outage.
-        if run.workload.is_scheduled() {
-            run.starts = run.starts.with(B, run.pause * 2);
-        }
-        let run = Params { tries: None, max_wait: None, ..run };
-        (!self.setup().profile().persists_locks()).then(|| if_violates(run, SHARED_LOCK))?
+        let run =
+            Params { tries: None, max_wait: None, ..self.outage(OutageMode::LoseState, SECOND) };
+        // A job makes only one attempt, and a waiter may sleep until the lease would have expired.
+        let late = Params { starts: run.starts.with(B, run.pause * 2), ..run };
+        let mut runs = [run, late].into_iter().filter(|_| !self.setup().profile().persists_locks());
+        runs.find_map(|it| if_violates(it, SHARED_LOCK))
     }
 
     fn partition(&self) -> Option<Resolved> {

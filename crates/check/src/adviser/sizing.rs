@@ -105,7 +105,7 @@ pub fn shortest(
     };
     let mut grid = scale(lease.step()).starting_at(min).up_to(max.max(min));
     if strategy.is_exact {
-        grid = DurationGrid::around(*grid.passing_suffix(passes).first()?, lease.resolution())
+        grid = DurationGrid::around(*grid.passing_suffix(passes).first()?, strategy.resolution())
             .starting_at(min);
     }
     let candidates = grid.passing_suffix(passes).iter().take(MAX_EXACT_CHECKS);
@@ -126,7 +126,7 @@ fn longest_lease(strategy: &Strategy, required: RequiredValues) -> Option<Durati
     let scale = if setup.profile().has_lease() { DurationGrid::fine } else { DurationGrid::coarse };
     let round = scale(lease.step()).up_to(max).longest_passing(fits);
     match strategy.is_exact {
-        true => DurationGrid::around(round.unwrap_or_default(), lease.resolution())
+        true => DurationGrid::around(round.unwrap_or_default(), strategy.resolution())
             .up_to(max)
             .longest_passing(fits),
         false => round,

@@ -112,6 +112,12 @@ impl Strategy {
         expiry(self.lock.setup())
     }
 
+    /// Returns the smallest increment of the lease. TCP keepalive is set in whole seconds.
+    pub fn resolution(&self) -> Duration {
+        let lease = Setting::of(&schema::LEASE, self.lock.params());
+        if self.lock.setup().profile().has_lease() { lease.resolution() } else { SECOND }
+    }
+
     /// Returns the settings with this lease and a renewal schedule that suits it. The renewal
     /// deadline is left to [`Strategy::fit`], because failover does not depend on it.
     pub fn with_lease(&self, lease: Duration) -> Resolved {

@@ -5,8 +5,8 @@ use locksim_params::library::syntax::Dialect;
 
 use super::source::{Kind, Source, Tokens};
 
-/// The largest number of modifiers and types before a declared name.
-const MAX_MODIFIERS: usize = 5;
+/// The largest number of tokens in the modifiers and the type before a declared name.
+const MAX_MODIFIERS: usize = 12;
 
 /// What a text says about the value of a name.
 pub enum Definition {
@@ -97,24 +97,46 @@ fn declares(source: &Source, name: usize) -> bool {
         || source.parent(name).is_some_and(|it| source.is_declaration_group(it))
 }
 
-/// Returns the name of the class in whose body the token is, outside any method.
-fn class_of<'a>(source: &Source<'a>, index: usize) -> Option<&'a str> {
+/// Returns the brace that opens a token's block. A Kotlin companion shares that of its class.
+fn block_of(source: &Source, index: usize) -> Option<usize> {
+    let open = source.parent(index).filter(|it| source.at(*it) == "{")?;
+    if source.before(open, 2) == "companion" { source.parent(open) } else { Some(open) }
+}
+
+/// Returns the keyword of the innermost class around a token, even if that is within a method.
+fn enclosing_class(source: &Source, index: usize) -> Option<usize> {
+    const MAX_NESTING: usize = 32;
+    let outer = |it: &usize| match source.dialect {
+        Dialect::Python => source.outer_line(*it),
+        _ => source.parent(*it),
+    };
+    std::iter::successors(Some(index), outer).take(MAX_NESTING).find_map(|it| class_of(source, it))
+}
+
+/// Returns whether a statement is in a constructor, outside any condition.
+fn is_in_constructor(source: &Source, index: usize) -> bool {
+    let name = match source.dialect {
+        Dialect::Python => source.outer_line(index).map(|it| source.at(it + 1)),
+        _ => block_of(source, index)
+            .and_then(|it| source.partner(it.checked_sub(1)?))
+            .map(|it| source.before(it, 1)),
+    };
+    let class = enclosing_class(source, index).map(|it| source.at(it + 1));
+    name.is_some_and(|it| matches!(it, "__init__" | "constructor") || name == class)
+}
+
+/// Returns the keyword of the class in whose body the token is, outside any method.
+fn class_of(source: &Source, index: usize) -> Option<usize> {
     const MAX_HEADER_TOKENS: usize = 40;
     if source.dialect == Dialect::Python {
-        let header = source.outer_line(index).filter(|it| source.at(*it) == "class")?;
-        return Some(source.at(header + 1));
+        return source.outer_line(index).filter(|it| source.at(*it) == "class");
     }
-    let mut open = source.parent(index).filter(|it| source.at(*it) == "{")?;
-    if source.before(open, 2) == "companion" {
-        open = source.parent(open)?;
-    }
+    let open = block_of(source, index)?;
     let header = (open.saturating_sub(MAX_HEADER_TOKENS)..open).rev();
-    let keyword =
-        header.take_while(|it| !matches!(source.at(*it), ";" | "{" | "}")).find(|it| {
-            matches!(source.at(*it), "class" | "interface" | "object")
-                && source.before(*it, 1) != "."
-        })?;
-    Some(source.at(keyword + 1))
+
+    header.take_while(|it| !matches!(source.at(*it), ";" | "{" | "}")).find(|it| {
+        matches!(source.at(*it), "class" | "interface" | "object") && source.before(*it, 1) != "."
+    })
 }
 
 /// Returns whether an assignment applies at a use. One inside another block may be conditional, or
@@ -127,15 +149,19 @@ fn is_visible(source: &Source, assignment: usize, qualifier: Qualifier, used_at:
                 std::iter::successors(source.outer_line(used_at), |it| source.outer_line(*it));
             assignment < used_at && class.is_none() && around.any(|it| it == block)
         }),
-        _ => source.parent(assignment).filter(|it| source.at(*it) == "{").is_none_or(|open| {
+        _ => block_of(source, assignment).is_none_or(|open| {
             let is_earlier = class.is_some() || assignment < used_at;
             is_earlier && open < used_at && source.partner(open).is_none_or(|it| used_at < it)
         }),
     };
     match qualifier {
-        Qualifier::Class(name) => class == Some(name),
+        Qualifier::Class(name) => class.is_some_and(|it| source.at(it + 1) == name),
         // An excerpt may have the fields of a class without its header.
-        Qualifier::Own => is_member || class.is_some() || has_modifier(source, assignment, ACCESS),
+        Qualifier::Own => {
+            let is_field = class.is_some() || has_modifier(source, assignment, ACCESS);
+            (is_field || is_member && is_in_constructor(source, assignment))
+                && enclosing_class(source, assignment) == enclosing_class(source, used_at)
+        }
         Qualifier::None => !is_member && encloses_use(),
     }
 }
@@ -145,14 +171,17 @@ const ACCESS: &[&str] = &["private", "protected", "public"];
 /// Returns whether the declaration of `name` has one of these modifiers.
 fn has_modifier(source: &Source, name: usize, modifiers: &[&str]) -> bool {
     let earlier = (name.saturating_sub(MAX_MODIFIERS)..name).rev();
-    let mut words = earlier.take_while(|it| source.kind(*it) == Some(Kind::Word));
+    let mut words =
+        earlier.take_while(|it| source.kind(*it) == Some(Kind::Word) || source.at(*it) == ".");
     words.any(|it| source.line(it) == source.line(name) && modifiers.contains(&source.at(it)))
 }
 
 /// Returns whether an assignment is only the default of a field, which a framework or a constructor
 /// can set without naming it.
 fn is_overridable(source: &Source, name: usize) -> bool {
-    let is_field = class_of(source, name).is_some() || has_modifier(source, name, ACCESS);
+    // The fields of an interface are final.
+    let is_field = class_of(source, name).is_some_and(|it| source.at(it) != "interface")
+        || class_of(source, name).is_none() && has_modifier(source, name, ACCESS);
     match source.dialect {
         Dialect::Python => is_field && source.at(name + 1) == ":" && source.at(name + 2) != "Final",
         Dialect::Java => is_field && !has_modifier(source, name, &["final", "const", "val"]),
@@ -197,7 +226,12 @@ fn role(source: &Source, at: usize) -> Role {
             _ => Role::Assignment(value),
         },
         None if is_assigned_with_others(source, at) => Role::Mutation,
-        _ if source.at(at + 1) == ":" && matches!(previous, "{" | ",") => Role::Other,
+        _ if source.at(at + 1) == ":"
+            && matches!(previous, "{" | ",")
+            && source.dialect != Dialect::Python =>
+        {
+            Role::Other
+        }
         _ if has_go_type(source, at) => Role::Declaration,
         _ => Role::Use,
     }

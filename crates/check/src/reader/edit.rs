@@ -52,8 +52,8 @@ pub fn edit(text: &str, lock: &FoundLock, proposed: &Params, keys: &[&'static Ke
     for key in first.into_iter().chain(rest) {
         let Some(scan) = Scan::new(&edited.text, lock.library.spec()) else { break };
         let editor = Editor { scan: &scan, lock: lock.ordinal, key, proposed };
-        let mut attempts = editor.attempts().into_iter().map(|it| apply(&edited.text, it));
-        let Some(text) = attempts.find(|it| editor.is_correct(it, lock)) else {
+        let mut attempts = editor.attempts().into_iter();
+        let Some(text) = attempts.find_map(|it| editor.verified(it, lock)) else {
             // The remaining values would be wrong for the old way of renewing.
             if key == &schema::RENEW { break } else { continue }
         };
@@ -142,9 +142,13 @@ impl Editor<'_, '_> {
         changes.into_iter().chain([self.insert()]).flatten().collect()
     }
 
-    /// Returns whether `text` has the proposed value, and is otherwise read as before.
-    fn is_correct(&self, text: &str, original: &FoundLock) -> bool {
-        let Some(after) = Scan::new(text, original.library.spec()) else { return false };
+    /// Returns the edited text if it has the proposed value, and is otherwise read as before.
+    fn verified(&self, replacements: Vec<Replacement>, original: &FoundLock) -> Option<String> {
+        let scope = self.source().bytes(&self.scan.locks[self.lock].scope);
+        let is_local =
+            replacements.iter().all(|(it, _)| scope.start <= it.start && it.end <= scope.end);
+        let text = apply(self.source().text, replacements);
+        let after = Scan::new(&text, original.library.spec())?;
         let is_client_wide = self.scan.locks.len() > 1
             && template(self.key, self.proposed).is_some_and(|it| it.place == Place::Elsewhere)
             && self.scan.options_of(Some(self.lock)).all(|it| it.option.key != Some(self.key));
@@ -161,9 +165,13 @@ impl Editor<'_, '_> {
             }
             expected == actual
         };
-        after.source.unused_variable_count() <= self.source().unused_variable_count()
+        // An edit within the lock's own code cannot affect another lock.
+        let mut affected = if is_local { self.lock..self.lock + 1 } else { 0..after.locks.len() };
+        let is_correct = after.source.unused_variable_count()
+            <= self.source().unused_variable_count()
             && after.locks.len() == self.scan.locks.len()
-            && (0..after.locks.len()).all(is_right)
+            && affected.all(is_right);
+        is_correct.then_some(text)
     }
 
     fn source(&self) -> &Source<'_> {

@@ -8,6 +8,7 @@ use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, ValueSyntax}
 use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::{Key, Keyword, Value, schema};
 
+use super::evaluate::evaluate;
 use super::sites::{LockSite, Occurrence, find_locks, find_options};
 use super::source::Source;
 use super::values::{OptionValue, interpret};
@@ -190,9 +191,16 @@ impl<'a> Scan<'a> {
                     || lock.name < method && variable == Some(receiver)
             };
             let owner = (0..locks.len()).rfind(is_receiver);
-            let may_be_lock =
-                variables.contains(&Some(receiver)) || receiver.to_lowercase().contains("lock");
-            (owner.is_some() || may_be_lock).then_some((it, owner))
+            // Lists have an `extend()` too, which does not take a duration.
+            let may_be_lock = || {
+                let name = receiver.to_lowercase().replace("block", "");
+                let argument = source.split(method + 1).into_iter().next();
+                !it.value.is_empty()
+                    || name.contains("lock")
+                    || name.contains("mutex")
+                    || argument.and_then(|it| evaluate(&source, it)).is_some()
+            };
+            (owner.is_some() || may_be_lock()).then_some((it, owner))
         };
         let options = find_options(&source, syntax).into_iter().filter_map(with_owner).collect();
         let has_several_clients = syntax.clients.iter().flat_map(|it| source.calls(it)).count() > 1;
@@ -317,11 +325,11 @@ impl<'a> Scan<'a> {
         let (mut readings, mut absent) = (Vec::new(), Vec::new());
         for &key in schema::KEYS {
             let claims = self.claims(ordinal, key);
-            let is_external = self
-                .syntax
-                .external
-                .iter()
-                .any(|it| it.key == key && source.satisfies(it.condition));
+            let is_external = self.syntax.external.iter().any(|it| {
+                it.key == key
+                    && (it.when.is_empty() || source.mentions(it.when))
+                    && !source.mentions(it.unless)
+            });
             let is_hidden = site.has_hidden_options
                 && self.syntax.options.iter().any(|it| {
                     it.key == Some(key)

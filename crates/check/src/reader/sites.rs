@@ -22,19 +22,31 @@ pub struct LockSite {
 }
 
 impl LockSite {
-    /// Returns the variable or field to which the lock is assigned.
+    /// Returns the variable or field that holds this lock and nothing else.
     pub fn variable<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
         const MAX_DISTANCE: usize = 12;
         let call = &self.call.as_ref()?.tokens;
-        if source.at(call.end) == "as" {
-            return Some(source.at(call.end + 1));
-        }
-        let earlier = (call.start.saturating_sub(MAX_DISTANCE)..call.start).rev();
-        let mut same_line = earlier.take_while(|it| source.line(*it) == source.line(call.start));
-        let equals = same_line.find(|it| source.at(*it) == "=")?;
-        let colon = (equals.saturating_sub(4)..equals)
-            .find(|it| source.at(*it) == ":" && source.line(*it) == source.line(equals));
-        Some(source.before(colon.unwrap_or(equals), 1))
+        let name = if source.at(call.end) == "as" {
+            call.end + 1
+        } else {
+            let earlier = (call.start.saturating_sub(MAX_DISTANCE)..call.start).rev();
+            let mut statement = earlier.take_while(|it| !source.starts_statement(it + 1));
+            let equals = statement.find(|it| source.at(*it) == "=")?;
+            let colon = (equals.saturating_sub(4)..equals)
+                .find(|it| source.at(*it) == ":" && source.line(*it) == source.line(equals));
+            colon.unwrap_or(equals).checked_sub(1)?
+        };
+        let is_assignment = |at: &usize| source.at(at + 1) == "=" || source.before(*at, 1) == "as";
+        let mut others = source.occurrences(source.at(name)).iter().filter(|it| **it != name);
+        (!others.any(is_assignment)).then(|| source.at(name))
+    }
+
+    /// Returns whether the lock's code has switches, and all of them are `false`.
+    fn is_disabled(&self, source: &Source, switches: &[&str]) -> bool {
+        let names = switches.iter().flat_map(|it| source.occurrences(it));
+        let values =
+            names.filter(|it| self.scope.contains(it)).filter_map(|it| entry_value(source, *it));
+        values.map(|it| source.slice(&it) == "false").reduce(|all, it| all && it) == Some(true)
     }
 }
 
@@ -96,6 +108,7 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
         });
         locks.extend(excerpts.take(limit));
     }
+    locks.retain(|it| !it.is_disabled(source, syntax.switches));
     locks
 }
 

@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use locksim_params::library::syntax::{Dialect, TextCondition};
+use locksim_params::library::syntax::Dialect;
 use logos::{Filter, Lexer, Logos};
 
 /// A range of token indices.
@@ -43,7 +43,18 @@ fn finish_string(lexer: &mut Lexer<Kind>) -> Filter<()> {
         rest.starts_with("--") && rest.trim_start_matches(is_flag_char).starts_with(quote);
     let word = &before[..before.len() - last_word.count()];
     let closes_flag = word.ends_with(quote) && before[word.len()..].starts_with("--");
-    if matches!(lexer.extras, Dialect::Go | Dialect::Yaml) && (opens_flag || closes_flag) {
+    let is_command_line = || {
+        let earlier =
+            &before[before.ceil_char_boundary(before.len().saturating_sub(MAX_LINE_LEN))..];
+        let later = &rest[..rest.floor_char_boundary(MAX_LINE_LEN)];
+        [earlier.rsplit('\n').next(), later.split('\n').next()]
+            .iter()
+            .flatten()
+            .any(|it| it.contains("--"))
+    };
+    if lexer.extras == Dialect::Go && (opens_flag || closes_flag)
+        || lexer.extras == Dialect::Yaml && is_command_line()
+    {
         return Filter::Skip;
     }
     let is_multiline = quote.len() > 1 || quote == "`";
@@ -62,6 +73,9 @@ fn finish_string(lexer: &mut Lexer<Kind>) -> Filter<()> {
 
 /// The longest flag, with its value, whose closing quote is recognized.
 const MAX_FLAG_LEN: usize = 80;
+
+/// The distance from a quote within which flags show that it is part of a command line.
+const MAX_LINE_LEN: usize = 400;
 
 /// Skips a comment, or emits its opening symbol if that means something else in the dialect.
 fn skip_comment(lexer: &mut Lexer<Kind>) -> Filter<()> {
@@ -273,13 +287,6 @@ impl<'a> Source<'a> {
     /// Returns whether the code contains any of these lowercase strings.
     pub fn mentions(&self, evidence: &[&str]) -> bool {
         evidence.iter().any(|it| self.compact.contains(it))
-    }
-
-    pub fn satisfies(&self, condition: TextCondition) -> bool {
-        match condition {
-            TextCondition::Has(evidence) => self.mentions(evidence),
-            TextCondition::Lacks(evidence) => !self.mentions(evidence),
-        }
     }
 
     /// Returns whether a string literal may use the value of `name`.

@@ -172,17 +172,29 @@ fn schedule_gap(expression: &str) -> Option<OptionValue> {
     const START: DateTime = date(2025, 1, 1).at(0, 0, 0, 0);
     let parser = CronParser::builder().seconds(Seconds::Optional).sloppy_ranges(true).build();
     let cron: Cron = parser.parse(expression).ok().filter(|_| expression.len() < 200)?;
+    // Sparse schedules are slow to search, and their first few runs show a gap beyond the limit.
+    let mut runs: Vec<DateTime> = Vec::new();
+    for run in cron.iter_after(START).take(SCHEDULE_SAMPLE) {
+        runs.push(run);
+        if runs.len() > 1 && run.year() > START.year() + 1 {
+            break;
+        }
+    }
+    let gaps = || runs.windows(2).map(|pair| pair[1].duration_since(pair[0]).as_secs());
+    let (shortest, sampled) = (gaps().min()?, gaps().max()?);
     // A frequent job may rest at night, on weekends or in some months, which its first runs do not
-    // show. Such a rest includes one of these times, and ends with the run that follows it.
-    let hours = (0..24).chain((1..366).map(|day| day * 24 + 12));
+    // show. Such a rest includes one of these hours.
+    let days = (1..31).chain((45..365).step_by(30)).map(|day| day * 24 + 12);
+    let hours =
+        (0..24).chain(days).filter(|_| sampled * 1_000 < ranges::EVERY.end().as_millis() as i64);
     let rests = hours.filter_map(|hour| {
         let at = START.checked_add(SignedDuration::from_hours(hour)).ok()?;
-        let previous = cron.find_previous_occurrence(&at, true).ok()?;
-        Some(cron.find_next_occurrence(&at, false).ok()?.duration_since(previous).as_secs())
+        let next = cron.find_next_occurrence(&at, false).ok()?;
+        let is_resting = next.duration_since(at).as_secs() > shortest;
+        let previous = is_resting.then(|| cron.find_previous_occurrence(&at, true).ok())??;
+        Some(next.duration_since(previous).as_secs())
     });
-    let runs: Vec<DateTime> = cron.iter_after(START).take(SCHEDULE_SAMPLE).collect();
-    let gaps = || runs.windows(2).map(|pair| pair[1].duration_since(pair[0]).as_secs());
-    let (shortest, longest) = (gaps().min()? as f64, gaps().chain(rests).max()? as f64);
+    let (shortest, longest) = (shortest as f64, rests.fold(sampled, i64::max) as f64);
     Some(match shortest == longest {
         true => OptionValue::Seconds(shortest),
         false => OptionValue::Gaps { shortest, longest },

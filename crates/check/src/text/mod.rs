@@ -25,7 +25,7 @@ pub(super) use recommendations::{describe_change, duration_name};
 use serde::{Deserialize, Serialize};
 pub use table::{Cell, Row};
 
-use crate::adviser::{Advice, Diagnosis, Likelihood, likelihoods};
+use crate::adviser::{Advice, Diagnosis, FindingId, Likelihood, likelihoods};
 use crate::query::CheckQuery;
 use crate::reader::FoundLock;
 
@@ -175,7 +175,17 @@ fn table_caveats(advice: &Advice) -> Vec<String> {
     let lock = advice.recommended().unwrap_or(&advice.current).query.lock;
     let renewal =
         lock.notes_on(NoteTopic::Renewal).filter(|_| lock.renewal() != RenewalChoice::Off);
-    renewal.map(String::from).chain(describe_unchecked(&advice.current)).collect()
+    let is_adjusted = lock.library().is_some_and(|it| it.adjusts_invalid_settings)
+        && advice.current.finding(FindingId::InvalidSettings).is_some();
+    let adjusted = is_adjusted.then_some(
+        "The current limits are those of your values, before the library overrides them.",
+    );
+    adjusted
+        .into_iter()
+        .chain(renewal)
+        .map(String::from)
+        .chain(describe_unchecked(&advice.current))
+        .collect()
 }
 
 fn describe_unchecked(diagnosis: &Diagnosis) -> Option<String> {

@@ -17,11 +17,14 @@ pub fn describe_tradeoffs(advice: &Advice) -> Vec<String> {
     let per_setting =
         advice.changes().into_iter().filter_map(|it| setting_cost(it, current, proposed));
     let is_new = |id| current.finding(id).is_none() || id == FindingId::LowMargin;
-    // The slower failover already has a sentence of its own.
+    // The slower failover has a sentence of its own, and no setting makes a service lose its locks.
     let new_warnings = proposed
         .findings
         .iter()
-        .filter(|it| is_new(it.id) && it.id != FindingId::SlowFailover)
+        .filter(|it| {
+            is_new(it.id)
+                && ![FindingId::SlowFailover, FindingId::LockLostInFailover].contains(&it.id)
+        })
         .map(|it| {
             let text = FindingText::of(it, proposed);
             format!("{} {}", text.title(), text.explanation)

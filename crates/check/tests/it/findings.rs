@@ -209,6 +209,26 @@ fn settings_that_exist_are_not_reported_as_conflict() {
 }
 
 #[test]
+fn one_finding_does_not_hide_another() {
+    assert!(
+        findings("library=curator&outage=120&pause=60").contains(&FindingId::OutageNotTolerated)
+    );
+    let long_lease = findings("library=redisson&renew=off&lease=10m&work=5m");
+    assert!(long_lease.contains(&FindingId::LockLostInFailover));
+}
+
+#[test]
+fn proposed_values_are_practical() {
+    let keepalive =
+        proposed("service=postgres&workload=leader&wait=30&outage=20").params().keepalive;
+    assert_eq!(keepalive, keepalive.round_up(seconds(1)));
+    let conflict = advice("service=consul&workload=leader&outage=60&pause=30&wait=5m").conflict;
+    assert!(
+        conflict.and_then(|it| it.best).is_some_and(|it| it.lock.params().lease < seconds(150))
+    );
+}
+
+#[test]
 fn every_finding_has_section_in_docs_with_its_severity() {
     let docs = include_str!("../../../../docs/findings.md");
     let (errors, warnings) = docs.split_once("\n## Warnings").expect("a section of warnings");

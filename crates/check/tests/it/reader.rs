@@ -74,6 +74,8 @@ fn name_that_can_have_another_value_is_not_a_constant() {
             "def f(self):\n    ttl = 5\n    r.lock('a', timeout=self.ttl)",
             "class A:\n    TTL = 5\nclass B(Base):\n    pass\nr.lock('a', timeout=B.TTL)",
             "ttl = 5\nfor name, ttl in jobs:\n    r.lock(name, timeout=ttl)",
+            "class A:\n    def __init__(self):\n        self.ttl = 5\nclass B(C):\n    def f(self):\n        r.lock('a', timeout=self.ttl)",
+            "class A(C):\n    def f(self):\n        if self.fast:\n            self.ttl = 5\n        r.lock('a', timeout=self.ttl)",
             "ttl = 60\nttl //= 2\nr.lock('a', timeout=ttl)",
             "let ttl = 1000; ttl <<= 2; redlock.acquire([a], ttl)",
             "let ttl = 1000; ++ttl; redlock.acquire([a], ttl)",
@@ -98,6 +100,12 @@ fn constant_is_read_wherever_its_scope_is_clear() {
         "l.lock(TimeUnit.SECONDS.toMillis(30), TimeUnit.MILLISECONDS);",
         "l.lock(TimeUnit.MILLISECONDS.toSeconds(30000), TimeUnit.SECONDS);",
         "const f = async () => {\n  const ttl = 30_000;\n  await redlock.acquire([a], ttl);\n}",
+        r#"class A { @SchedulerLock(lockAtMostFor = T) fun f() {} companion object { private const val T = "PT30S" } }"#,
+        r#"interface K { String T = "PT30S"; } @SchedulerLock(lockAtMostFor = K.T)"#,
+        "class A { private static final java.time.Duration T = Duration.ofSeconds(30);\nvoid f() { l.lock(T.toMillis(), TimeUnit.MILLISECONDS); } }",
+        "class A { constructor() { this.ttl = 30000; } f() { redlock.acquire([a], this.ttl); } }",
+        r#"ARGS="--leader-elect=true --leader-elect-lease-duration=30s""#,
+        "- --leader-elect=false\n---\n- --leader-elect=true\n- --leader-elect-lease-duration=30s",
         "kube-scheduler --master=https://api:6443 --leader-elect --leader-elect-lease-duration=30s",
         "args: [--paths=/*, --leader-elect, \"--leader-elect-lease-duration=30s\"]",
     ] {
@@ -118,7 +126,6 @@ fn setting_that_may_be_made_out_of_sight_does_not_get_its_default() {
             "rs.NewMutex(name, config.WithDefaults())",
             "rs.NewMutex(name, options...)",
             "manager --leader-elect --lease-duration=5s",
-            "args: [--leader-elect, 'sh -c x --leader-elect-lease-duration=5s']",
             "a = CuratorFrameworkFactory.builder().sessionTimeoutMs(5000).build();\nb = CuratorFrameworkFactory.builder().build();\nnew InterProcessMutex(b, path);",
         ],
     );
@@ -132,6 +139,28 @@ fn setting_that_may_be_made_out_of_sight_does_not_get_its_default() {
             "guard = r.lock('a', timeout=5)\nguard.extend(5)",
             "const guard = await redlock.acquire([a], 5000); await guard.extend(5000);",
         ],
+    );
+}
+
+#[test]
+fn method_call_on_a_receiver_that_may_be_the_lock_makes_its_setting_unknown() {
+    assert_unknown(
+        &schema::MAX_WAIT,
+        &[
+            "def get(r):\n    return r.lock('a', timeout=5)\nget(r).acquire(blocking=False)",
+            "def a():\n    l = r.lock('a', timeout=5)\ndef b():\n    l = Lock()\n    l.acquire(blocking=False)",
+        ],
+    );
+    assert_unknown(
+        &schema::RENEW,
+        &[
+            "def get(r):\n    return r.lock('a', timeout=5)\nl = get(r)\nl.extend(5)",
+            "const held = await redlock\n  .acquire([a], 5000);\nheld.extend(more);",
+        ],
+    );
+    assert_eq!(
+        queries("with r.lock('a', timeout=5):\n    blocks.extend(ids)"),
+        ["library=redis-py&lease=5"]
     );
 }
 

@@ -16,10 +16,12 @@ pub struct ConfigSyntax {
     pub dialect: Dialect,
     /// Strings that show that a text without any code is YAML or a command line instead.
     pub yaml_markers: &'static [&'static str],
-    /// Evidence that the text is about another library with similar names, or turns the lock off.
+    /// Evidence that the text is about another library with similar names.
     pub excluded_by: &'static [&'static str],
     /// The constructs that create one lock each.
     pub locks: &'static [LockSyntax],
+    /// The options that turn a lock off if they are `false`.
+    pub switches: &'static [&'static str],
     /// The calls that create a client. With several, the text does not show which one a lock uses.
     pub clients: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
@@ -39,6 +41,7 @@ impl ConfigSyntax {
             yaml_markers: &[],
             excluded_by: &[],
             locks: &[],
+            switches: &[],
             clients: &[],
             excerpt_markers: &[],
             options: &[],
@@ -261,8 +264,7 @@ impl ValueSyntax {
 pub enum Reach {
     /// No lock, because the text does not show where the value ends up.
     None,
-    /// The lock on which the option's method is called. The option is ignored if the receiver is
-    /// neither a lock's variable nor named like one.
+    /// The lock on which the option's method is called, if the text shows which one that is.
     Receiver,
     /// The lock of a text that has only one.
     SoleLock,
@@ -275,30 +277,20 @@ pub enum Reach {
 pub struct ExternalSetting {
     /// The URL parameter of the setting.
     pub key: &'static Key,
-    /// The texts for which that is possible.
-    pub condition: TextCondition,
+    /// Evidence that the setting may be made elsewhere. Empty if it normally is.
+    pub when: &'static [&'static str],
+    /// Evidence that the text includes the place where the setting would be made.
+    pub unless: &'static [&'static str],
 }
 
 impl ExternalSetting {
-    /// Describes a setting that is normally made far from the lock. `evidence` shows that the text
-    /// includes that place.
     pub(super) const fn unless(key: &'static Key, evidence: &'static [&'static str]) -> Self {
-        ExternalSetting { key, condition: TextCondition::Lacks(evidence) }
+        ExternalSetting { key, when: &[], unless: evidence }
     }
 
-    /// Describes a setting that is made elsewhere only if the text has `evidence`.
     pub(super) const fn when(key: &'static Key, evidence: &'static [&'static str]) -> Self {
-        ExternalSetting { key, condition: TextCondition::Has(evidence) }
+        ExternalSetting { key, when: evidence, unless: &[] }
     }
-}
-
-/// A condition on the evidence in a text.
-#[derive(Clone, Copy, Debug)]
-pub enum TextCondition {
-    /// The text has any of this evidence.
-    Has(&'static [&'static str]),
-    /// The text has none of this evidence.
-    Lacks(&'static [&'static str]),
 }
 
 /// The smallest piece of code that makes a setting. It must be part of the example client, if the

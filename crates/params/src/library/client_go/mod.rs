@@ -123,6 +123,13 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     outage_remedy: None,
     notes: &[
         Note {
+            topic: NoteTopic::Renewal,
+            text: "The limits assume that a request times out after half of RenewDeadline, as with \
+                controller-runtime and resourcelock.NewFromKubeconfig. If you build the LeaseLock \
+                yourself, set that Timeout in its rest.Config. Otherwise, one hung request makes \
+                the leader step down, and ReleaseOnCancel can cause split brain.",
+        },
+        Note {
             topic: NoteTopic::Change(&STORAGE),
             text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
                 you write nothing else, set “Storage checks” to “a version”.",

@@ -14,7 +14,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         "leaseDuration:",
         "renewDeadline:",
     ],
-    excluded_by: &["leaderelection:false", "leaderelect:false", "--leader-elect=false"],
+    switches: &["LeaderElection", "leaderElect", "--leader-elect"],
     locks: &[
         LockSyntax::new("LeaderElectionConfig"),
         LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("ctrl.Options") },

@@ -74,7 +74,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         frequency!("everyFourHours", "4h"),
         frequency!("everySixHours", "6h"),
         frequency!("daily", "24h"),
-        frequency!("dailyAt", "24h"),
+        OptionSyntax::new("dailyAt", &EVERY, ValueSyntax::Fixed("24h"), &[Call("dailyAt")]),
         frequency!("weekly", "168h"),
         frequency!("monthly", "672h"),
         frequency!("monthlyOn", "672h"),

@@ -167,8 +167,9 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         Note {
             topic: NoteTopic::Renewal,
-            text: "The limits assume that a waiter retries around using(). Its own retries count \
-                against the duration, so a long wait makes it abort the work.",
+            text: "The limits assume that using() gets retryCount: 0, and that you retry around it. \
+                Its own retries count against the duration, and delay the abort after a lost lock. \
+                With retryCount: -1, it never aborts.",
         },
     ],
 };

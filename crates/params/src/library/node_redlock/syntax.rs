@@ -5,23 +5,24 @@ use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Site, Template,
     ValueSyntax,
 };
-use crate::schema::{LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
+use crate::schema::{Key, LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
 
 const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
 
-/// Evidence that the client is created in another of the application's modules.
-const IMPORTED: &[&str] = &[
-    "redlockfrom'.",
-    "redlockfrom\".",
-    "redlock}from'.",
-    "redlock}from\".",
-    "redlock}from'@/",
-    "redlock}from\"@/",
-    "redlock=require('.",
-    "redlock=require(\".",
-    "redlock}=require('.",
-    "redlock}=require(\".",
-];
+/// Describes an option of a client that is created in another module.
+const fn imported(key: &'static Key) -> ExternalSetting {
+    ExternalSetting {
+        key,
+        when: &[
+            "importredlock",
+            "import{redlock",
+            "redlock}from",
+            "redlock=require(",
+            "redlock}=require(",
+        ],
+        unless: &["newredlock("],
+    }
+}
 
 /// The options objects of the two methods, and that of the constructor.
 const OPTIONS: &[Site] = &[
@@ -75,10 +76,10 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     ],
     external: &[
         ExternalSetting::unless(&LEASE, &[]),
-        ExternalSetting::when(&TRIES, IMPORTED),
-        ExternalSetting::when(&RETRY, IMPORTED),
-        ExternalSetting::when(&RENEW_THRESHOLD, IMPORTED),
-        ExternalSetting::when(&NODES, IMPORTED),
+        imported(&TRIES),
+        imported(&RETRY),
+        imported(&RENEW_THRESHOLD),
+        imported(&NODES),
     ],
     templates: &[
         Template::new(&RENEW_THRESHOLD, "automaticExtensionThreshold: {}", Place::Property(2)),

@@ -122,11 +122,17 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
     ],
     outage_remedy: None,
-    notes: &[Note {
-        topic: NoteTopic::Renewal,
-        text: "The limits assume that you renew with reacquire(). extend() adds to the remaining \
+    notes: &[
+        Note {
+            topic: NoteTopic::Change(&MAX_WAIT),
+            text: "blocking=False overrides any blocking_timeout, so a waiter waits only without it.",
+        },
+        Note {
+            topic: NoteTopic::Renewal,
+            text: "The limits assume that you renew with reacquire(). extend() adds to the remaining \
             time unless you pass replace_ttl=True, so the lock can then outlive a crash for much longer.",
-    }],
+        },
+    ],
 };
 
 pub static EXAMPLE_CLIENT: ExampleClient = ExampleClient {
