@@ -1,7 +1,7 @@
-import { rm, writeFile } from "node:fs/promises";
+import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { expect, test as base } from "@playwright/test";
-import { createRelease, DIST, Host } from "../release";
+import { DIST, Host } from "../release";
 import { collectErrors, open, caption } from "../simulator";
 
 const test = base.extend<{ host: Host; baseURL: string }>({
@@ -26,7 +26,7 @@ const OLD_WORKER = `
   })()));`;
 
 test("a browser with the old service worker gets the new site and drops the worker and its cache", async ({ page, host }) => {
-  const old = await createRelease("The old release");
+  const old = await host.createRelease("The old release");
   await writeFile(join(old, "sw.js"), OLD_WORKER);
   host.publish(old);
   await open(page);
@@ -48,12 +48,11 @@ test("a browser with the old service worker gets the new site and drops the work
   // Browsers check for a new service worker some time after a visit, so trigger the check now.
   await page.evaluate(async () => void (await (await navigator.serviceWorker.getRegistration())?.update()));
   await expect.poll(remaining).toEqual([0, 0]);
-  await rm(old, { recursive: true });
 });
 
 test("the next visit loads a new release with its own WebAssembly", async ({ page, host }) => {
   await open(page);
-  const second = await createRelease("The second release");
+  const second = await host.createRelease("The second release");
   host.publish(second);
   const fetched: string[] = [];
   page.on("requestfinished", (request) => fetched.push(request.url()));
@@ -62,7 +61,6 @@ test("the next visit loads a new release with its own WebAssembly", async ({ pag
   const wasmUrls = fetched.filter((url) => url.endsWith("lock-simulator_bg.wasm"));
   expect(wasmUrls.length).toBeGreaterThan(0);
   for (const url of wasmUrls) expect(url).toContain("/app-0123456789abcdef/");
-  await rm(second, { recursive: true });
 });
 
 test("the page works if the browser blocks all storage", async ({ page }) => {
