@@ -1,10 +1,8 @@
 //! A query together with the source of each of its settings.
 
-use locksim_params::{KEYS, Key, Keyword, Notice, keyword_enum, schema};
+use locksim_params::{KEYS, Key, Notice, keyword_enum, schema};
 
-use crate::query::{
-    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, default_lock, keys_in,
-};
+use crate::query::{CheckQuery, KeySet, Setting, default_lock, keys_in};
 use crate::reader::{FoundLock, Reading};
 
 keyword_enum! {
@@ -36,7 +34,7 @@ impl Input {
     /// Combines what was read with the query string `stated`, whose values take precedence.
     pub fn new(found: Option<FoundLock>, stated: &str) -> (Input, Vec<Notice>) {
         let keys = keys_in(stated);
-        let (mut query, mut notices) = match &found {
+        let (query, mut notices) = match &found {
             Some(lock) => CheckQuery::parse(&[&lock.query_string(keys), "&", stated].concat()),
             None => CheckQuery::parse(stated),
         };
@@ -44,15 +42,41 @@ impl Input {
         notices.retain(|it| {
             found.is_none() || *it != Notice::DuplicateKey { key: schema::LIBRARY.name }
         });
-        // Renewal can move the lease to another option, about which the text says nothing.
-        let lease = |query: &CheckQuery| Setting::of(&schema::LEASE, &query.lock);
-        let has_moved = found.as_ref().is_some_and(|it| lease(&it.query()) != lease(&query));
-        if has_moved && !keys.contains(&schema::LEASE) {
-            let default = default_lock(query.lock.library, query.lock.service).get(&schema::LEASE);
-            query = query.with_value(&schema::LEASE, default);
-            query.unknown = query.unknown.with(&schema::LEASE);
+        (Input { query, stated: keys, found }.without_moved_lease(), notices)
+    }
+
+    /// Returns the input after the user has changed its query, by editing the setting `key` if any.
+    #[must_use]
+    pub fn edited(self, query: CheckQuery, key: Option<&Key>) -> Input {
+        let stated = key.into_iter().fold(self.stated, KeySet::with);
+        let had_moved = self.has_moved_lease();
+        let mut next = Input { query, stated, ..self };
+        // The lease is back in the option that the text sets, so the text applies again.
+        if let Some(read) = next.found.as_ref().map(FoundLock::query)
+            && had_moved
+            && !next.has_moved_lease()
+            && !read.unknown.contains(&schema::LEASE)
+        {
+            next.query = query.with_value(&schema::LEASE, read.lock.get(&schema::LEASE));
+            next.stated = stated.without(&schema::LEASE);
         }
-        (Input { query, stated: keys, found }, notices)
+        next.without_moved_lease()
+    }
+
+    /// Returns whether another option sets the lease than in the text, which renewal can cause.
+    fn has_moved_lease(&self) -> bool {
+        let lease = |query: &CheckQuery| Setting::of(&schema::LEASE, &query.lock);
+        self.found.as_ref().is_some_and(|it| lease(&it.query()) != lease(&self.query))
+    }
+
+    /// Makes the lease unknown if it was read from an option that no longer sets it.
+    fn without_moved_lease(mut self) -> Input {
+        if self.has_moved_lease() && !self.stated.contains(&schema::LEASE) {
+            let default = default_lock(self.query.lock.library, self.query.lock.service);
+            self.query = self.query.with_value(&schema::LEASE, default.get(&schema::LEASE));
+            self.query.unknown = self.query.unknown.with(&schema::LEASE);
+        }
+        self
     }
 
     /// Returns the input for a query that was not typed in field by field, such as that of a link.
@@ -96,32 +120,22 @@ impl Input {
         Input { query, stated, found: Some(lock) }
     }
 
-    /// Returns the input without its text. The values that were read then count as stated.
-    #[must_use]
-    pub fn without_text(&self) -> Input {
+    /// Returns the settings that the user has given, whether in a field or in their text.
+    pub fn given(&self) -> KeySet {
         let is_given =
             |it: &&Key| matches!(self.source(it), ValueSource::Stated | ValueSource::Read);
-        Input {
-            query: self.query,
-            stated: KEYS.iter().copied().filter(is_given).collect(),
-            found: None,
-        }
+        KEYS.iter().copied().filter(is_given).collect()
     }
 
     /// Returns the command line that makes the same check, with `FILE` in place of the text.
     pub fn command(&self) -> String {
-        let all = self.query.print();
         if self.found.is_none() {
-            return format!("locksim check '{all}'");
+            return format!("locksim check '{}'", self.query.print());
         }
         let stated = self.stated.keys().filter(|it| self.source(it) == ValueSource::Stated);
         let settings =
             stated.map(|it| format!("{}={}", it.name, it.kind.print(self.query.lock.get(it))));
-        let is_requirement = |pair: &&str| {
-            let name = pair.split('=').next().unwrap_or_default();
-            RequirementKey::KEYWORDS.iter().chain(&[PROTECTS_KEY, STORE_KEY]).any(|it| *it == name)
-        };
-        let pairs = settings.chain(all.split('&').filter(is_requirement).map(String::from));
+        let pairs = settings.chain(self.query.requirements.pairs());
         pairs.fold("locksim check FILE".into(), |command, pair| format!("{command} {pair}"))
     }
 
@@ -144,11 +158,12 @@ impl Input {
     /// stated or that the text mentions.
     pub fn settings(&self) -> Vec<Setting> {
         let lock = &self.query.lock;
+        let given = self.given();
         let is_listed = |it: &Setting| {
             it.key == &schema::EVERY
                 || it.field.is_some()
                 || crate::query::is_configurable(lock, it.key)
-                || matches!(self.source(it.key), ValueSource::Stated | ValueSource::Read)
+                || given.contains(it.key)
         };
         let workload = Setting::of(&schema::WORKLOAD, lock);
         [workload].into_iter().chain(self.query.settings().into_iter().filter(is_listed)).collect()

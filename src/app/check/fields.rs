@@ -3,7 +3,6 @@
 use gloo_timers::callback::Timeout;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::query::KeySet;
 use locksim_check::text::QuestionText;
 use locksim_check::text::form::{CheckForm, FormField, Offer, SelectOption};
 
@@ -105,8 +104,9 @@ fn apply_input(check: CheckState, input: FormField, text: &str, is_typed: bool) 
         Ok(query) if input == FormField::Lock => check.open(&query.print()),
         Ok(query) => {
             check.field_errors.write().remove(input.key());
-            check.stated.update(|it| *it = input.setting_key().into_iter().fold(*it, KeySet::with));
-            check.update_query(query, is_typed.then_some(input.key()));
+            let edited = untrack(|| check.input()).edited(query, input.setting_key());
+            check.stated.set(edited.stated);
+            check.update_query(edited.query, is_typed.then_some(input.key()));
         }
         Err(error) => drop(check.field_errors.write().insert(input.key(), error)),
     }

@@ -105,7 +105,7 @@ impl CheckState {
     /// Fills the form from a lock in the pasted text, or forgets the text's lock.
     fn select(self, lock: Option<FoundLock>) {
         let Some(input) = lock.map(|it| untrack(|| self.input()).with_found(it)) else {
-            self.stated.set(untrack(|| self.input()).without_text().stated);
+            self.stated.set(untrack(|| self.input()).given());
             return self.found.set(None);
         };
         self.found.set(input.found);

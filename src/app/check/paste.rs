@@ -104,8 +104,9 @@ fn Excerpt(check: CheckState) -> impl IntoView {
             </li>
         }
     };
+    let found = Memo::new(move |_| check.input().found);
     move || {
-        let lines = excerpt(&check.text.read(), &check.input().found?);
+        let lines = excerpt(&check.text.read(), &found.get()?);
         Some(
             view! { <ol class="excerpt" aria-label="What we read">{lines.into_iter().map(line).collect_view()}</ol> },
         )

@@ -56,6 +56,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
     let Report {
         headline,
         findings,
+        fixed,
         questions,
         relaxations,
         proposed,
@@ -66,11 +67,14 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         caption,
         ..
     } = report.clone();
-    let (errors, warnings): (Vec<FindingText>, _) =
-        findings.into_iter().partition(|it| it.severity == Severity::Error);
-    let is_failure = !errors.is_empty();
-    let other_errors: Vec<FindingText> =
-        errors.into_iter().filter(|it| it.title() != headline.title).collect();
+    let is_error = |it: &FindingText| it.severity == Severity::Error;
+    let is_failure = findings.iter().any(is_error);
+    let (prominent, warnings): (Vec<FindingText>, _) =
+        findings.into_iter().partition(|it| is_error(it) || fixed.contains(&it.id));
+    let (also_fixed, other_errors): (Vec<FindingText>, _) = prominent
+        .into_iter()
+        .filter(|it| headline.finding.as_ref() != Some(&it.id))
+        .partition(|it| fixed.contains(&it.id));
     let advised = proposed.as_deref().map_or(query, |it| CheckQuery::parse(it).0);
     let columns = if proposed.is_some() { &["current", "proposed"][..] } else { &["current"] };
     let relaxation = move |LinkedText { text, query }| {
@@ -86,6 +90,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         {(!relaxations.is_empty()).then(|| view! { <div class="alternatives"><h3>"Choose an alternative"</h3>{relaxations.into_iter().map(relaxation).collect_view()}</div> })}
         <Changes check report />
         {(!tradeoffs.is_empty()).then(|| view! { <h3>"Trade-offs"</h3><ul>{tradeoffs.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul> })}
+        {(!also_fixed.is_empty()).then(|| view! { <h3>"What else this fixes"</h3><Findings findings=also_fixed /> })}
         {(!other_errors.is_empty()).then(|| view! { <h3>"Other errors in your current settings"</h3><Findings findings=other_errors /> })}
         {(!rows.is_empty()).then(|| view! {
             <RequirementsTable rows columns />
@@ -96,12 +101,12 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         })}
         {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=query.drawn_resource() /> })}
         {(!warnings.is_empty()).then(|| view! { <details><summary>"Warnings (" {warnings.len()} ")"</summary><Findings findings=warnings /></details> })}
-        {example.map(|it| view! { <details><summary>"Complete example"</summary><Snippet code=CodeSnippet::new(&it.provenance, &it.text) /></details> })}
+        {example.filter(|it| it.is_code).map(|it| view! { <details><summary>"Complete example"</summary><Snippet code=CodeSnippet::new(&it.provenance, &it.text) /></details> })}
         {(is_complete && advised.lock.profile().expires()).then(|| view! { <Plots query=advised /> })}
         {is_complete.then(|| view! {
             <details>
                 <summary>"Run this check in CI"</summary>
-                {move || view! { <Snippet code=CodeSnippet::new("It exits with 1 if there is an error", &check.input().command()) /> }}
+                {move || view! { <Snippet code=CodeSnippet::new("Fails on an error. Add --deny-warnings to fail on a warning too", &check.input().command()) /> }}
             </details>
             <details>
                 <summary>"Assumptions"</summary>
@@ -128,7 +133,8 @@ fn QuestionItem(check: CheckState, query: CheckQuery, question: QuestionText) ->
 /// The recommended steps, as edits of the pasted text where possible.
 #[component]
 fn Changes(check: CheckState, report: Report) -> impl IntoView {
-    let steps = Memo::new(move |_| match check.input().found {
+    let found = Memo::new(move |_| check.input().found);
+    let steps = Memo::new(move |_| match found.get() {
         Some(lock) => report.clone().with_edits(&check.text.read(), &lock).recommendations,
         None => report.recommendations.clone(),
     });

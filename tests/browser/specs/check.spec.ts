@@ -52,7 +52,7 @@ test("an error message leads from the home page to the watchdog and an idempoten
   await page.locator(".changes > li").first().getByRole("button", { name: "Copy" }).click();
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(".lock()");
   await page.getByRole("link", { name: "Check the proposed settings" }).click();
-  await expect(headline(page)).toHaveText(/^No errors, but/);
+  await expect(headline(page)).toHaveText(/^Your settings meet your requirements, but/);
   await expect(page.locator("#answer")).toBeFocused();
   await page.goBack();
   await expect(field(page, "leaseTime")).toHaveValue("10000");
@@ -79,6 +79,7 @@ test("a pasted configuration gets its fix as an edit, on the first screen of the
   await page.getByRole("button", { name: /Your lock expires 15.s before/ }).click();
   await expect(page.locator(".changes ins")).toHaveText('@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT55S")');
   await expect(page.locator(".changes ins")).toBeInViewport({ ratio: 1 });
+  await expect(page.getByText("Your job can run more than once every")).toBeVisible();
   expect(page.url()).not.toContain("secret");
   expect(await axeViolations(page)).toEqual([]);
   expect(await scrollsHorizontally(page)).toBe(false);
@@ -92,7 +93,7 @@ test("each lock in a text can be chosen, and a fallback is offered but not assum
   await expect(field(page, "lockAtMostFor unknown")).toHaveValue("");
   await page.locator("#answer").getByRole("button", { name: /Use the fallback, 20.min/ }).click();
   await expect(field(page, "lockAtMostFor stated")).toHaveValue("PT20M");
-  await expect(headline(page)).toHaveText(/^No errors, but a late instance/);
+  await expect(headline(page)).toHaveText(/^Your settings meet your requirements, but a late instance/);
 });
 
 test("hostile or oversized text is shown as text or rejected with a message", async ({ page }) => {

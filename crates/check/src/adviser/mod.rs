@@ -42,7 +42,7 @@ use locksim_view::Resource;
 use propose::propose;
 use requirement::RequiredValues;
 pub use requirement::{Measurement, Requirement};
-pub use strategy::drift_tolerance;
+pub use strategy::{drift_tolerance, step_down_timeout};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 
 use crate::query::{CheckQuery, Setting, changed_settings};
@@ -200,12 +200,17 @@ impl Advice {
         self.proposed.as_ref().map(changes).unwrap_or_default()
     }
 
+    /// Returns the findings that the proposal removes, starting with the worst.
+    pub fn fixed_findings(&self) -> impl Iterator<Item = &Finding> {
+        self.current.findings.iter().filter(|it| {
+            self.proposed.as_ref().is_some_and(|proposed| proposed.finding(it.id).is_none())
+        })
+    }
+
     /// Returns the run that best shows the advice: that of the worst finding that the proposal
     /// removes, or else that of the worst finding.
     pub fn example(&self) -> Option<Example> {
-        let is_fixed = |it: &Finding| {
-            self.proposed.as_ref().is_some_and(|proposed| proposed.finding(it.id).is_none())
-        };
+        let is_fixed = |it: &Finding| self.fixed_findings().any(|fixed| fixed.id == it.id);
         let with_run = self
             .current
             .findings

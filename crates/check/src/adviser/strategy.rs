@@ -186,11 +186,15 @@ impl Strategy {
 /// Returns by how many percent a waiter's clock may run faster than the leader's, if waiters time
 /// the lease themselves. client-go documents this as the ratio of the lease to the deadline.
 pub fn drift_tolerance(lock: &Setup) -> Option<u64> {
-    let deadline = lock.renewal_deadline().filter(|_| lock.profile().is_timed_by_waiters())?;
-    // A leader that releases the Lease first spends up to half of its deadline on that.
-    let step_down = if lock.releases_at_shutdown { deadline * 3 / 2 } else { deadline };
+    let step_down = step_down_timeout(lock).filter(|_| lock.profile().is_timed_by_waiters())?;
     let percent = (lock.granted_lease().as_millis() * 100).checked_div(step_down.as_millis())?;
     Some(percent.saturating_sub(100))
+}
+
+/// Returns the time that a leader with a renewal deadline takes to step down once its renewals fail.
+pub fn step_down_timeout(lock: &Setup) -> Option<Duration> {
+    // A leader that releases the Lease first spends up to half of its deadline on that.
+    lock.renewal_deadline().map(|it| if lock.releases_at_shutdown { it * 3 / 2 } else { it })
 }
 
 /// Returns how long a silent holder keeps its lock: the lease, or else the TCP keepalive.

@@ -19,16 +19,10 @@ use locksim_params::{
     Scenario, StartTimes, ThemeChoice, Value, ValueKind, presets, ranges,
 };
 use locksim_view::Resource;
-pub use requirements::{RequirementKey, Requirements, Store};
+pub use requirements::{PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Store};
 pub use setting::{
     Setting, changed_settings, differs_from_default, is_configurable, relevant_settings,
 };
-
-/// The name of the URL parameter for [`Requirements::protects`].
-pub const PROTECTS_KEY: &str = "protects";
-
-/// The name of the URL parameter for [`Requirements::store`].
-pub const STORE_KEY: &str = "store";
 
 /// The name of the URL parameter for [`CheckQuery::longest_gap`].
 pub const LONGEST_GAP_KEY: &str = "longest-gap";
@@ -168,6 +162,16 @@ impl CheckQuery {
             }
         }
         let implied = requirements.store.and_then(|it| it.resources().first().copied());
+        if let Some((store, protects)) = requirements.store.zip(requirements.protects)
+            && !store.resources().contains(&protects)
+        {
+            let stores = Store::ALL.iter().filter(|it| it.resources().contains(&protects));
+            let stores: Vec<&str> = stores.map(|it| it.keyword()).collect();
+            let allowed = if stores.is_empty() { "no store".into() } else { stores.join(" or ") };
+            let allowed = format!("{allowed} with {PROTECTS_KEY}={}", protects.keyword());
+            let notice = Notice::invalid_value(STORE_KEY, store.keyword(), allowed, String::new());
+            parser.notices.push(notice);
+        }
         let requirements = requirements.protecting(requirements.protects.or(implied));
         if let Some(library) = library.map(LibraryId::spec).filter(|it| Some(it.service) != service)
         {
@@ -188,7 +192,8 @@ impl CheckQuery {
         let mut check = CheckQuery {
             lock: *query.params.resolve().params(),
             unknown,
-            longest_gap: longest_gap.filter(|it| *it > query.params.every),
+            longest_gap: longest_gap
+                .filter(|it| *it > query.params.every && query.params.workload.is_scheduled()),
             requirements,
             symptom,
             theme: query.view.theme,
@@ -217,17 +222,10 @@ impl CheckQuery {
                 (value != (key.get)(&defaults)).then(|| pair(key.name, &key.kind.print(value)))
             }
         });
-        let required =
-            RequirementKey::ALL.iter().map(|&it| (it.keyword(), self.requirements.get(it)));
-        let durations = [(LONGEST_GAP_KEY, self.longest_gap)]
-            .into_iter()
-            .chain(required)
-            .filter_map(|(name, value)| {
-                Some(pair(name, &RequirementKey::KIND.print(Value::Duration(value?))))
-            });
+        let gap = self
+            .longest_gap
+            .map(|it| pair(LONGEST_GAP_KEY, &RequirementKey::KIND.print(Value::Duration(it))));
         let keywords = [
-            (PROTECTS_KEY, self.requirements.protects.map(Resource::keyword)),
-            (STORE_KEY, self.requirements.store.map(Store::keyword)),
             (SYMPTOM_KEY, self.symptom.map(SymptomId::keyword)),
             (schema::THEME.name, (self.theme != ThemeChoice::Auto).then(|| self.theme.keyword())),
         ];
@@ -236,7 +234,8 @@ impl CheckQuery {
         [lock]
             .into_iter()
             .chain(settings)
-            .chain(durations)
+            .chain(gap)
+            .chain(self.requirements.pairs())
             .chain(keywords)
             .collect::<Vec<_>>()
             .join("&")
@@ -359,6 +358,19 @@ impl CheckQuery {
             .filter(move |it| unknown.contains(it.key))
     }
 
+    /// Returns the unknown switches that have no downside, and should therefore be on.
+    pub fn unknown_safeguards(&self) -> impl Iterator<Item = &'static Key> + use<> {
+        let keys = self.unknown_settings().map(|it| it.key);
+        keys.filter(|key| [name::DB_TIME, name::RECHECK].contains(&key.name))
+    }
+
+    /// Returns the query with its [`CheckQuery::unknown_safeguards`] turned on.
+    #[must_use]
+    pub fn with_safeguards(self) -> CheckQuery {
+        self.unknown_safeguards()
+            .fold(self, |query, key| query.with_value(key, Value::Switch(true)))
+    }
+
     /// Returns the unknown settings on which the limits depend. The others each decide a single
     /// finding, which is then left open.
     pub fn missing_settings(&self) -> impl Iterator<Item = &'static Key> + use<> {
@@ -379,7 +391,9 @@ impl CheckQuery {
         let mut next = CheckQuery {
             lock: *Params { storage: StorageCheckKind::Unchecked, ..lock }.resolve().params(),
             // The gap belongs to the schedule from which the period was read.
-            longest_gap: self.longest_gap.filter(|_| lock.every == self.lock.every),
+            longest_gap: self
+                .longest_gap
+                .filter(|_| lock.every == self.lock.every && lock.workload.is_scheduled()),
             ..self
         };
         if next.supports_storage_check(lock.storage) {

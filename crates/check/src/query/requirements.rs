@@ -1,8 +1,14 @@
 //! The user's requirements, as given in the URL.
 
 use locksim_model::Duration;
-use locksim_params::{ValueKind, keyword_enum, ranges};
+use locksim_params::{Keyword, Value, ValueKind, keyword_enum, ranges};
 use locksim_view::Resource;
+
+/// The name of the URL parameter for [`Requirements::protects`].
+pub const PROTECTS_KEY: &str = "protects";
+
+/// The name of the URL parameter for [`Requirements::store`].
+pub const STORE_KEY: &str = "store";
 
 keyword_enum! {
     /// A requirement that the user enters as a duration. Each variant's string is the name of its
@@ -97,6 +103,17 @@ impl Requirements {
     pub fn protecting(self, protects: Option<Resource>) -> Requirements {
         let holds = |store: &Store| protects.is_some_and(|it| store.resources().contains(&it));
         Requirements { protects, store: self.store.filter(holds), ..self }
+    }
+
+    /// Returns each stated requirement as a `key=value` pair.
+    pub fn pairs(self) -> impl Iterator<Item = String> {
+        let durations = RequirementKey::ALL.iter().filter_map(move |&key| {
+            let value = RequirementKey::KIND.print(Value::Duration(self.get(key)?));
+            Some(format!("{}={value}", key.keyword()))
+        });
+        durations
+            .chain(self.protects.map(|it| format!("{PROTECTS_KEY}={}", it.keyword())))
+            .chain(self.store.map(|it| format!("{STORE_KEY}={}", it.keyword())))
     }
 
     fn field_mut(&mut self, key: RequirementKey) -> &mut Option<Duration> {

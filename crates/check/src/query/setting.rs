@@ -24,6 +24,11 @@ impl PartialEq for Setting {
 }
 
 impl Setting {
+    /// Returns whether the setting belongs to the storage check rather than to the lock.
+    pub fn is_storage_check(&self) -> bool {
+        [&schema::STORAGE, &schema::FENCE_READS].contains(&self.key)
+    }
+
     /// Returns the setting that corresponds to `key` in `lock`.
     pub fn of(key: &'static Key, lock: &Params) -> Setting {
         Setting { key, field: lock.library_field(key) }

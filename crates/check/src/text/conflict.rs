@@ -32,6 +32,7 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> Headline {
     };
     let best = conflict.best.map(|it| describe_best(&it, &current.query));
     Headline {
+        finding: None,
         title,
         explanation: reason
             .map(String::from)

@@ -430,7 +430,7 @@ impl Context<'_> {
             ),
             _ => wording(
                 "a single fault can still cause a lost update",
-                "No lease can outlast every pause or delay, so storage must reject the late write.",
+                "It takes a pause or a network delay that outlasts the lease. That may be rare, but only storage can reject the late write.",
             ),
         }
     }

@@ -1,6 +1,6 @@
 //! The report's headline, its questions, and the caption of its timelines.
 
-use locksim_model::{ClientId, Duration, FaultKind, OutageMode, Setup};
+use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup};
 use locksim_params::schema::name;
 use locksim_view::Resource;
 use locksim_view::text::format_approx;
@@ -48,16 +48,31 @@ impl QuestionText {
 /// Returns the headline: the conflict or the worst error, or else the first question, or else the
 /// worst warning.
 pub fn headline(advice: &Advice, findings: &[FindingText], questions: &[QuestionText]) -> Headline {
-    let new = |title, explanation: &str| Headline { title, explanation: explanation.into() };
+    let new = |title, explanation: &str| Headline {
+        title,
+        explanation: explanation.into(),
+        finding: None,
+    };
+    let about = |finding: &FindingText, title, explanation: &str| Headline {
+        finding: Some(finding.id.clone()),
+        ..new(title, explanation)
+    };
     if let Some(conflict) = &advice.conflict {
         return describe_conflict(conflict, &advice.current);
     }
     let query = &advice.current.query;
     let has_requirements = RequirementKey::ALL.iter().any(|it| query.required_value(*it).is_some());
     match (findings.first(), questions.first()) {
-        (Some(it), _) if it.severity == Severity::Error => new(it.title(), &it.explanation),
+        (Some(it), _) if it.severity == Severity::Error => about(it, it.title(), &it.explanation),
         (_, Some(it)) => new(it.text.clone(), "The answer depends on it, and we do not guess."),
-        (Some(it), None) => new(format!("No errors, but {}.", it.summary), &it.explanation),
+        (Some(it), None) => {
+            let verdict =
+                if has_requirements { "Your settings meet your requirements" } else { "No errors" };
+            let is_kept = advice.changes().iter().all(Setting::is_storage_check);
+            let kept =
+                if is_kept { " We propose no change to your lock’s settings." } else { "" };
+            about(it, format!("{verdict}, but {}.", it.summary), &(it.explanation.clone() + kept))
+        }
         (None, None) if has_requirements => {
             new("Your settings meet your requirements.".into(), "The table shows their limits.")
         }
@@ -90,16 +105,20 @@ pub fn caption(query: &CheckQuery, setup: &Setup) -> String {
     });
     let skew = setup.last_start().since(setup.first_start());
     let timer = (setup.workload.kind().is_scheduled() && skew >= Duration::from_secs(1))
-        .then(|| format!("Client B’s timer fires {} late.", format_approx(skew)));
+        .then(|| format!("Client B’s timer fires {} after A’s.", format_approx(skew)));
     let events: Vec<String> = timer.into_iter().chain(fault).collect();
     let events = if events.is_empty() { "Nothing fails.".into() } else { events.join(" ") };
     let has_invoices =
         query.drawn_resource() == Resource::Effect && !setup.workload.kind().is_leader();
     let invoices = if has_invoices { " Each payment shows its invoice number." } else { "" };
-    let end = if setup.workload.kind().is_scheduled() {
-        " Each timeline ends once the pattern repeats."
-    } else {
-        ""
+    let end = match setup.workload.trigger() {
+        Some(JobTrigger::Cron | JobTrigger::FixedRate) => {
+            " Each timeline ends once the pattern repeats."
+        }
+        Some(JobTrigger::FixedDelay) => {
+            " Each client waits for one period after its own run, so the timers drift."
+        }
+        None => "",
     };
     format!("Clients A and B are two of your processes. {events}{invoices}{end}")
 }

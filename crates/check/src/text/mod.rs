@@ -17,7 +17,7 @@ mod tradeoffs;
 pub use findings::FindingText;
 pub use headline::QuestionText;
 use locksim_params::library::NoteTopic;
-use locksim_params::{RenewalChoice, Resolved};
+use locksim_params::{Keyword, RenewalChoice, Resolved};
 use locksim_view::text::join_with_and;
 use locksim_view::text::library::{LibraryConfig, child_process_caveat, library_config};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
@@ -36,6 +36,8 @@ pub struct Headline {
     pub title: String,
     /// The reason for it.
     pub explanation: String,
+    /// The ID of the finding that the headline states, if it states one.
+    pub finding: Option<String>,
 }
 
 /// One recommended change.
@@ -47,6 +49,8 @@ pub struct Recommendation {
     pub explanation: String,
     /// The URL parameters of the lock settings that this step changes.
     pub keys: Vec<String>,
+    /// The library's option that this step turns on, if it is one that is not modeled.
+    pub enables: Option<String>,
     /// The code for the change.
     pub code: Vec<CodeSnippet>,
 }
@@ -80,6 +84,8 @@ pub struct Report {
     pub headline: Headline,
     /// The findings about the current settings, starting with the worst.
     pub findings: Vec<FindingText>,
+    /// The IDs of the findings that the recommended changes remove.
+    pub fixed: Vec<String>,
     /// The values that the user must enter before there is a complete answer.
     pub questions: Vec<QuestionText>,
     /// The ways to relax conflicting requirements, each with a link that checks the relaxed
@@ -144,6 +150,7 @@ impl Report {
         Report {
             headline: headline::headline(advice, &findings, &questions),
             findings,
+            fixed: advice.fixed_findings().map(|it| it.id.keyword().into()).collect(),
             questions,
             relaxations: relaxations.map(|it| conflict::describe_relaxation(it, query)).collect(),
             recommendations: recommendations::recommendations(advice),
@@ -154,7 +161,9 @@ impl Report {
             figures: figures.flatten().collect(),
             caption: caption.unwrap_or_default(),
             causes: likelihoods(current),
-            example_code: advice.recommended().and_then(|it| library_config(&it.query.run())),
+            example_code: advice
+                .recommended()
+                .and_then(|it| library_config(&it.query.with_safeguards().run())),
             assumptions: assumptions(advice.recommended().unwrap_or(current)),
         }
     }

@@ -53,7 +53,10 @@ pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
     };
     let notes = proposed.lock.notes_on(NoteTopic::Change(&schema::STORAGE));
     let has_recipes = store.is_none() && proposed.lock.storage != StorageCheckKind::Fencing;
-    let hint = has_recipes.then_some("State where it goes (store) to get code.");
+    let hint = has_recipes.then_some(match proposed.lock.storage {
+        StorageCheckKind::IdempotencyKey => "To get code, choose “Sent to” (store).",
+        _ => "To get code, choose “Stored in” (store). One row of a SQL database needs no distributed lock at all.",
+    });
     Recommendation {
         title: title.into(),
         explanation: [explanation]
@@ -63,6 +66,7 @@ pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
             .collect::<Vec<&str>>()
             .join(" "),
         keys: Vec::new(),
+        enables: None,
         code: code.into_iter().collect(),
     }
 }

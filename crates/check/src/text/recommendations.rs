@@ -11,13 +11,21 @@ use locksim_view::text::{capitalize, join_with_and, service_text};
 use super::form::format_setting_for_prose;
 use super::recipes::storage_recommendation;
 use super::{CodeSnippet, Recommendation};
-use crate::adviser::{Advice, Diagnosis, Finding, FindingId, Requirement};
+use crate::adviser::{
+    Advice, Diagnosis, Finding, FindingId, Requirement, drift_tolerance, step_down_timeout,
+};
 use crate::query::{Setting, default_lock};
 use crate::reader::{FoundLock, edit, fragment};
 
 impl Recommendation {
     fn manual(title: &str, explanation: String) -> Recommendation {
-        Recommendation { title: title.into(), explanation, keys: Vec::new(), code: Vec::new() }
+        Recommendation {
+            title: title.into(),
+            explanation,
+            keys: Vec::new(),
+            enables: None,
+            code: Vec::new(),
+        }
     }
 
     /// Replaces the code with edits of `text`. A setting that cannot be edited keeps its fragment.
@@ -45,17 +53,11 @@ impl Recommendation {
 
     /// Rewords the step if it is to turn on an option that `lock` has on already.
     pub(super) fn acknowledge_enabled_option(&mut self, lock: &FoundLock) {
-        let enabled = lock.readings.iter().filter(|it| it.value.as_deref() == Some("on"));
-        for option in enabled.map(|it| it.name) {
-            if self.title == enabling_title(option) {
-                self.title = format!("You have {option} on, which may be enough.");
-            }
+        let mut enabled = lock.readings.iter().filter(|it| it.value.as_deref() == Some("on"));
+        if let Some(option) = enabled.find(|it| self.enables.as_deref() == Some(it.name)) {
+            self.title = format!("You have {} on, which may be enough.", option.name);
         }
     }
-}
-
-fn enabling_title(option: &str) -> String {
-    format!("Turn on {option}.")
 }
 
 fn fragments(label: &str, lines: Vec<String>) -> Option<CodeSnippet> {
@@ -65,10 +67,8 @@ fn fragments(label: &str, lines: Vec<String>) -> Option<CodeSnippet> {
 /// Returns the steps, starting with the one that fixes the worst finding.
 pub fn recommendations(advice: &Advice) -> Vec<Recommendation> {
     let current = &advice.current;
-    let (checks, settings): (Vec<Setting>, Vec<Setting>) = advice
-        .changes()
-        .into_iter()
-        .partition(|it| [name::STORAGE, name::FENCE_READS].contains(&it.key.name));
+    let (checks, settings): (Vec<Setting>, Vec<Setting>) =
+        advice.changes().into_iter().partition(Setting::is_storage_check);
     let proposed = advice.proposed.as_ref();
     let needs_no_lock = current.finding(FindingId::LockNotNeeded).is_some();
     let storage = proposed
@@ -83,7 +83,18 @@ pub fn recommendations(advice: &Advice) -> Vec<Recommendation> {
         .into_iter()
         .chain(changes)
         .flatten()
+        .chain(proposed.into_iter().flat_map(safeguard_recommendations))
         .collect()
+}
+
+/// Returns a step for each safeguard that may be missing. The limits assume that it is in place.
+fn safeguard_recommendations(proposed: &Diagnosis) -> impl Iterator<Item = Recommendation> {
+    let lock = proposed.query.with_safeguards().lock;
+    proposed.query.unknown_safeguards().map(move |key| {
+        let title = format!("{}, unless you already do.", remedy_title(key, &lock));
+        let effect = describe_effect(&Setting::of(key, &lock), &lock).unwrap_or_default();
+        Recommendation::manual(&title, effect)
+    })
 }
 
 /// Returns one step for all lock settings, because they depend on each other and often share a line.
@@ -135,16 +146,23 @@ fn settings_recommendation(
     };
     let margin =
         fixed.clone().any(is_padded).then(|| "That leaves a safety margin of at least 50%.".into());
-    let tolerance = fixed.filter_map(|it| describe_timing(it.requirement?, proposed)).chain(margin);
+    // What the user has asked for comes first, and the margin refers to that.
+    let (stated, other): (Vec<Requirement>, _) =
+        fixed.filter_map(|it| it.requirement).partition(|it| it.key().is_some());
+    let describe = |all: Vec<_>| all.into_iter().filter_map(|it| describe_timing(it, proposed));
+    let drift = describe_drift(proposed).filter(|_| settings.iter().any(is_timing));
+    let tolerance = describe(stated).chain(margin).chain(describe(other)).chain(drift);
     let effects = settings.iter().filter_map(|it| describe_effect(it, lock));
     Recommendation {
         title: numbers.into_iter().chain(others).collect::<Vec<String>>().join(" "),
         explanation: kept
             .chain(tolerance)
-            .chain(effects.chain(notes).map(String::from))
+            .chain(effects)
+            .chain(notes.map(String::from))
             .collect::<Vec<String>>()
             .join(" "),
         keys: settings.iter().map(|it| it.key.name.into()).collect(),
+        enables: None,
         code: fragments(
             "In your code",
             set.iter().filter_map(|it| fragment(it.key, lock)).collect(),
@@ -246,15 +264,31 @@ fn describe_timing(requirement: Requirement, proposed: &Diagnosis) -> Option<Str
     })
 }
 
+/// Explains why a lease that waiters time by their own clocks is longer than the renewal deadline.
+fn describe_drift(proposed: &Diagnosis) -> Option<String> {
+    let run = proposed.query.run();
+    let (setup, percent) = (run.setup(), drift_tolerance(run.setup()).filter(|it| *it > 0)?);
+    let release =
+        if setup.releases_at_shutdown { " plus the release request’s timeout" } else { "" };
+    Some(format!(
+        "The lease is {percent}% longer than the renewal deadline{release} ({}\u{a0}s), which allows for clock drift.",
+        step_down_timeout(setup)?
+    ))
+}
+
 /// Describes the effect of changing `setting`, unless [`describe_timing`] covers it.
-fn describe_effect(setting: &Setting, lock: &Params) -> Option<&'static str> {
-    Some(match setting.key.name {
+fn describe_effect(setting: &Setting, lock: &Params) -> Option<String> {
+    let effect = match setting.key.name {
         name::RENEW if lock.renewal() == RenewalChoice::Off => {
             "A lease that outlasts the work needs no renewal to succeed."
         }
         name::RENEW => "Renewal keeps the lock for as long as the work takes.",
         name::HOLD if lock.schedule != JobTrigger::Cron => {
-            "After each run, the lock then stays held for most of the period, so the other instances skip theirs. With a cron schedule, a shorter hold would do."
+            return Some(format!(
+                "Across all instances, the job then starts at most once every {}. For exactly one run every {}, use a cron schedule.",
+                format_exact_nowrap(lock.hold),
+                format_exact_nowrap(lock.every)
+            ));
         }
         name::HOLD if setting.field.is_none() => {
             "After a short job, wait that long before releasing the lock. An instance whose timer fires late then finds the lock held."
@@ -266,7 +300,9 @@ fn describe_effect(setting: &Setting, lock: &Params) -> Option<&'static str> {
         name::TRIES | name::MAX_WAIT if !lock.workload.repeats() => {
             "A waiter then keeps trying for as long as you require."
         }
-        name::DB_TIME => "The database’s clock then decides when the lock expires.",
+        name::DB_TIME => {
+            "The database’s clock then decides when the lock expires, so an instance with a fast clock cannot take it early."
+        }
         name::RECHECK => "Give up leadership if that check fails.",
         name::POOL => "Connect directly, or run PgBouncer in session pooling mode.",
         name::MAX_SESSION if setting.field.is_none() => "Set maxSessionTimeout on every server.",
@@ -274,7 +310,8 @@ fn describe_effect(setting: &Setting, lock: &Params) -> Option<&'static str> {
             "This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval."
         }
         _ => return None,
-    })
+    };
+    Some(effect.into())
 }
 
 /// Returns the library's own way to survive outages, such as Patroni's `failsafe_mode`, if the
@@ -282,7 +319,10 @@ fn describe_effect(setting: &Setting, lock: &Params) -> Option<&'static str> {
 fn outage_recommendation(current: &Diagnosis) -> Option<Recommendation> {
     current.finding(FindingId::OutageNotTolerated)?;
     let remedy = current.query.lock.library()?.outage_remedy.as_ref()?;
-    Some(Recommendation::manual(&enabling_title(remedy.option), remedy.explanation.into()))
+    Some(Recommendation {
+        enables: Some(remedy.option.into()),
+        ..Recommendation::manual(&format!("Turn on {}.", remedy.option), remedy.explanation.into())
+    })
 }
 
 /// Explains how to free a lock that the user reports as stuck, because new settings do not affect a

@@ -10,6 +10,7 @@ use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_do
 use serde::{Deserialize, Serialize};
 
 use crate::adviser::{Advice, Diagnosis, FindingId, Measurement, Requirement};
+use crate::query::RequirementKey;
 
 /// The table row for one requirement.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -141,7 +142,16 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
             let restart = (!setup.profile().persists_locks()).then_some(
                 "This excludes restarts and failovers in which the service loses the lock.",
             );
-            restart.into_iter().chain(notes_on(NoteTopic::Outage)).collect()
+            let is_unlimited = |it: &Diagnosis| {
+                let lease = it.query.run().setup().profile().granted_lease.finite();
+                let work = it.query.required_value(RequirementKey::Work);
+                work.zip(lease).is_some_and(|(work, lease)| work < lease)
+                    && it
+                        .measurement(requirement)
+                        .is_some_and(|it| it.limit.duration == Err(NoLimit::Unbounded))
+            };
+            let unlimited = columns(advice).any(is_unlimited).then_some("“Unlimited” means that the work ends before the lease can expire. Nobody can acquire the lock during the outage.");
+            unlimited.into_iter().chain(restart).chain(notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
             vec![match advice.current.query.longest_gap {

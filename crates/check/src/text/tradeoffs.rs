@@ -38,7 +38,9 @@ pub fn describe_tradeoffs(advice: &Advice) -> Vec<String> {
         .into_iter()
         .chain(lost)
         .chain(drift(current, proposed))
+        .chain(more_renewals(current, proposed))
         .chain(per_setting)
+        .chain(release_alternative(current, proposed))
         .chain(new_warnings)
         .chain(alternative.map(String::from))
         .collect()
@@ -96,6 +98,30 @@ fn drift(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     Some(format!(
         "Another node’s clock may now run {after}% faster than the leader’s, instead of {before}%."
     ))
+}
+
+fn more_renewals(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
+    let interval = |it: &Diagnosis| {
+        let setup = *it.query.run().setup();
+        (setup.has_renewals() && setup.profile().has_lease())
+            .then(|| round_up(setup.renewal_interval()))
+    };
+    let (before, after) =
+        interval(current).zip(interval(proposed)).filter(|(before, after)| after < before)?;
+    let [before, after] = [before, after].map(format_exact_nowrap);
+    Some(format!("A holder renews its lease about every {after} instead of every {before}."))
+}
+
+/// Names the other way to fix a split brain that releasing the lock at shutdown contributes to.
+fn release_alternative(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
+    current.finding(FindingId::SplitBrain)?;
+    let field = proposed.query.lock.library_field(&schema::SHUTDOWN)?;
+    proposed.query.run().setup().releases_at_shutdown.then(|| {
+        format!(
+            "Without {}, a shorter lease would do, but every rollout would wait for it to expire. To compare, turn it off and check again.",
+            field.name
+        )
+    })
 }
 
 fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {

@@ -434,7 +434,7 @@ fn report_warns_about_fragile_renewal_and_unsafe_release() {
     );
     assert_report_contains(
         "service=redis&work=5&lease=30&release=naive&protects=work",
-        &["No errors, but a client can release another", "only if you still own it"],
+        &["meet your requirements, but a client can release another", "only if you still own it"],
     );
 }
 

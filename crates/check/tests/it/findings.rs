@@ -22,7 +22,7 @@ fn slow_recovery_is_a_warning_if_no_limit_is_stated() {
             (advice(input).verdict(), findings(input)[0]),
             (Verdict::Keep, FindingId::SlowFailover)
         );
-        assert_report_contains(input, &["No errors, but after a crash", time]);
+        assert_report_contains(input, &[", but after a crash", time]);
     }
 }
 
@@ -239,4 +239,41 @@ fn every_finding_has_section_in_docs_with_its_severity() {
         let example = text.split('\'').nth(1).expect("an example query in quotes");
         assert!(findings(example).contains(id), "{example}: {:?}", findings(example));
     }
+}
+
+#[test]
+fn job_with_fixed_delay_gets_its_rate_limit_and_the_unknown_safeguard() {
+    let input =
+        "library=shedlock&lease=30&every=60&schedule=fixed-delay&hold=10&db-time=unknown&work=45";
+    assert_report_contains(
+        input,
+        &["at most once every 55 s", "usingDbTime(), unless you already do"],
+    );
+    let report = Report::of(&advice(input));
+    assert_eq!(report.fixed, ["lease-shorter-than-work", "job-can-repeat"]);
+    assert!(report.example_code.is_some_and(|it| it.is_code && it.text.contains(".usingDbTime()")));
+}
+
+#[test]
+fn more_frequent_renewal_is_named_as_tradeoff() {
+    assert_report_contains(
+        "library=node-redlock&renew=on&work=60&pause=2&wait=15",
+        &["signal.aborted", "about every 1 s instead of every 4.5 s"],
+    );
+}
+
+#[test]
+fn proposed_lease_of_client_go_is_explained() {
+    assert_report_contains(
+        "library=client-go&shutdown=release&outage=30",
+        &["survives an outage of 45 s", "25% longer", "(135 s)", "Without ReleaseOnCancel"],
+    );
+}
+
+#[test]
+fn settings_that_can_stay_are_said_to_meet_the_requirements() {
+    assert_report_contains(
+        "library=etcd&work=3&protects=data",
+        &["Your settings meet your requirements, but", "We propose no change", "“Unlimited” means"],
+    );
 }

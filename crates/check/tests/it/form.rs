@@ -1,12 +1,15 @@
 //! Tests the checker's URL query, its form, and the message lookup.
 
 use locksim_check::adviser::Likelihood;
+use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::CheckQuery;
+use locksim_check::reader::read;
 use locksim_check::symptoms::symptom_info;
 use locksim_check::text::Report;
 use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
 use locksim_params::library::{LibrarySpec, SymptomId};
+use locksim_params::schema;
 use locksim_params::{KEYS, Key, Keyword, Query};
 use locksim_test_support::sweep;
 
@@ -203,4 +206,24 @@ fn query_accepts_parameter_aliases() {
     let (query, notices) = CheckQuery::parse("library=shedlock&dbtime=on&freeze=9&guards=work");
     assert_eq!(notices, []);
     assert_eq!(query.print(), "library=shedlock&db-time=on&pause=9&protects=work");
+}
+
+#[test]
+fn store_that_cannot_hold_the_resource_is_rejected() {
+    let notices = CheckQuery::parse("library=etcd&store=row&protects=effect").1;
+    assert!(notices[0].message().contains("sql or http with protects=effect"), "{notices:?}");
+}
+
+#[test]
+fn lease_time_from_text_applies_only_while_renewal_is_off() {
+    let text = "RLock lock = redisson.getLock(name);\nlock.lock(10, TimeUnit.SECONDS);";
+    let input = Input::new(read(text, None).expect("a short text").pop(), "").0;
+    let with_renewal_of = |input: Input, lock: &str| {
+        let renew = CheckQuery::parse(lock).0.lock.get(&schema::RENEW);
+        let query = input.query.with_value(&schema::RENEW, renew);
+        input.edited(query, Some(&schema::RENEW))
+    };
+    let renewing = with_renewal_of(input.clone(), "library=redisson");
+    assert_eq!(renewing.source(&schema::LEASE), ValueSource::Unknown);
+    assert_eq!(with_renewal_of(renewing, "library=redisson&renew=off").query, input.query);
 }

@@ -52,7 +52,8 @@ fn finding_parser() -> impl TypedValueParser<Value = FindingId> {
 enum Status {
     Passed = 0,
     Failed = 1,
-    BadInput = 2,
+    /// The input is bad or lacks a value, or the output cannot be written.
+    Incomplete = 2,
 }
 
 /// A text to read locks from.
@@ -101,7 +102,7 @@ impl<'a> CheckedLock<'a> {
     fn status(&self, denies_warnings: bool) -> Status {
         let current = &self.advice.current;
         if !current.questions.is_empty() {
-            Status::BadInput
+            Status::Incomplete
         } else if current.has_errors() || denies_warnings && !current.findings.is_empty() {
             Status::Failed
         } else {
@@ -115,8 +116,8 @@ fn is_file(argument: &str) -> bool {
 }
 
 fn names_lock(pairs: &str) -> bool {
-    let mut names = pairs.trim_start_matches('?').split('&').filter_map(|it| it.split('=').next());
-    names.any(|it| it == schema::LIBRARY.name || it == schema::SERVICE.name)
+    form_urlencoded::parse(pairs.as_bytes())
+        .any(|(name, _)| name == schema::LIBRARY.name || name == schema::SERVICE.name)
 }
 
 /// Returns the inputs for the locks in `file`, or for the pairs alone if there is no file.
@@ -178,14 +179,13 @@ pub fn check(args: &CheckArgs) -> ExitCode {
         });
         if let Err(message) = checked {
             eprintln!("error: {message}");
-            worst = Status::BadInput;
+            worst = Status::Incomplete;
         }
     }
     let output = replace_nbsp(&outputs.join("\n"));
-    let printed = if output.trim().is_empty() {
-        ExitCode::SUCCESS
-    } else {
-        write_output(text_output(&output))
-    };
-    if worst == Status::Passed { printed } else { ExitCode::from(worst as u8) }
+    // Status 1 would claim that a lock has an error.
+    if !output.trim().is_empty() && write_output(text_output(&output)) != ExitCode::SUCCESS {
+        worst = Status::Incomplete;
+    }
+    ExitCode::from(worst as u8)
 }

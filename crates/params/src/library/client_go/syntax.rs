@@ -84,12 +84,12 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::Fixed("on"),
             &[Call("ctrl.Options"), Call("manager.Options")],
         ),
-        OptionSyntax::unmodeled(
+        OptionSyntax::new(
             "LeaderElection",
-            ValueSyntax::Switch(["off", "on"]),
+            &MANAGER,
+            ValueSyntax::Fixed("on"),
             &[Named("LeaderElection")],
-        )
-        .implying(&MANAGER, "on"),
+        ),
     ],
     external: &[
         ExternalSetting::unless(&LEASE, HAS_DEFAULTS),

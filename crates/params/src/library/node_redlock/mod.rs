@@ -161,15 +161,21 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
     outage_remedy: None,
     notes: &[
         Note {
+            topic: NoteTopic::Change(&RENEW_THRESHOLD),
+            text: "Your handler must check signal.aborted before each write.",
+        },
+        Note {
             topic: NoteTopic::Change(&TRIES),
             text: "If you call using(), do not pass this number to it: pass retryCount: 0, and \
                 retry around the call, as the complete example does.",
         },
         Note {
             topic: NoteTopic::Renewal,
-            text: "The limits assume that using() gets retryCount: 0, and that you retry around it. \
-                Its own retries count against the duration, and delay the abort after a lost lock. \
-                With retryCount: -1, it never aborts.",
+            text: "The limits assume that using() acquires the lock on its first attempt. The time \
+                that it spends on its own retries counts against the duration, so keep that time \
+                plus your longest pause below the duration, or retry around using() as the complete \
+                example does. Retries also delay the abort after a lost lock, forever with \
+                retryCount: -1.",
         },
     ],
 };
