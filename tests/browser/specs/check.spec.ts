@@ -77,7 +77,7 @@ test("a pasted configuration gets its fix as an edit, on the first screen of the
   await page.getByRole("button", { name: "How long does your work take" }).click();
   await page.keyboard.type("45");
   await page.getByRole("button", { name: /Your lock expires 15.s before/ }).click();
-  await expect(page.locator(".changes ins")).toHaveText('@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT55S")');
+  await expect(page.locator(".changes ins")).toHaveText('@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT1M")');
   await expect(page.locator(".changes ins")).toBeInViewport({ ratio: 1 });
   await expect(page.getByText("Your job can run more than once every")).toBeVisible();
   expect(page.url()).not.toContain("secret");

@@ -54,7 +54,12 @@ fn with_rate_limit(lock: &Resolved, period: Duration) -> Resolved {
     if is_limited || !is_configurable(lock.params(), &schema::HOLD) {
         return *lock;
     }
-    // The lock must be free again when the same instance is next due.
+    // The lock must be free again when the same instance is next due. A fixed delay starts only
+    // after the run, so it allows a full period if the library holds the lock in the background.
+    let params = lock.params();
+    if params.schedule == JobTrigger::FixedDelay && params.library_field(&schema::HOLD).is_some() {
+        return lock.edit(|it| it.hold = period);
+    }
     let round = |scale: fn(Duration) -> DurationGrid| {
         scale(SECOND)
             .longest_passing(|it| it < period)

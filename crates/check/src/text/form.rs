@@ -472,7 +472,7 @@ fn resource_label(resource: Resource) -> &'static str {
 
 fn store_label(store: Store) -> &'static str {
     match store {
-        Store::Row => "one row of a SQL database",
+        Store::Row => "one SQL row",
         Store::Sql => "a SQL database",
         Store::Etcd => "etcd",
         Store::DynamoDb => "DynamoDB",

@@ -10,7 +10,7 @@ use super::Headline;
 use super::conflict::describe_conflict;
 use super::findings::FindingText;
 use super::recommendations::setting_name;
-use crate::adviser::{Advice, Question, Severity};
+use crate::adviser::{Advice, FindingId, Question, Severity};
 use crate::query::{CheckQuery, RequirementKey, Setting};
 
 /// A request for a value on which the answer depends.
@@ -68,7 +68,8 @@ pub fn headline(advice: &Advice, findings: &[FindingText], questions: &[Question
         (Some(it), None) => {
             let verdict =
                 if has_requirements { "Your settings meet your requirements" } else { "No errors" };
-            let is_kept = advice.changes().iter().all(Setting::is_storage_check);
+            let is_kept = advice.changes().iter().all(Setting::is_storage_check)
+                && advice.current.finding(FindingId::LockNotNeeded).is_none();
             let kept =
                 if is_kept { " We propose no change to your lock’s settings." } else { "" };
             about(it, format!("{verdict}, but {}.", it.summary), &(it.explanation.clone() + kept))

@@ -126,7 +126,7 @@ fn client_go_proposal_keeps_drift_tolerance_and_mentions_restart() {
 fn fixed_delay_job_runs_about_once_per_period_with_proposed_settings() {
     let input = "library=shedlock&schedule=fixed-delay&every=60&lease=30&hold=10&clients=3&work=45&db-time=on";
     assert_eq!(findings(input), [FindingId::LeaseShorterThanWork, FindingId::JobCanRepeat]);
-    assert_eq!(changes(input), "lease=70&hold=55");
+    assert_eq!(changes(input), "lease=70&hold=60");
     assert_report_contains(
         &format!("{input}&symptom=job-ran-twice"),
         &[r#""causes":["Likely","Likely""#],
@@ -247,7 +247,7 @@ fn job_with_fixed_delay_gets_its_rate_limit_and_the_unknown_safeguard() {
         "library=shedlock&lease=30&every=60&schedule=fixed-delay&hold=10&db-time=unknown&work=45";
     assert_report_contains(
         input,
-        &["at most once every 55 s", "usingDbTime(), unless you already do"],
+        &["at most once every 60 s", "usingDbTime(), unless you already do"],
     );
     let report = Report::of(&advice(input));
     assert_eq!(report.fixed, ["lease-shorter-than-work", "job-can-repeat"]);
