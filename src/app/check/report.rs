@@ -61,6 +61,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         relaxations,
         proposed,
         tradeoffs,
+        alternatives,
         rows,
         caveats,
         figures,
@@ -77,9 +78,6 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         .partition(|it| fixed.contains(&it.id));
     let advised = proposed.as_deref().map_or(query, |it| CheckQuery::parse(it).0);
     let columns = if proposed.is_some() { &["current", "proposed"][..] } else { &["current"] };
-    let relaxation = move |LinkedText { text, query }| {
-        query.map(|query| view! { <CheckLink check query class="btn" text /> })
-    };
     let question = move |question| view! { <QuestionItem check query question /> };
     let (is_complete, example, assumptions) =
         (questions.is_empty(), report.example_code.clone(), report.assumptions.clone());
@@ -87,9 +85,10 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         <h2 class:failing=is_failure>{headline.title}</h2>
         <p>{headline.explanation}</p>
         {(!is_complete).then(|| view! { <ul class="questions">{questions.into_iter().map(question).collect_view()}</ul> })}
-        {(!relaxations.is_empty()).then(|| view! { <div class="alternatives"><h3>"Choose an alternative"</h3>{relaxations.into_iter().map(relaxation).collect_view()}</div> })}
+        <Alternatives check title="Choose an alternative" links=relaxations />
         <Changes check report />
         {(!tradeoffs.is_empty()).then(|| view! { <h3>"Trade-offs"</h3><ul>{tradeoffs.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul> })}
+        <Alternatives check title="Alternatives" links=alternatives />
         {(!also_fixed.is_empty()).then(|| view! { <h3>"What else this fixes"</h3><Findings findings=also_fixed /> })}
         {(!other_errors.is_empty()).then(|| view! { <h3>"Other errors in your current settings"</h3><Findings findings=other_errors /> })}
         {(!rows.is_empty()).then(|| view! {
@@ -106,7 +105,8 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         {is_complete.then(|| view! {
             <details>
                 <summary>"Run this check in CI"</summary>
-                {move || view! { <Snippet code=CodeSnippet::new("Fails on an error. Add --deny-warnings to fail on a warning too", &check.input().command()) /> }}
+                {move || view! { <Snippet code=CodeSnippet::new("Fails on an error. With --deny-warnings, also on any warning that you do not --allow", &check.input().command()) /> }}
+                <p class="small">"To install the command, run " <code>"cargo install --locked --path crates/cli"</code> " in a clone of this project."</p>
             </details>
             <details>
                 <summary>"Assumptions"</summary>
@@ -115,6 +115,15 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
             </details>
         })}
     }
+}
+
+/// Other queries to check, as buttons.
+#[component]
+fn Alternatives(check: CheckState, title: &'static str, links: Vec<LinkedText>) -> impl IntoView {
+    let link = move |LinkedText { text, query }| {
+        query.map(|query| view! { <CheckLink check query class="btn" text /> })
+    };
+    (!links.is_empty()).then(|| view! { <div class="alternatives"><h3>{title}</h3>{links.into_iter().map(link).collect_view()}</div> })
 }
 
 /// A missing value, as a button that leads to its field.

@@ -92,9 +92,12 @@ impl Diagnosis {
     fn measure(&mut self) {
         let query = self.query;
         let (lock, required) = (query.run(), RequiredValues::of(&query));
-        let is_known = |it: &Requirement| {
-            *it != Requirement::Attempts
-                || ![&schema::TRIES, &schema::MAX_WAIT].iter().any(|it| query.unknown.contains(it))
+        let is_known = |it: &Requirement| match it {
+            Requirement::Attempts => {
+                ![&schema::TRIES, &schema::MAX_WAIT].iter().any(|it| query.unknown.contains(it))
+            }
+            Requirement::Outage => !query.unknown.contains(&schema::ABORT),
+            _ => true,
         };
         let applicable = Requirement::ALL
             .iter()
@@ -244,6 +247,22 @@ impl Diagnosis {
             is_slow.then(|| about(FindingId::SlowFailover, Requirement::FailoverTime, required));
         let late =
             is_late.then(|| about(FindingId::LateStepDown, Requirement::Partition, required));
-        [low_margin, unprotected, slow, late].into_iter().flatten().collect()
+        let long_wait = self.can_wait_consume_lease().then_some(Finding {
+            id: FindingId::WaitConsumesLease,
+            requirement: None,
+            evidence: None,
+        });
+        [low_margin, unprotected, slow, late, long_wait].into_iter().flatten().collect()
+    }
+
+    /// Returns whether the library counts a wait against the lease, and the longest wait leaves too
+    /// little of it for the stated pause.
+    fn can_wait_consume_lease(&self) -> bool {
+        let query = &self.query;
+        let wait = self.measurement(Requirement::Attempts).and_then(|it| it.limit.duration.ok());
+        let pause = query.required_value(RequirementKey::Pause).unwrap_or_default();
+        query.counts_wait_against_lease()
+            && !query.unknown.contains(&schema::TRIES)
+            && wait.is_none_or(|it| it + pause >= query.lock.lease)
     }
 }

@@ -32,8 +32,6 @@ keyword_enum! {
         RenewalTooSlow = "renewal-too-slow",
         /// A crashed holder blocks the lock forever.
         LockNeverExpires = "lock-never-expires",
-        /// A partitioned leader steps down too late.
-        SplitBrain = "split-brain",
         /// A waiter whose session has expired acquires the lock anyway.
         StaleCandidate = "stale-candidate",
         /// The minimum hold blocks the next scheduled run.
@@ -44,6 +42,8 @@ keyword_enum! {
         PauseNotTolerated = "pause-not-tolerated",
         /// The stated outage costs the holder its lock.
         OutageNotTolerated = "outage-not-tolerated",
+        /// A partitioned leader steps down too late.
+        SplitBrain = "split-brain",
         /// Failover takes longer than the stated limit.
         FailoverTooSlow = "failover-too-slow",
         /// A waiter gives up before the stated time.
@@ -54,6 +54,8 @@ keyword_enum! {
         UnfencedWrites = "unfenced-writes",
         /// A side effect can happen twice.
         NotIdempotent = "not-idempotent",
+        /// The library counts a wait for the lock against its lease, and a wait can use it up.
+        WaitConsumesLease = "wait-consumes-lease",
         /// A requirement is met with less than the safety margin.
         LowMargin = "low-margin",
         /// Nothing stops another instance from repeating a job that has finished.
@@ -118,7 +120,9 @@ impl FindingId {
             | FindingId::JobCanRepeat => {
                 vec![&schema::HOLD, &schema::EVERY]
             }
-            FindingId::AcquireTimeoutTooShort | FindingId::WaiterGivesUp => {
+            FindingId::AcquireTimeoutTooShort
+            | FindingId::WaiterGivesUp
+            | FindingId::WaitConsumesLease => {
                 vec![&schema::MAX_WAIT, &schema::TRIES]
             }
             FindingId::SkippedJobs => vec![&schema::EVERY],
@@ -153,7 +157,8 @@ pub struct Finding {
     pub id: FindingId,
     /// The requirement whose limit the finding is about, if any.
     pub requirement: Option<Requirement>,
-    /// A run that shows the finding. `None` only for a child process, which is not modeled.
+    /// A run that shows the finding. `None` only for what is not modeled: a child process, and a wait
+    /// that consumes the lease.
     pub evidence: Option<Evidence>,
 }
 

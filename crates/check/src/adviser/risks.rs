@@ -236,8 +236,11 @@ impl Scenarios<'_> {
     }
 
     fn partition(&self) -> Option<Resolved> {
-        let is_exposed = self.setup().has_renewals() && !self.params().workload.is_leader();
-        let duration = Extent::For((self.lease() * 2).min(*ranges::FAULT.end()));
+        let profile = self.setup().profile();
+        let is_exposed = (self.setup().has_renewals() || !profile.has_lease())
+            && !self.params().workload.is_leader();
+        let expiry = if profile.has_lease() { self.lease() } else { profile.keepalive() };
+        let duration = Extent::For(expiry.min(*ranges::FAULT.end() / 2) * 2);
         let fault = Fault::new(FaultKind::Partition, Target::Connection(A, None), duration);
         let faults = [fault.with_start(Start::at_anchor(A, Anchor::Work))].into();
         let run = match self.params().workload.is_scheduled() {

@@ -12,7 +12,7 @@ use locksim_model::{
     WorkloadKind,
 };
 use locksim_params::alias::Scope;
-use locksim_params::library::{LibraryId, SymptomId};
+use locksim_params::library::{LibraryId, NoteTopic, SymptomId};
 use locksim_params::schema::{self, KEYS, name};
 use locksim_params::{
     Key, Keyword, MAX_QUERY_LEN, Notice, Params, Query, QueryParser, RenewalChoice, Resolved,
@@ -440,6 +440,14 @@ impl CheckQuery {
     /// transaction can cover both.
     pub fn shares_database(&self) -> bool {
         self.requirements.store == Some(Store::Row) && !self.lock.profile().has_lease()
+    }
+
+    /// Returns whether the library's own retries count against the lease. The model assumes that the
+    /// application retries instead.
+    pub fn counts_wait_against_lease(&self) -> bool {
+        self.lock.notes_on(NoteTopic::LongWait).next().is_some()
+            && self.lock.renewal() != RenewalChoice::Off
+            && !self.lock.workload.repeats()
     }
 
     /// Returns the resource that the diagrams show: the one that the user has stated, or else what

@@ -179,8 +179,9 @@ fn has_modifier(source: &Source, name: usize, modifiers: &[&str]) -> bool {
 /// Returns whether an assignment is only the default of a field, which a framework or a constructor
 /// can set without naming it.
 fn is_overridable(source: &Source, name: usize) -> bool {
-    // The fields of an interface are final.
-    let is_field = class_of(source, name).is_some_and(|it| source.at(it) != "interface")
+    // The fields of an interface are final, except for those of a Kotlin companion.
+    let is_field = class_of(source, name)
+        .is_some_and(|it| source.at(it) != "interface" || source.before(name, 1) == "var")
         || class_of(source, name).is_none() && has_modifier(source, name, ACCESS);
     match source.dialect {
         Dialect::Python => is_field && source.at(name + 1) == ":" && source.at(name + 2) != "Final",

@@ -10,7 +10,7 @@ use locksim_params::{Key, Keyword, Value, schema};
 
 use super::evaluate::evaluate;
 use super::sites::{LockSite, Occurrence, find_locks, find_options};
-use super::source::Source;
+use super::source::{LexerRules, Source};
 use super::values::{OptionValue, interpret};
 use crate::query::{CheckQuery, KeySet, LONGEST_GAP_KEY, UNKNOWN};
 
@@ -22,6 +22,10 @@ pub const MAX_LOCKS: usize = 100;
 
 /// The number of places in which a setting may be written before it counts as unknown.
 const MAX_OCCURRENCES: usize = 8;
+
+/// The number of method calls whose argument is evaluated to rule out that they are made on a lock.
+/// Any further call may be.
+const MAX_EVALUATIONS: usize = 200;
 
 /// The reason that a text cannot be read at all.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -166,13 +170,17 @@ impl<'a> Scan<'a> {
         let mut names =
             syntax.locks.iter().map(|it| it.call).chain(syntax.excerpt_markers.iter().copied());
         // Tokenizing takes much longer than this search.
-        let source =
-            names.any(|it| text.contains(it)).then(|| Source::new(text, dialect(text, syntax)))?;
+        let source = names
+            .any(|it| text.contains(it))
+            .then(|| Source::new(text, lexer_rules(text, syntax)))?;
         let locks = find_locks(&source, syntax, MAX_LOCKS + 1);
         if locks.is_empty() || source.mentions(syntax.excluded_by) {
             return None;
         }
         let variables: Vec<Option<&str>> = locks.iter().map(|it| it.variable(&source)).collect();
+        let targets: Vec<&str> =
+            locks.iter().filter_map(|it| Some(source.at(it.target(&source)?))).collect();
+        let mut evaluations = 0..MAX_EVALUATIONS;
         let with_owner = |it: Occurrence| {
             let at = it.tokens.start;
             let around = locks.iter().enumerate().filter(|(_, lock)| lock.scope.contains(&at));
@@ -192,13 +200,15 @@ impl<'a> Scan<'a> {
             };
             let owner = (0..locks.len()).rfind(is_receiver);
             // Lists have an `extend()` too, which does not take a duration.
-            let may_be_lock = || {
-                let name = receiver.to_lowercase().replace("block", "");
-                let argument = source.split(method + 1).into_iter().next();
+            let mut may_be_lock = || {
+                let name = receiver.replace("block", "").replace("Block", "").to_lowercase();
+                let argument = || source.split(method + 1).into_iter().next();
                 !it.value.is_empty()
+                    || targets.contains(&receiver)
                     || name.contains("lock")
                     || name.contains("mutex")
-                    || argument.and_then(|it| evaluate(&source, it)).is_some()
+                    || evaluations.next().is_none()
+                    || argument().and_then(|it| evaluate(&source, it)).is_some()
             };
             (owner.is_some() || may_be_lock()).then_some((it, owner))
         };
@@ -380,11 +390,18 @@ impl<'a> Scan<'a> {
     }
 }
 
-/// Returns the dialect of `text`, which decides what a comment is.
-fn dialect(text: &str, syntax: &ConfigSyntax) -> Dialect {
+/// Returns the rules that decide what a comment and a string are in `text`.
+fn lexer_rules(text: &str, syntax: &ConfigSyntax) -> LexerRules {
     const CODE: &[&str] = &["func ", ":=", "time.Second", "time.Minute", "Options{", "Config{"];
     let has = |markers: &[&str]| markers.iter().any(|it| text.contains(it));
-    if has(syntax.yaml_markers) && !has(CODE) { Dialect::Yaml } else { syntax.dialect }
+    LexerRules {
+        dialect: if has(syntax.yaml_markers) && !has(CODE) {
+            Dialect::Yaml
+        } else {
+            syntax.dialect
+        },
+        has_flags: syntax.excerpt_markers.iter().any(|it| it.starts_with("--")),
+    }
 }
 
 /// Returns a value as the URL parameter `key` prints it, with a remark on how it was derived.

@@ -22,31 +22,28 @@ pub struct LockSite {
 }
 
 impl LockSite {
-    /// Returns the variable or field that holds this lock and nothing else.
-    pub fn variable<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
+    /// Returns the name of the variable or field to which this lock is assigned.
+    pub fn target(&self, source: &Source) -> Option<usize> {
         const MAX_DISTANCE: usize = 12;
         let call = &self.call.as_ref()?.tokens;
-        let name = if source.at(call.end) == "as" {
-            call.end + 1
+        if source.at(call.end) == "as" {
+            Some(call.end + 1)
         } else {
             let earlier = (call.start.saturating_sub(MAX_DISTANCE)..call.start).rev();
             let mut statement = earlier.take_while(|it| !source.starts_statement(it + 1));
             let equals = statement.find(|it| source.at(*it) == "=")?;
             let colon = (equals.saturating_sub(4)..equals)
                 .find(|it| source.at(*it) == ":" && source.line(*it) == source.line(equals));
-            colon.unwrap_or(equals).checked_sub(1)?
-        };
+            colon.unwrap_or(equals).checked_sub(1)
+        }
+    }
+
+    /// Returns the variable or field that holds this lock and nothing else.
+    pub fn variable<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
+        let name = self.target(source)?;
         let is_assignment = |at: &usize| source.at(at + 1) == "=" || source.before(*at, 1) == "as";
         let mut others = source.occurrences(source.at(name)).iter().filter(|it| **it != name);
         (!others.any(is_assignment)).then(|| source.at(name))
-    }
-
-    /// Returns whether the lock's code has switches, and all of them are `false`.
-    fn is_disabled(&self, source: &Source, switches: &[&str]) -> bool {
-        let names = switches.iter().flat_map(|it| source.occurrences(it));
-        let values =
-            names.filter(|it| self.scope.contains(it)).filter_map(|it| entry_value(source, *it));
-        values.map(|it| source.slice(&it) == "false").reduce(|all, it| all && it) == Some(true)
     }
 }
 
@@ -108,7 +105,34 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
         });
         locks.extend(excerpts.take(limit));
     }
-    locks.retain(|it| !it.is_disabled(source, syntax.switches));
+    without_disabled(source, syntax, locks)
+}
+
+/// Removes each lock whose switches are all `false`, unless other code may turn it on.
+fn without_disabled(
+    source: &Source,
+    syntax: &ConfigSyntax,
+    mut locks: Vec<LockSite>,
+) -> Vec<LockSite> {
+    let names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
+    let (off, on): (Vec<Tokens>, Vec<Tokens>) = names
+        .filter_map(|&name| Some(name..entry_value(source, name)?.start))
+        // The same name can introduce a mapping of options.
+        .filter(|it| {
+            source.kind(it.start) == Some(Kind::Flag)
+                || !source.starts_line(it.end) && source.at(it.end) != "{"
+        })
+        .partition(|it| unquote(source.at(it.end)).eq_ignore_ascii_case("false"));
+    let has = |lock: &LockSite, all: &[Tokens]| all.iter().any(|it| lock.scope.contains(&it.start));
+    let is_enabled_later = on.iter().any(|switch| {
+        source.before(switch.start, 1) == "."
+            && !locks.iter().any(|it| it.scope.contains(&switch.start))
+    });
+    locks.retain(|it| is_enabled_later || has(it, &on) || !has(it, &off));
+    // One document describes several processes, and does not show whose options are whose.
+    for lock in locks.iter_mut().filter(|it| it.call.is_none() && has(it, &on) && has(it, &off)) {
+        lock.scope = lock.name..lock.name;
+    }
     locks
 }
 

@@ -10,9 +10,17 @@ use logos::{Filter, Lexer, Logos};
 /// A range of token indices.
 pub type Tokens = Range<usize>;
 
+/// How a text is split into tokens.
+#[derive(Clone, Copy)]
+pub struct LexerRules {
+    pub dialect: Dialect,
+    /// Whether the library has command-line flags, which must be found even within quotes.
+    pub has_flags: bool,
+}
+
 /// The kind of a token.
 #[derive(Logos, Clone, Copy, PartialEq, Eq, Debug)]
-#[logos(extras = Dialect, skip r"\s+")]
+#[logos(extras = LexerRules, skip r"\s+")]
 pub enum Kind {
     #[regex(r"[A-Za-z_$][A-Za-z0-9_$]*")]
     Word,
@@ -52,8 +60,9 @@ fn finish_string(lexer: &mut Lexer<Kind>) -> Filter<()> {
             .flatten()
             .any(|it| it.contains("--"))
     };
-    if lexer.extras == Dialect::Go && (opens_flag || closes_flag)
-        || lexer.extras == Dialect::Yaml && is_command_line()
+    let LexerRules { dialect, has_flags } = lexer.extras;
+    if has_flags
+        && if dialect == Dialect::Yaml { is_command_line() } else { opens_flag || closes_flag }
     {
         return Filter::Skip;
     }
@@ -79,12 +88,12 @@ const MAX_LINE_LEN: usize = 400;
 
 /// Skips a comment, or emits its opening symbol if that means something else in the dialect.
 fn skip_comment(lexer: &mut Lexer<Kind>) -> Filter<()> {
-    let has_only_hash = matches!(lexer.extras, Dialect::Python | Dialect::Yaml);
+    let has_only_hash = matches!(lexer.extras.dialect, Dialect::Python | Dialect::Yaml);
     let rest = lexer.remainder();
     let before = &lexer.source()[..lexer.span().start];
     let end = match lexer.slice() {
         // In JavaScript, this starts a private name.
-        "#" if lexer.extras == Dialect::JavaScript && !rest.starts_with(' ') => None,
+        "#" if lexer.extras.dialect == Dialect::JavaScript && !rest.starts_with(' ') => None,
         "#" => Some(rest.find('\n').unwrap_or(rest.len())),
         _ if has_only_hash => None,
         "//" if before.ends_with("http:") || before.ends_with("https:") => None,
@@ -145,10 +154,10 @@ pub struct Source<'a> {
 }
 
 impl<'a> Source<'a> {
-    pub fn new(text: &'a str, dialect: Dialect) -> Source<'a> {
+    pub fn new(text: &'a str, rules: LexerRules) -> Source<'a> {
         let mut source = Source {
             text,
-            dialect,
+            dialect: rules.dialect,
             tokens: Vec::new(),
             index: BTreeMap::new(),
             interpolated: BTreeSet::new(),
@@ -157,7 +166,7 @@ impl<'a> Source<'a> {
         let mut open: Vec<usize> = Vec::new();
         let mut indents: Vec<Indent> = Vec::new();
         let (mut line, mut line_start, mut scanned) = (1, 0, 0);
-        for (kind, bytes) in Kind::lexer_with_extras(text, dialect).spanned() {
+        for (kind, bytes) in Kind::lexer_with_extras(text, rules).spanned() {
             let (index, kind) = (source.tokens.len(), kind.unwrap_or(Kind::Symbol));
             let Some(slice) = text.get(bytes.clone()) else { continue };
             let newlines = text[scanned..bytes.start].match_indices('\n');

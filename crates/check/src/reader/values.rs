@@ -182,13 +182,15 @@ fn schedule_gap(expression: &str) -> Option<OptionValue> {
     }
     let gaps = || runs.windows(2).map(|pair| pair[1].duration_since(pair[0]).as_secs());
     let (shortest, sampled) = (gaps().min()?, gaps().max()?);
-    // A frequent job may rest at night, on weekends or in some months, which its first runs do not
-    // show. Such a rest includes one of these hours.
+    // A frequent job may rest for part of each hour, at night, on weekends or in some months, which
+    // its first runs do not show. Such a rest includes one of these times.
     let days = (1..31).chain((45..365).step_by(30)).map(|day| day * 24 + 12);
-    let hours =
-        (0..24).chain(days).filter(|_| sampled * 1_000 < ranges::EVERY.end().as_millis() as i64);
-    let rests = hours.filter_map(|hour| {
-        let at = START.checked_add(SignedDuration::from_hours(hour)).ok()?;
+    let hours = (0..24).chain(days).map(|it| (START, SignedDuration::from_hours(it)));
+    let minutes = (0..60).map(|it| (runs[0], SignedDuration::from_mins(it)));
+    let probes =
+        hours.chain(minutes).filter(|_| sampled * 1_000 < ranges::EVERY.end().as_millis() as i64);
+    let rests = probes.filter_map(|(start, offset)| {
+        let at = start.checked_add(offset).ok()?;
         let next = cron.find_next_occurrence(&at, false).ok()?;
         let is_resting = next.duration_since(at).as_secs() > shortest;
         let previous = is_resting.then(|| cron.find_previous_occurrence(&at, true).ok())??;

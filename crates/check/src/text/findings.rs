@@ -3,7 +3,7 @@
 use locksim_model::limits::NoLimit;
 use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
-use locksim_params::{Keyword, Params, Resolved, schema};
+use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, validation_error};
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
@@ -113,7 +113,11 @@ pub fn failover_sum(run: &Resolved, total: Duration) -> String {
     add(1, profile.lock_delay(), "lock-delay");
     let period = run.setup().workload.period();
     add(1, period.unwrap_or_default(), "until the next run is due");
-    add(1, Duration::FOREVER, period.map_or("until a waiter notices", |_| "latency and rounding"));
+    add(
+        1,
+        Duration::FOREVER,
+        period.map_or("until a waiter notices, rounded up", |_| "latency and rounding"),
+    );
     terms.join(" + ")
 }
 
@@ -207,6 +211,10 @@ impl Context<'_> {
             FindingId::NotIdempotent => wording(
                 "a payment or message can still be sent twice",
                 "No lease can outlast every pause or delay, so the receiver must detect the duplicate request.",
+            ),
+            FindingId::WaitConsumesLease => wording(
+                "the library’s own retries can use up the lease before the work begins",
+                self.params.notes_on(NoteTopic::LongWait).collect::<String>(),
             ),
             FindingId::LowMargin => wording(
                 "the safety margin is small",
@@ -351,8 +359,12 @@ impl Context<'_> {
                     format_exact_nowrap(it)
                 )
             });
+        let cause = match self.lock.profile().has_lease() {
+            true => "its renewals have failed",
+            false => "the server has closed its connection",
+        };
         format!(
-            "It learns too late, or never, that its renewals have failed.{} Stop the work on a local timer, or add a check in storage.",
+            "It learns too late, or never, that {cause}.{} Stop the work on a local timer, or add a check in storage.",
             overlap.unwrap_or_default()
         )
     }
@@ -409,9 +421,12 @@ impl Context<'_> {
             false => "If that is too long, state the failover time that you accept (wait).".into(),
         };
         let sum = failover_sum(&failover.base, time);
+        // A longer gap in a schedule is checked as the longest that is modeled.
+        let is_capped = failover.base.setup().workload.period() == Some(*ranges::EVERY.end());
+        let condition = if is_capped { " if it is due again within 48\u{a0}h" } else { "" };
         wording(
             format!(
-                "after a crash, {effect} for up to {}",
+                "after a crash, {effect} for up to {}{condition}",
                 self.upper_bound(Requirement::FailoverTime)
             ),
             format!("That is {sum}. {limit}"),
@@ -427,6 +442,10 @@ impl Context<'_> {
             (StorageCheckKind::Fencing, false) => wording(
                 "you can lose data despite fencing",
                 "Storage accepts a late write until it has seen a newer token.",
+            ),
+            _ if !self.lock.profile().has_lease() => wording(
+                "a single fault can still cause a lost update",
+                "The lock ends with its connection, but the work goes on. That may be rare, but only storage can reject the late write.",
             ),
             _ => wording(
                 "a single fault can still cause a lost update",

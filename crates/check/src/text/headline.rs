@@ -62,17 +62,25 @@ pub fn headline(advice: &Advice, findings: &[FindingText], questions: &[Question
     }
     let query = &advice.current.query;
     let has_requirements = RequirementKey::ALL.iter().any(|it| query.required_value(*it).is_some());
+    // A requirement can be missed without an error if the user has allowed that finding.
+    let is_missed = advice.current.measurements.iter().any(|(_, it)| it.fails());
     match (findings.first(), questions.first()) {
         (Some(it), _) if it.severity == Severity::Error => about(it, it.title(), &it.explanation),
         (_, Some(it)) => new(it.text.clone(), "The answer depends on it, and we do not guess."),
         (Some(it), None) => {
-            let verdict =
-                if has_requirements { "Your settings meet your requirements" } else { "No errors" };
+            let verdict = if has_requirements && !is_missed {
+                "Your settings meet your requirements"
+            } else {
+                "No errors"
+            };
             let is_kept = advice.changes().iter().all(Setting::is_storage_check)
                 && advice.current.finding(FindingId::LockNotNeeded).is_none();
             let kept =
                 if is_kept { " We propose no change to your lock’s settings." } else { "" };
             about(it, format!("{verdict}, but {}.", it.summary), &(it.explanation.clone() + kept))
+        }
+        (None, None) if is_missed => {
+            new("You have allowed all findings.".into(), "The table shows the limits.")
         }
         (None, None) if has_requirements => {
             new("Your settings meet your requirements.".into(), "The table shows their limits.")

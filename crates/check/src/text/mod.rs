@@ -16,6 +16,7 @@ mod tradeoffs;
 
 pub use findings::FindingText;
 pub use headline::QuestionText;
+use locksim_model::{AbortPolicy, ClientId};
 use locksim_params::library::NoteTopic;
 use locksim_params::{Keyword, RenewalChoice, Resolved};
 use locksim_view::text::join_with_and;
@@ -98,6 +99,8 @@ pub struct Report {
     pub proposed: Option<String>,
     /// What the recommended changes cost.
     pub tradeoffs: Vec<String>,
+    /// The choices that avoid those costs, each with a link that checks it.
+    pub alternatives: Vec<LinkedText>,
     /// The rows of the table of limits.
     pub rows: Vec<Row>,
     /// What the table assumes about the application, and the unknown inputs that it leaves out.
@@ -156,6 +159,7 @@ impl Report {
             recommendations: recommendations::recommendations(advice),
             proposed: advice.proposed.as_ref().map(|it| it.query.print()),
             tradeoffs: tradeoffs::describe_tradeoffs(advice),
+            alternatives: tradeoffs::alternatives(advice),
             rows: table::rows(advice),
             caveats: table_caveats(advice),
             figures: figures.flatten().collect(),
@@ -189,8 +193,13 @@ fn table_caveats(advice: &Advice) -> Vec<String> {
     let adjusted = is_adjusted.then_some(
         "The current limits are those of your values, before the library overrides them.",
     );
+    let stops = lock.resolve().setup().abort_policy(ClientId::A) != AbortPolicy::Never;
+    let abort = stops.then_some(
+        "The runs assume that your code stops working when it learns that the lock is lost. Otherwise, two clients can work at the same time until it is done.",
+    );
     adjusted
         .into_iter()
+        .chain(abort)
         .chain(renewal)
         .map(String::from)
         .chain(describe_unchecked(&advice.current))

@@ -105,8 +105,10 @@ fn settings_recommendation(
 ) -> Recommendation {
     let lock = &proposed.query.lock;
     let is_number = |it: &&Setting| {
+        // These attempts belong in the application's own loop, not in the library's option.
+        let is_own_loop = it.key == &schema::TRIES && proposed.query.counts_wait_against_lease();
         it.value(lock).duration().is_some()
-            || it.value(lock).number().is_some() && it.field.is_some()
+            || it.value(lock).number().is_some() && it.field.is_some() && !is_own_loop
     };
     // With renewal, the lease may be controlled by a different setting that the user has never set.
     let defaults = default_lock(lock.library, lock.service);
@@ -271,7 +273,7 @@ fn describe_drift(proposed: &Diagnosis) -> Option<String> {
     let release =
         if setup.releases_at_shutdown { " plus the release request’s timeout" } else { "" };
     Some(format!(
-        "The lease is {percent}% longer than the renewal deadline{release} ({}\u{a0}s), which allows for clock drift.",
+        "The lease is {percent}% longer than the renewal deadline{release} ({}\u{a0}s). That difference must cover one renewal interval and any clock drift.",
         step_down_timeout(setup)?
     ))
 }

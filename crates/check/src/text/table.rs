@@ -3,8 +3,8 @@
 
 use locksim_model::StorageCheckKind;
 use locksim_model::limits::NoLimit;
-use locksim_params::Resolved;
 use locksim_params::library::NoteTopic;
+use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
@@ -156,6 +156,9 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
             vec![match advice.current.query.longest_gap {
                 Some(_) => "This includes the longest gap in your schedule, up to 48 h.",
+                None if lock.every == *ranges::EVERY.end() => {
+                    "This includes one job period, up to 48 h."
+                }
                 None => {
                     "This includes one job period, because a timer may fire just before the lock expires."
                 }
@@ -176,6 +179,9 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
                 .collect()
         }
         Requirement::Partition => notes_on(NoteTopic::Partition).collect(),
+        Requirement::Attempts if lock.tries.is_some() => vec![
+            "This is one run, not a worst case: a waiter uses up its attempts sooner on a faster network, or if its random retry delays are short.",
+        ],
         Requirement::LibraryRules
         | Requirement::Work
         | Requirement::Attempts

@@ -5,9 +5,10 @@ use locksim_params::library::NoteTopic;
 use locksim_params::schema::{self, name};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 
+use super::LinkedText;
 use super::findings::FindingText;
 use crate::adviser::{Advice, Diagnosis, FindingId, Requirement, drift_tolerance};
-use crate::query::Setting;
+use crate::query::{CheckQuery, RequirementKey, Setting, default_lock};
 
 /// Returns everything that is worse with the proposed settings than with the current ones.
 pub fn describe_tradeoffs(advice: &Advice) -> Vec<String> {
@@ -29,20 +30,13 @@ pub fn describe_tradeoffs(advice: &Advice) -> Vec<String> {
             let text = FindingText::of(it, proposed);
             format!("{} {}", text.title(), text.explanation)
         });
-    let alternative = current
-        .query
-        .lock
-        .notes_on(NoteTopic::OutageAlternative)
-        .filter(|_| current.finding(FindingId::OutageNotTolerated).is_some());
     slower_failover(current, proposed)
         .into_iter()
         .chain(lost)
         .chain(drift(current, proposed))
         .chain(more_renewals(current, proposed))
         .chain(per_setting)
-        .chain(release_alternative(current, proposed))
         .chain(new_warnings)
-        .chain(alternative.map(String::from))
         .collect()
 }
 
@@ -58,9 +52,15 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
         .library_field(&schema::SHUTDOWN)
         .filter(|_| !proposed.query.run().setup().releases_at_shutdown);
     let rollout = release.map(|it| format!(" Every rollout causes the same delay unless you set {}, which needs a longer lease. Select it, and check again.", it.name));
+    let is_open = proposed.query.requirements.failover_time.is_none() && after > before * 2;
+    let hint = if is_open {
+        " If that is too long, state the failover time that you accept (wait)."
+    } else {
+        ""
+    };
     let [before, after] = [before, after].map(format_exact_nowrap);
     Some(format!(
-        "After a crash, {effect} for up to {after} instead of {before}.{}",
+        "After a crash, {effect} for up to {after} instead of {before}.{hint}{}",
         rollout.unwrap_or_default()
     ))
 }
@@ -96,7 +96,7 @@ fn drift(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let [before, after] = [current, proposed].map(|it| drift_tolerance(it.query.run().setup()));
     let (before, after) = before.zip(after).filter(|(before, after)| after < before)?;
     Some(format!(
-        "Another node’s clock may now run {after}% faster than the leader’s, instead of {before}%."
+        "There is less room for clock drift: the lease exceeds the leader’s deadline by {after}% instead of {before}%."
     ))
 }
 
@@ -112,16 +112,26 @@ fn more_renewals(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     Some(format!("A holder renews its lease about every {after} instead of every {before}."))
 }
 
-/// Names the other way to fix a split brain that releasing the lock at shutdown contributes to.
-fn release_alternative(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
-    current.finding(FindingId::SplitBrain)?;
-    let field = proposed.query.lock.library_field(&schema::SHUTDOWN)?;
-    proposed.query.run().setup().releases_at_shutdown.then(|| {
-        format!(
-            "Without {}, a shorter lease would do, but every rollout would wait for it to expire. To compare, turn it off and check again.",
-            field.name
-        )
-    })
+/// Returns the choices that avoid the cost of the proposal, each with the query that checks it.
+pub fn alternatives(advice: &Advice) -> Vec<LinkedText> {
+    let (current, Some(_)) = (&advice.current, &advice.proposed) else { return Vec::new() };
+    let query = current.query;
+    let link = |text, query: CheckQuery| LinkedText { text, query: Some(query.print()) };
+    let outage = current.finding(FindingId::OutageNotTolerated).and_then(|_| {
+        let requirements = query.requirements.with(RequirementKey::Outage, None);
+        let text = query.lock.notes_on(NoteTopic::OutageAlternative).next()?;
+        Some(link(text.into(), CheckQuery { requirements, symptom: None, ..query }))
+    });
+    let releases = query.run().setup().releases_at_shutdown;
+    let release = current.finding(FindingId::SplitBrain).filter(|_| releases).and_then(|_| {
+        let name = query.lock.library_field(&schema::SHUTDOWN)?.name;
+        let defaults = default_lock(query.lock.library, query.lock.service);
+        Some(link(
+            format!("Turn off {name}. A shorter lease will then do, but every rollout waits for it to expire."),
+            query.with_value(&schema::SHUTDOWN, defaults.get(&schema::SHUTDOWN)),
+        ))
+    });
+    outage.into_iter().chain(release).collect()
 }
 
 fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {

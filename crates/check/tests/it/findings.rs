@@ -119,7 +119,7 @@ fn leader_with_long_deadline_steps_down_instead_of_getting_long_session() {
 fn client_go_proposal_keeps_drift_tolerance_and_mentions_restart() {
     let input = "library=client-go&outage=60";
     assert_eq!(drift_tolerance(proposed(input).setup()), Some(50));
-    assert_report_contains(input, &["A restart may be acceptable"]);
+    assert_report_contains(input, &["Accept the restart"]);
 }
 
 #[test]
@@ -266,7 +266,13 @@ fn more_frequent_renewal_is_named_as_tradeoff() {
 fn proposed_lease_of_client_go_is_explained() {
     assert_report_contains(
         "library=client-go&shutdown=release&outage=30",
-        &["survives an outage of 45 s", "25% longer", "(135 s)", "Without ReleaseOnCancel"],
+        &[
+            "An outage of 30 s",
+            "25% longer",
+            "(135 s)",
+            "Accept the restart",
+            "Turn off ReleaseOnCancel",
+        ],
     );
 }
 
@@ -276,4 +282,47 @@ fn settings_that_can_stay_are_said_to_meet_the_requirements() {
         "library=etcd&work=3&protects=data",
         &["Your settings meet your requirements, but", "We propose no change", "“Unlimited” means"],
     );
+}
+
+#[test]
+fn retries_of_using_are_reported_once_they_can_consume_the_lease() {
+    let input = "library=node-redlock&renew=on&renew-threshold=4&work=60&pause=2";
+    for (tries, is_reported) in [("1", false), ("11", false), ("51", true), ("unlimited", true)] {
+        let ids = findings(&format!("{input}&tries={tries}"));
+        assert_eq!(ids.contains(&FindingId::WaitConsumesLease), is_reported, "{tries}");
+    }
+    let report = Report::of(&advice(&format!("{input}&acquire=60")));
+    assert!(!report.recommendations[0].title.contains("retryCount"));
+    assert!(report.tradeoffs.concat().contains("retry around the call"));
+}
+
+#[test]
+fn allowed_error_does_not_make_its_requirement_met() {
+    let mut advice = advice("library=client-go&outage=30");
+    advice.allow(&[FindingId::OutageNotTolerated]);
+    assert!(!Report::of(&advice).headline.title.contains("meet your requirements"));
+}
+
+#[test]
+fn shorter_keepalive_is_said_to_let_work_outlast_the_lock() {
+    let tradeoffs = Report::of(&advice("service=postgres&work=1h&wait=60")).tradeoffs.join(" ");
+    assert!(tradeoffs.contains("two clients then work at the same time for"), "{tradeoffs}");
+}
+
+#[test]
+fn report_states_what_it_assumes_about_the_application() {
+    assert_report_contains(
+        "library=redis-py&lease=30&renew=on&work=10m&pause=10",
+        &["your code stops working", "each third of the lease"],
+    );
+    assert_report_contains(
+        "library=shedlock&every=48h&lease=2h&work=20m",
+        &["due again within 48 h"],
+    );
+    assert_report_contains("library=redsync&work=1&acquire=5", &["not a worst case"]);
+}
+
+#[test]
+fn outage_tolerance_is_left_out_if_it_is_unknown_when_the_holder_stops() {
+    assert!(!report_text("library=curator&abort=unknown&work=10m").contains("Outage tolerance"));
 }

@@ -106,6 +106,7 @@ fn constant_is_read_wherever_its_scope_is_clear() {
         "class A { constructor() { this.ttl = 30000; } f() { redlock.acquire([a], this.ttl); } }",
         r#"ARGS="--leader-elect=true --leader-elect-lease-duration=30s""#,
         "- --leader-elect=false\n---\n- --leader-elect=true\n- --leader-elect-lease-duration=30s",
+        r#"{"loop_wait": 5, "a": {"b": "backup --all", "c": "%m #%p"}, "ttl": 30}"#,
         "kube-scheduler --master=https://api:6443 --leader-elect --leader-elect-lease-duration=30s",
         "args: [--paths=/*, --leader-elect, \"--leader-elect-lease-duration=30s\"]",
     ] {
@@ -125,13 +126,18 @@ fn setting_that_may_be_made_out_of_sight_does_not_get_its_default() {
             "dcs:\n  <<: *timeouts\n  loop_wait: 5",
             "rs.NewMutex(name, config.WithDefaults())",
             "rs.NewMutex(name, options...)",
+            "- args: [--leader-elect=false, --leader-elect-lease-duration=60s]\n- args: [--leader-elect]",
             "manager --leader-elect --lease-duration=5s",
             "a = CuratorFrameworkFactory.builder().sessionTimeoutMs(5000).build();\nb = CuratorFrameworkFactory.builder().build();\nnew InterProcessMutex(b, path);",
         ],
     );
     assert_unknown(
         &schema::TRIES,
-        &["import { redlock } from './redis';\nredlock.acquire([a], 5000)"],
+        &[
+            "import { redlock } from './redis';\nredlock.acquire([a], 5000)",
+            "import { redis, redlock, log } from './lib';\nredlock.acquire([a], 5000)",
+            "class A { constructor(private redlock: Redlock) {} f() { this.redlock.acquire([a], 5000) } }",
+        ],
     );
     assert_unknown(
         &schema::RENEW,
@@ -156,6 +162,9 @@ fn method_call_on_a_receiver_that_may_be_the_lock_makes_its_setting_unknown() {
         &[
             "def get(r):\n    return r.lock('a', timeout=5)\nl = get(r)\nl.extend(5)",
             "const held = await redlock\n  .acquire([a], 5000);\nheld.extend(more);",
+            "let lease = await redlock.acquire([a], 5000);\nlease = await lease.extend(config.ttl);",
+            "redlock.acquire([a], 5000).then(keep);\njobLock.extend(config.ttl);",
+            "self.lease = None\nself.lease = r.lock('a', timeout=30)\nself.lease.extend(settings.TTL)",
         ],
     );
     assert_eq!(
@@ -188,6 +197,17 @@ fn failover_of_irregular_schedule_includes_its_longest_gap() {
 }
 
 #[test]
+fn longest_gap_includes_a_rest_within_each_hour() {
+    let text = r#"@Scheduled(cron = "*/10 0-30 * * * *") @SchedulerLock(lockAtMostFor = "5s")"#;
+    assert_eq!(locks(text)[0].query().longest_gap, Some(seconds(29 * 60 + 10)));
+}
+
+#[test]
+fn read_lock_is_not_taken_for_an_exclusive_lock() {
+    assert_unknown(&schema::WORKLOAD, &["RLock l = r.getReadWriteLock(n).readLock();\nl.lock();"]);
+}
+
+#[test]
 fn options_do_not_leak_between_locks() {
     for (text, expected) in [
         (
@@ -205,7 +225,16 @@ fn options_do_not_leak_between_locks() {
 
 #[test]
 fn disabled_leader_election_is_not_a_lock() {
-    assert_eq!(locks("ctrl.Options{LeaderElection: false, LeaderElectionID: id}"), []);
+    for text in [
+        "ctrl.Options{LeaderElection: false, LeaderElectionID: id}",
+        "leaderElection: false\nrenewDeadline: 20s",
+        "leaderElection:\n  leaderElect: False\n  renewDeadline: 20s",
+    ] {
+        assert_eq!(locks(text), [], "{text}");
+    }
+    let enabled_later =
+        "o := ctrl.Options{LeaderElection: false}\nif ha { o.LeaderElection = true }";
+    assert_eq!(locks(enabled_later).len(), 1);
 }
 
 #[test]
@@ -400,6 +429,7 @@ fn megabyte_of_hostile_text_gets_an_answer() {
         "f(&A,",
         "---\nloop_wait: 1\n",
         "l.extend(1)\n",
+        "items.extend(A)\n",
         "timeout=1,",
         "lockAtMostFor=(",
         "ttl:\n loop_wait: ",

@@ -5,7 +5,7 @@ use locksim_check::adviser::{Question, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
 use locksim_check::text::form::{FormField, describe_source, format_setting_for_prose, lock_name};
-use locksim_check::text::{Cell, Recommendation, Report};
+use locksim_check::text::{Cell, LinkedText, Recommendation, Report};
 use locksim_params::Key;
 
 use super::CheckedLock;
@@ -80,14 +80,14 @@ pub fn format(lock: &CheckedLock, is_verbose: bool) -> String {
     if sections.is_empty() || lock.advice.conflict.is_some() {
         sections.push(format!("{} {}", report.headline.title, report.headline.explanation));
     }
-    let relaxations = report.relaxations.iter();
-    sections.extend(relaxations.map(|it| {
-        format!("{}\n  locksim check '{}'", it.text, it.query.as_deref().unwrap_or_default())
-    }));
+    sections.extend(report.relaxations.iter().map(format_alternative));
     sections.extend(
         (1..).zip(&report.recommendations).map(|(number, it)| format_recommendation(number, it)),
     );
     sections.extend(list("Trade-offs", &report.tradeoffs));
+    sections.extend(
+        report.alternatives.iter().map(|it| format!("Alternative: {}", format_alternative(it))),
+    );
     sections.extend([format_settings(lock), format_table(report)]);
     sections.extend(report.caveats.clone());
     if is_verbose {
@@ -106,6 +106,10 @@ pub fn format(lock: &CheckedLock, is_verbose: bool) -> String {
     // The user's lines could contain escape sequences for the terminal.
     (sections.join("\n\n") + "\n")
         .replace(|it: char| it.is_control() && !matches!(it, '\n' | '\t'), "?")
+}
+
+fn format_alternative(link: &LinkedText) -> String {
+    format!("{}\n  locksim check '{}'", link.text, link.query.as_deref().unwrap_or_default())
 }
 
 fn list(title: &str, lines: &[String]) -> Option<String> {

@@ -195,6 +195,13 @@ impl Note {
         text: "This requires your own timer to stop the leader, because the library does not \
             report that the lock was lost.",
     };
+
+    /// The note for a library that leaves the timing of renewals to the application.
+    pub(super) const OWN_RENEWAL_TIMER: Note = Note {
+        topic: NoteTopic::Renewal,
+        text: "Unless you state a renewal interval (interval), the limits assume that you renew \
+            after each third of the lease.",
+    };
 }
 
 /// The part of the checker's report to which a note is attached.
@@ -204,9 +211,12 @@ pub enum NoteTopic {
     Change(&'static Key),
     /// What all limits assume about the way in which the application renews the lock.
     Renewal,
+    /// The finding that the library counts its own retries against a lease that it renews. Only such
+    /// a library has this note.
+    LongWait,
     /// The outage tolerance.
     Outage,
-    /// The trade-offs of a change that is made to tolerate an outage.
+    /// The alternative of not tolerating an outage, as an instruction and its reason.
     OutageAlternative,
     /// The duration of a split brain after a network partition.
     Partition,

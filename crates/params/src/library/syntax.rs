@@ -4,7 +4,7 @@
 use std::ops::RangeInclusive;
 
 use crate::params::Params;
-use crate::schema::Key;
+use crate::schema::{Key, WORKLOAD};
 
 /// How one library's locks and settings appear in code and configuration files.
 ///
@@ -136,6 +136,14 @@ pub struct OptionSyntax {
 }
 
 impl OptionSyntax {
+    /// The shared side of a Java read-write lock, which must not pass for an exclusive lock.
+    pub(super) const READ_LOCK: OptionSyntax = OptionSyntax::new(
+        "readLock()",
+        &WORKLOAD,
+        ValueSyntax::Opaque("readers share this lock, and only an exclusive lock is modeled"),
+        &[Site::Call(".readLock")],
+    );
+
     pub(super) const fn new(
         name: &'static str,
         key: &'static Key,

@@ -161,8 +161,8 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
             TokenSource::Incr => "From a counter (INCR)",
         },
         name::RELEASE => match ReleaseMode::from_keyword(keyword)? {
-            ReleaseMode::Safe => "Delete the key only if owned",
-            ReleaseMode::Naive => "Delete the key unconditionally",
+            ReleaseMode::Safe => "Only if still owned",
+            ReleaseMode::Naive => "Unconditionally",
         },
         name::EXTEND => match RenewMode::from_keyword(keyword)? {
             RenewMode::Safe => "Fails",

@@ -140,7 +140,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         Note {
             topic: NoteTopic::OutageAlternative,
-            text: "A restart may be acceptable instead: a leader that steps down loses no data, \
+            text: "Accept the restart. A leader that steps down loses no data, \
                 and it cannot reconcile anything while the API server is down.",
         },
         Note {

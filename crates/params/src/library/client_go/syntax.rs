@@ -14,7 +14,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         "leaseDuration:",
         "renewDeadline:",
     ],
-    switches: &["LeaderElection", "leaderElect", "--leader-elect"],
+    switches: &["LeaderElection", "leaderElection", "leaderElect", "--leader-elect"],
     locks: &[
         LockSyntax::new("LeaderElectionConfig"),
         LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("ctrl.Options") },

@@ -12,6 +12,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     clients: &["CuratorFrameworkFactory.newClient", "CuratorFrameworkFactory.builder"],
     excerpt_markers: &["CuratorFrameworkFactory"],
     options: &[
+        OptionSyntax::READ_LOCK,
         OptionSyntax::new(
             "LeaderLatch",
             &WORKLOAD,

@@ -166,16 +166,18 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         },
         Note {
             topic: NoteTopic::Change(&TRIES),
-            text: "If you call using(), do not pass this number to it: pass retryCount: 0, and \
-                retry around the call, as the complete example does.",
+            text: "With using(), make these attempts in a loop around the call.",
         },
         Note {
             topic: NoteTopic::Renewal,
-            text: "The limits assume that using() acquires the lock on its first attempt. The time \
-                that it spends on its own retries counts against the duration, so keep that time \
-                plus your longest pause below the duration, or retry around using() as the complete \
-                example does. Retries also delay the abort after a lost lock, forever with \
-                retryCount: -1.",
+            text: "The limits assume that using() acquires the lock on its first attempt. Its own \
+                retries count against the duration, and delay the abort after a lost lock.",
+        },
+        Note {
+            topic: NoteTopic::LongWait,
+            text: "using() measures the duration from its first attempt, so after a long wait it \
+                aborts the work, and with retryCount: -1 it never reports a lost lock. Pass it \
+                retryCount: 0, and retry around the call, as the complete example does.",
         },
     ],
 };

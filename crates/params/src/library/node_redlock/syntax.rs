@@ -9,19 +9,10 @@ use crate::schema::{Key, LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
 
 const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
 
-/// Describes an option of a client that is created in another module.
+/// Describes an option of the client, which a whole module that does not create one gets from
+/// another.
 const fn imported(key: &'static Key) -> ExternalSetting {
-    ExternalSetting {
-        key,
-        when: &[
-            "importredlock",
-            "import{redlock",
-            "redlock}from",
-            "redlock=require(",
-            "redlock}=require(",
-        ],
-        unless: &["newredlock("],
-    }
+    ExternalSetting { key, when: &["import", "require(", "constructor("], unless: &["newredlock("] }
 }
 
 /// The options objects of the two methods, and that of the constructor.

@@ -28,6 +28,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     clients: &["Redisson.create"],
     excerpt_markers: &["setLockWatchdogTimeout", "lockWatchdogTimeout"],
     options: &[
+        OptionSyntax::READ_LOCK,
         OptionSyntax::new(
             "leaseTime",
             &LEASE,
