@@ -94,9 +94,10 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
         {(!rows.is_empty()).then(|| view! {
             <RequirementsTable rows columns />
             <p class="small">
-                "Each number links to its run. " {caveats.join(" ")} " "
+                "Each number links to its run. "
                 {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
             </p>
+            {caveats.into_iter().map(|it| view! { <p class="small">{it}</p> }).collect_view()}
         })}
         {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=query.drawn_resource() /> })}
         {(!warnings.is_empty()).then(|| view! { <details><summary>"Warnings (" {warnings.len()} ")"</summary><Findings findings=warnings /></details> })}

@@ -83,8 +83,19 @@ pub fn recommendations(advice: &Advice) -> Vec<Recommendation> {
         .into_iter()
         .chain(changes)
         .flatten()
+        .chain(proposed.and_then(retry_recommendation))
         .chain(proposed.into_iter().flat_map(safeguard_recommendations))
         .collect()
+}
+
+/// Returns the step without which the library's own retries can defeat the proposed settings.
+fn retry_recommendation(proposed: &Diagnosis) -> Option<Recommendation> {
+    proposed.finding(FindingId::WaitConsumesLease)?;
+    let explanation = proposed.query.lock.notes_on(NoteTopic::LongWait).next()?;
+    Some(Recommendation::manual(
+        "Retry in your own loop, unless you already do.",
+        explanation.into(),
+    ))
 }
 
 /// Returns a step for each safeguard that may be missing. The limits assume that it is in place.

@@ -18,18 +18,17 @@ pub fn describe_tradeoffs(advice: &Advice) -> Vec<String> {
     let per_setting =
         advice.changes().into_iter().filter_map(|it| setting_cost(it, current, proposed));
     let is_new = |id| current.finding(id).is_none() || id == FindingId::LowMargin;
-    // The slower failover has a sentence of its own, and no setting makes a service lose its locks.
-    let new_warnings = proposed
-        .findings
-        .iter()
-        .filter(|it| {
-            is_new(it.id)
-                && ![FindingId::SlowFailover, FindingId::LockLostInFailover].contains(&it.id)
-        })
-        .map(|it| {
-            let text = FindingText::of(it, proposed);
-            format!("{} {}", text.title(), text.explanation)
-        });
+    // A slower failover has a sentence of its own and a long wait has a step, while no setting makes
+    // a service lose its locks.
+    let unlisted =
+        [FindingId::SlowFailover, FindingId::WaitConsumesLease, FindingId::LockLostInFailover];
+    let new_warnings =
+        proposed.findings.iter().filter(|it| is_new(it.id) && !unlisted.contains(&it.id)).map(
+            |it| {
+                let text = FindingText::of(it, proposed);
+                format!("{} {}", text.title(), text.explanation)
+            },
+        );
     slower_failover(current, proposed)
         .into_iter()
         .chain(lost)

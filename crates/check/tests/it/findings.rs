@@ -293,7 +293,7 @@ fn retries_of_using_are_reported_once_they_can_consume_the_lease() {
     }
     let report = Report::of(&advice(&format!("{input}&acquire=60")));
     assert!(!report.recommendations[0].title.contains("retryCount"));
-    assert!(report.tradeoffs.concat().contains("retry around the call"));
+    assert!(report.recommendations[1].explanation.contains("retry around the call"));
 }
 
 #[test]

@@ -165,10 +165,6 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             text: "Your handler must check signal.aborted before each write.",
         },
         Note {
-            topic: NoteTopic::Change(&TRIES),
-            text: "With using(), make these attempts in a loop around the call.",
-        },
-        Note {
             topic: NoteTopic::Renewal,
             text: "The limits assume that using() acquires the lock on its first attempt. Its own \
                 retries count against the duration, and delay the abort after a lost lock.",
