@@ -115,6 +115,23 @@ test.describe("on a 320 px touch screen", () => {
     await expect(caption(page)).toHaveText("A’s write is lost.");
     expect(await scrollsHorizontally(page)).toBe(false);
   });
+
+  test("a tap scrolls only after its click, which would otherwise press another control", async ({ page }) => {
+    await openMap(page, "work=2");
+    const slider = strip(page, "Pause after the read");
+    await slider.scrollIntoViewIfNeeded();
+    const before = await page.evaluate(() => {
+      // Holds the click back, as a slow phone does.
+      addEventListener("click", (event) => event.stopPropagation(), { capture: true, once: true });
+      return scrollY;
+    });
+    await slider.tap();
+    await page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
+    expect(await page.evaluate(() => scrollY)).toBe(before);
+    await slider.dispatchEvent("click");
+    await expect(diagram(page)).toBeInViewport({ ratio: 0.9 });
+    expect(await page.evaluate(() => scrollY)).toBeGreaterThan(before);
+  });
 });
 
 for (const colorScheme of ["light", "dark"] as const) {

@@ -16,6 +16,15 @@ use crate::app::state::url::Change;
 /// How far a pointer may move between press and release for that to be a click, in pixels.
 const CLICK_TOLERANCE: i32 = 4;
 
+/// What a pointer is doing on a strip. Positions are in pixels from the left of the viewport.
+#[derive(Clone, Copy)]
+enum Gesture {
+    Idle,
+    Pressed { x: i32 },
+    Dragging,
+    Released { x: i32 },
+}
+
 /// Returns the CSS class that gives an outcome its color.
 pub fn outcome_class(outcome: DataOutcome) -> &'static str {
     match outcome {
@@ -57,38 +66,48 @@ pub fn StripSlider(
     };
 
     let element = NodeRef::<leptos::html::Div>::new();
-    let pressed_at = StoredValue::new(None::<i32>);
-    let select_at = move |event: &PointerEvent| {
+    let select_at = move |x: i32| {
         let Some(bounds) = element.get().map(|it| it.get_bounding_client_rect()) else {
             return false;
         };
-        select(&|it| it.stop_at((f64::from(event.client_x()) - bounds.left()) / bounds.width()))
+        select(&|it| it.stop_at((f64::from(x) - bounds.left()) / bounds.width()))
     };
-    let has_moved = move |event: &PointerEvent| {
-        pressed_at.get_value().map(|x| (event.client_x() - x).abs() > CLICK_TOLERANCE)
-    };
-    let is_dragging = StoredValue::new(false);
+    let gesture = StoredValue::new(Gesture::Idle);
     // A press selects nothing yet, because a finger may be about to scroll the page.
     let on_down = move |event: PointerEvent| {
         if event.button() == 0 {
             browser::capture_pointer(&event);
             url.end_adjustment();
-            pressed_at.set_value(Some(event.client_x()));
-            is_dragging.set_value(false);
+            gesture.set_value(Gesture::Pressed { x: event.client_x() });
         }
     };
     let on_move = move |event: PointerEvent| {
-        if has_moved(&event).is_some_and(|has_moved| has_moved || is_dragging.get_value()) {
-            is_dragging.set_value(true);
-            select_at(&event);
+        let is_drag = match gesture.get_value() {
+            Gesture::Pressed { x } => (event.client_x() - x).abs() > CLICK_TOLERANCE,
+            Gesture::Dragging => true,
+            Gesture::Idle | Gesture::Released { .. } => false,
+        };
+        if is_drag {
+            gesture.set_value(Gesture::Dragging);
+            select_at(event.client_x());
         }
     };
     let on_up = move |event: PointerEvent| {
-        if has_moved(&event).is_some() && !is_dragging.get_value() && select_at(&event) {
+        gesture.set_value(match gesture.get_value() {
+            Gesture::Pressed { .. } => Gesture::Released { x: event.client_x() },
+            Gesture::Idle | Gesture::Dragging | Gesture::Released { .. } => Gesture::Idle,
+        });
+    };
+    // A tap's click can arrive frames after its release, and goes to whatever is under the finger
+    // by then. So the page must not scroll before the click.
+    let on_click = move |_| {
+        if let Gesture::Released { x } = gesture.get_value()
+            && select_at(x)
+        {
             playback.play(Story::first_fault_ms);
             playback.reveal();
         }
-        pressed_at.set_value(None);
+        gesture.set_value(Gesture::Idle);
     };
     let on_key = move |event: KeyboardEvent| {
         let key = event.key();
@@ -129,7 +148,8 @@ pub fn StripSlider(
             on:pointerdown=on_down
             on:pointermove=on_move
             on:pointerup=on_up
-            on:pointercancel=move |_| pressed_at.set_value(None)
+            on:pointercancel=move |_| gesture.set_value(Gesture::Idle)
+            on:click=on_click
             on:keydown=on_key
         >
             {move || layout.read().as_ref().map(|it| bands(it, width.get(), marker.get()))}
