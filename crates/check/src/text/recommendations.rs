@@ -1,6 +1,6 @@
 //! The report's recommended changes, each with code to copy.
 
-use locksim_model::JobTrigger;
+use locksim_model::{JobTrigger, Setup};
 use locksim_params::library::{NoteTopic, SymptomId};
 use locksim_params::schema::{self, name};
 use locksim_params::{KEYS, Key, Params, RenewalChoice};
@@ -77,7 +77,7 @@ pub fn recommendations(advice: &Advice) -> Vec<Recommendation> {
         .map(|it| storage_recommendation(&it.query));
     let lock = proposed
         .filter(|_| !settings.is_empty())
-        .map(|it| settings_recommendation(current, it, &settings));
+        .map(|it| settings_recommendation(advice, it, &settings));
     let changes = if current.has_errors() { [lock, storage] } else { [storage, lock] };
     [unlock_recommendation(current), outage_recommendation(current)]
         .into_iter()
@@ -110,7 +110,7 @@ fn safeguard_recommendations(proposed: &Diagnosis) -> impl Iterator<Item = Recom
 
 /// Returns one step for all lock settings, because they depend on each other and often share a line.
 fn settings_recommendation(
-    current: &Diagnosis,
+    advice: &Advice,
     proposed: &Diagnosis,
     settings: &[Setting],
 ) -> Recommendation {
@@ -126,7 +126,7 @@ fn settings_recommendation(
     let is_default = |it: &&Setting| {
         it.key == &schema::LEASE
             && it.has_default()
-            && Setting::of(it.key, &current.query.lock) != **it
+            && Setting::of(it.key, &advice.current.query.lock) != **it
             && it.value(lock) == it.value(&defaults)
     };
     let (kept, set): (Vec<&Setting>, Vec<&Setting>) = settings.iter().partition(is_default);
@@ -149,21 +149,19 @@ fn settings_recommendation(
     let notes = settings.iter().flat_map(|it| lock.notes_on(NoteTopic::Change(it.key)));
     let is_timing =
         |it: &Setting| [name::LEASE, name::DEADLINE, name::RENEW_THRESHOLD].contains(&it.key.name);
-    let fixed = current
-        .findings
-        .iter()
-        .filter(|it| proposed.finding(it.id).is_none() && settings.iter().any(is_timing));
+    let changes_timing = settings.iter().any(is_timing);
+    let fixed = || advice.fixed_findings().filter(|_| changes_timing);
     let is_padded = |it: &Finding| {
         it.requirement.is_some_and(|it| Requirement::TOLERANCES.contains(&it))
             && proposed.finding(FindingId::LowMargin).is_none()
     };
     let margin =
-        fixed.clone().any(is_padded).then(|| "That leaves a safety margin of at least 50%.".into());
+        fixed().any(is_padded).then(|| "That leaves a safety margin of at least 50%.".into());
     // What the user has asked for comes first, and the margin refers to that.
     let (stated, other): (Vec<Requirement>, _) =
-        fixed.filter_map(|it| it.requirement).partition(|it| it.key().is_some());
+        fixed().filter_map(|it| it.requirement).partition(|it| it.key().is_some());
     let describe = |all: Vec<_>| all.into_iter().filter_map(|it| describe_timing(it, proposed));
-    let drift = describe_drift(proposed).filter(|_| settings.iter().any(is_timing));
+    let drift = describe_drift(proposed).filter(|_| changes_timing);
     let tolerance = describe(stated).chain(margin).chain(describe(other)).chain(drift);
     let effects = settings.iter().filter_map(|it| describe_effect(it, lock));
     Recommendation {
@@ -281,12 +279,19 @@ fn describe_timing(requirement: Requirement, proposed: &Diagnosis) -> Option<Str
 fn describe_drift(proposed: &Diagnosis) -> Option<String> {
     let run = proposed.query.run();
     let (setup, percent) = (run.setup(), drift_tolerance(run.setup()).filter(|it| *it > 0)?);
-    let release =
-        if setup.releases_at_shutdown { " plus the release request’s timeout" } else { "" };
     Some(format!(
-        "The lease is {percent}% longer than the renewal deadline{release} ({}\u{a0}s). That difference must cover one renewal interval and any clock drift.",
+        "The lease is {percent}% longer than {} ({}\u{a0}s). That difference must cover one renewal interval and any clock drift.",
+        step_down_timeout_name(setup),
         step_down_timeout(setup)?
     ))
+}
+
+/// Returns what the [`step_down_timeout`] of a leader consists of, for use in a sentence.
+pub(super) fn step_down_timeout_name(lock: &Setup) -> &'static str {
+    match lock.releases_at_shutdown {
+        true => "the renewal deadline plus the release request’s timeout",
+        false => "the renewal deadline",
+    }
 }
 
 /// Describes the effect of changing `setting`, unless [`describe_timing`] covers it.

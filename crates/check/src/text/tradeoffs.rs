@@ -7,6 +7,7 @@ use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 
 use super::LinkedText;
 use super::findings::FindingText;
+use super::recommendations::step_down_timeout_name;
 use crate::adviser::{Advice, Diagnosis, FindingId, Requirement, drift_tolerance};
 use crate::query::{CheckQuery, RequirementKey, Setting, default_lock};
 
@@ -95,7 +96,8 @@ fn drift(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let [before, after] = [current, proposed].map(|it| drift_tolerance(it.query.run().setup()));
     let (before, after) = before.zip(after).filter(|(before, after)| after < before)?;
     Some(format!(
-        "There is less room for clock drift: the lease exceeds the leader’s deadline by {after}% instead of {before}%."
+        "There is less room for clock drift: the lease exceeds {} by {after}% instead of {before}%.",
+        step_down_timeout_name(proposed.query.run().setup())
     ))
 }
 
