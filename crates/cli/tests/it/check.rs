@@ -124,6 +124,17 @@ fn warnings_fail_only_if_denied_and_not_allowed() {
 }
 
 #[test]
+#[cfg(target_os = "linux")]
+fn unwritable_output_exits_with_2_rather_than_claiming_a_finding() {
+    let full = std::fs::File::create("/dev/full").expect("/dev/full should be writable");
+    let mut command = Command::new(env!("CARGO_BIN_EXE_locksim"));
+    command.args(["check", "library=patroni"]).stdout(full);
+    let output = command.output().expect("locksim should start");
+    assert_eq!(output.status.code(), Some(2));
+    assert_ne!(text(&output.stderr), "");
+}
+
+#[test]
 fn stdin_may_be_text_binary_or_too_long() {
     let binary: Vec<u8> = (0..=255).cycle().take(1 << 20).collect();
     let cases: [(&[u8], _, _); 4] = [
