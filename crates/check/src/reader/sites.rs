@@ -19,6 +19,8 @@ pub struct LockSite {
     pub scope: Tokens,
     /// Whether the call may have options that the text does not show, as with `**kwargs`.
     pub has_hidden_options: bool,
+    /// Whether there is no lock unless a switch turns it on.
+    needs_switch: bool,
 }
 
 impl LockSite {
@@ -101,6 +103,7 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
                 name,
                 scope,
                 has_hidden_options,
+                needs_switch: false,
             })
         });
         locks.extend(excerpts.take(limit));
@@ -108,31 +111,72 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
     without_disabled(source, syntax, locks)
 }
 
-/// Removes each lock whose switches are all `false`, unless other code may turn it on.
+/// One place where the text turns a lock on or off.
+struct Switch {
+    /// The token of the option's name.
+    name: usize,
+    /// Whether the value is `false`. Any other value may turn the lock on.
+    is_off: bool,
+}
+
+fn find_switches(source: &Source, syntax: &ConfigSyntax) -> Vec<Switch> {
+    let names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
+    let switch = |&name: &usize| {
+        let value = entry_value(source, name)?.start;
+        // The same name can introduce a mapping of options.
+        let is_scalar = source.kind(name) == Some(Kind::Flag)
+            || !source.starts_line(value) && source.at(value) != "{";
+        let is_off = unquote(source.at(value)).eq_ignore_ascii_case("false");
+        is_scalar.then_some(Switch { name, is_off })
+    };
+    names.filter_map(switch).collect()
+}
+
+/// What the switches within the scope of one lock say.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum SwitchState {
+    Unset,
+    On,
+    Off,
+    Contradictory,
+}
+
+impl SwitchState {
+    fn of(lock: &LockSite, switches: &[Switch]) -> SwitchState {
+        let own = || switches.iter().filter(|it| lock.scope.contains(&it.name));
+        match (own().any(|it| !it.is_off), own().any(|it| it.is_off)) {
+            (false, false) => SwitchState::Unset,
+            (true, false) => SwitchState::On,
+            (false, true) => SwitchState::Off,
+            (true, true) => SwitchState::Contradictory,
+        }
+    }
+}
+
+/// Removes each lock that is turned off, or not turned on, unless other code may turn it on.
 fn without_disabled(
     source: &Source,
     syntax: &ConfigSyntax,
     mut locks: Vec<LockSite>,
 ) -> Vec<LockSite> {
-    let names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
-    let (off, on): (Vec<Tokens>, Vec<Tokens>) = names
-        .filter_map(|&name| Some(name..entry_value(source, name)?.start))
-        // The same name can introduce a mapping of options.
-        .filter(|it| {
-            source.kind(it.start) == Some(Kind::Flag)
-                || !source.starts_line(it.end) && source.at(it.end) != "{"
-        })
-        .partition(|it| unquote(source.at(it.end)).eq_ignore_ascii_case("false"));
-    let has = |lock: &LockSite, all: &[Tokens]| all.iter().any(|it| lock.scope.contains(&it.start));
-    let is_enabled_later = on.iter().any(|switch| {
-        source.before(switch.start, 1) == "."
-            && !locks.iter().any(|it| it.scope.contains(&switch.start))
+    let switches = find_switches(source, syntax);
+    let is_enabled_later = switches.iter().any(|switch| {
+        !switch.is_off
+            && source.before(switch.name, 1) == "."
+            && !locks.iter().any(|it| it.scope.contains(&switch.name))
     });
-    locks.retain(|it| is_enabled_later || has(it, &on) || !has(it, &off));
-    // One document describes several processes, and does not show whose options are whose.
-    for lock in locks.iter_mut().filter(|it| it.call.is_none() && has(it, &on) && has(it, &off)) {
-        lock.scope = lock.name..lock.name;
-    }
+    locks.retain_mut(|lock| match SwitchState::of(lock, &switches) {
+        SwitchState::On => true,
+        SwitchState::Off => is_enabled_later,
+        SwitchState::Unset => is_enabled_later || !lock.needs_switch,
+        SwitchState::Contradictory => {
+            // One document describes several processes, and does not show whose options are whose.
+            if lock.call.is_none() {
+                lock.scope = lock.name..lock.name;
+            }
+            true
+        }
+    });
     locks
 }
 
@@ -154,6 +198,7 @@ fn lock_site(source: &Source, lock: &LockSyntax, call: Call) -> LockSite {
         },
         has_hidden_options: call.arguments.iter().any(is_spread)
             || call.arguments.iter().skip(1).any(is_unknown_option),
+        needs_switch: lock.needs_switch,
         call: Some(call),
     }
 }

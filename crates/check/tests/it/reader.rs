@@ -83,6 +83,7 @@ fn name_that_can_have_another_value_is_not_a_constant() {
             "const ttl = 1000;\nconst f = ({ key, ttl }) => redlock.acquire([key], ttl)",
             "const ttl = 1000;\nfunction f() { redlock.acquire([a], this.ttl) }",
             "@ConfigurationProperties class A { private long ttl = 5; void f() { l.lock(ttl, TimeUnit.SECONDS); } }",
+            "interface K { companion object { var T = 5L } }\nl.lock(K.T, TimeUnit.SECONDS);",
             "const ttl = 5\nfunc f() {\n\tvar ttl int\n\tconcurrency.NewSession(c, concurrency.WithTTL(ttl))\n}",
             "l.lock(Duration.ofSeconds(5).getNano(), TimeUnit.NANOSECONDS);",
         ],
@@ -180,10 +181,18 @@ fn schedule_with_several_times_is_not_read_as_one_period() {
         &[
             "$s->job($a)->hourlyAt([0, 15])->withoutOverlapping();",
             "$s->job($a)->hourlyAt('*/5')->withoutOverlapping();",
+            "$s->job($a)->everyMinute()->at('13:00')->withoutOverlapping();",
+            "$s->job($a)->yearlyOn(6, 1)->at('13:00')->withoutOverlapping();",
             "$s->job($a)->weekly()->weekdays()->withoutOverlapping();",
             r#"@Scheduled(cron = "0 0 9 * * *") @Scheduled(cron = "0 5 9 * * *") @SchedulerLock(name = "a")"#,
         ],
     );
+}
+
+#[test]
+fn daily_schedule_may_name_its_time() {
+    let text = "$s->job($a)->daily()->at('13:00')->withoutOverlapping();";
+    assert_eq!(queries(text), [query("library=laravel&every=24h").print()]);
 }
 
 #[test]
@@ -227,14 +236,19 @@ fn options_do_not_leak_between_locks() {
 fn disabled_leader_election_is_not_a_lock() {
     for text in [
         "ctrl.Options{LeaderElection: false, LeaderElectionID: id}",
+        "ctrl.Options{Scheme: scheme, LeaderElectionID: id}",
         "leaderElection: false\nrenewDeadline: 20s",
         "leaderElection:\n  leaderElect: False\n  renewDeadline: 20s",
     ] {
         assert_eq!(locks(text), [], "{text}");
     }
-    let enabled_later =
-        "o := ctrl.Options{LeaderElection: false}\nif ha { o.LeaderElection = true }";
-    assert_eq!(locks(enabled_later).len(), 1);
+    for text in [
+        "o := ctrl.Options{LeaderElection: false}\nif ha { o.LeaderElection = true }",
+        "o := ctrl.Options{Scheme: scheme}\no.LeaderElection = ha",
+        "webhooks := ctrl.Options{Scheme: scheme}\nmain := ctrl.Options{LeaderElection: true}",
+    ] {
+        assert_eq!(locks(text).len(), 1, "{text}");
+    }
 }
 
 #[test]

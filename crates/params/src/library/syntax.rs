@@ -80,6 +80,8 @@ pub struct LockSyntax {
     pub arguments: RangeInclusive<usize>,
     /// Evidence that the text uses this library. Empty if the name is distinctive enough.
     pub evidence: &'static [&'static str],
+    /// Whether the call creates no lock unless one of the [`ConfigSyntax::switches`] turns it on.
+    pub needs_switch: bool,
     /// The types and factory methods from which the call's receiver must come. Empty for any.
     pub receivers: &'static [&'static str],
     /// The prefix of the functional options that follow the first argument, with their package. Any
@@ -94,6 +96,7 @@ impl LockSyntax {
             scope: LockScope::Arguments,
             arguments: 0..=usize::MAX,
             evidence: &[],
+            needs_switch: false,
             receivers: &[],
             option_prefix: None,
         }

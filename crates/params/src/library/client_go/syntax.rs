@@ -17,8 +17,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     switches: &["LeaderElection", "leaderElection", "leaderElect", "--leader-elect"],
     locks: &[
         LockSyntax::new("LeaderElectionConfig"),
-        LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("ctrl.Options") },
-        LockSyntax { evidence: &["leaderelection"], ..LockSyntax::new("manager.Options") },
+        LockSyntax { needs_switch: true, ..LockSyntax::new("ctrl.Options") },
+        LockSyntax { needs_switch: true, ..LockSyntax::new("manager.Options") },
     ],
     excerpt_markers: &[
         "RenewDeadline",

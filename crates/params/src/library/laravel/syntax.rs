@@ -74,13 +74,21 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         frequency!("everyFourHours", "4h"),
         frequency!("everySixHours", "6h"),
         frequency!("daily", "24h"),
-        OptionSyntax::new("dailyAt", &EVERY, ValueSyntax::Fixed("24h"), &[Call("dailyAt")]),
+        // `at` is an alias, so it overrides the hour and the minute of any earlier frequency.
+        OptionSyntax::new(
+            "dailyAt",
+            &EVERY,
+            ValueSyntax::Fixed("24h"),
+            &[Call("dailyAt"), Call("at")],
+        ),
         frequency!("weekly", "168h"),
         frequency!("monthly", "672h"),
         frequency!("monthlyOn", "672h"),
         frequency!("lastDayOfMonth", "672h"),
         frequency!("quarterly", "2160h"),
+        frequency!("quarterlyOn", "2160h"),
         frequency!("yearly", "8760h"),
+        frequency!("yearlyOn", "8760h"),
     ],
     external: &[ExternalSetting::unless(&EVERY, &[])],
     templates: &[
