@@ -248,6 +248,8 @@ impl<'a> Scan<'a> {
                 it.option.reach != Reach::AllLocks || self.locks[lock].call.is_some()
             });
         }
+        let names: Vec<&str> = own.iter().map(|(it, _)| it.option.name).collect();
+        own.retain(|(it, _)| !it.option.yields_to.iter().any(|name| names.contains(name)));
         // An option that sets no limit leaves that to the others.
         let is_auto = |it: &Reading| it.value.as_deref() == Some("auto");
         if let Some(name) = own.iter().find(|(_, it)| !is_auto(it)).map(|(_, it)| it.name) {

@@ -160,10 +160,13 @@ fn without_disabled(
     mut locks: Vec<LockSite>,
 ) -> Vec<LockSite> {
     let switches = find_switches(source, syntax);
-    let is_enabled_later = switches.iter().any(|switch| {
-        !switch.is_off
-            && source.before(switch.name, 1) == "."
-            && !locks.iter().any(|it| it.scope.contains(&switch.name))
+    // Any use of the field may set it, such as binding its address to a flag.
+    let mut names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
+    let is_enabled_later = names.any(|&name| {
+        source.before(name, 1) == "."
+            && source.at(name + 1) != "."
+            && !switches.iter().any(|it| it.name == name && it.is_off)
+            && !locks.iter().any(|it| it.scope.contains(&name))
     });
     locks.retain_mut(|lock| match SwitchState::of(lock, &switches) {
         SwitchState::On => true,

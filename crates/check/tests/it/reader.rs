@@ -182,7 +182,7 @@ fn schedule_with_several_times_is_not_read_as_one_period() {
             "$s->job($a)->hourlyAt([0, 15])->withoutOverlapping();",
             "$s->job($a)->hourlyAt('*/5')->withoutOverlapping();",
             "$s->job($a)->everyMinute()->at('13:00')->withoutOverlapping();",
-            "$s->job($a)->yearlyOn(6, 1)->at('13:00')->withoutOverlapping();",
+            "$s->job($a)->daysOfMonth(1, 15)->at('13:00')->withoutOverlapping();",
             "$s->job($a)->weekly()->weekdays()->withoutOverlapping();",
             r#"@Scheduled(cron = "0 0 9 * * *") @Scheduled(cron = "0 5 9 * * *") @SchedulerLock(name = "a")"#,
         ],
@@ -190,9 +190,12 @@ fn schedule_with_several_times_is_not_read_as_one_period() {
 }
 
 #[test]
-fn daily_schedule_may_name_its_time() {
-    let text = "$s->job($a)->daily()->at('13:00')->withoutOverlapping();";
-    assert_eq!(queries(text), [query("library=laravel&every=24h").print()]);
+fn time_of_day_keeps_the_period_of_a_schedule_of_whole_days() {
+    let job = |schedule: &str| queries(&format!("$s->job($a)->{schedule}->withoutOverlapping();"));
+    assert_eq!(job("at('13:00')"), [query("library=laravel&every=24h").print()]);
+    for frequency in ["daily()", "weekly()", "monthly()", "yearlyOn(6, 1)"] {
+        assert_eq!(job(&format!("{frequency}->at('13:00')")), job(frequency), "{frequency}");
+    }
 }
 
 #[test]
@@ -237,6 +240,7 @@ fn disabled_leader_election_is_not_a_lock() {
     for text in [
         "ctrl.Options{LeaderElection: false, LeaderElectionID: id}",
         "ctrl.Options{Scheme: scheme, LeaderElectionID: id}",
+        "o := ctrl.Options{Scheme: scheme}\no.LeaderElection = false",
         "leaderElection: false\nrenewDeadline: 20s",
         "leaderElection:\n  leaderElect: False\n  renewDeadline: 20s",
     ] {
@@ -245,6 +249,8 @@ fn disabled_leader_election_is_not_a_lock() {
     for text in [
         "o := ctrl.Options{LeaderElection: false}\nif ha { o.LeaderElection = true }",
         "o := ctrl.Options{Scheme: scheme}\no.LeaderElection = ha",
+        "o := ctrl.Options{Scheme: scheme}\nflag.BoolVar(&o.LeaderElection, name, true, usage)",
+        "o := ctrl.Options{Scheme: scheme}\no.LeaderElection, o.LeaderElectionID = true, id",
         "webhooks := ctrl.Options{Scheme: scheme}\nmain := ctrl.Options{LeaderElection: true}",
     ] {
         assert_eq!(locks(text).len(), 1, "{text}");

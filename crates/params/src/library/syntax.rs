@@ -134,6 +134,8 @@ pub struct OptionSyntax {
     pub if_unset: Option<(&'static Key, &'static str)>,
     /// Evidence that cancels the option.
     pub unless: &'static [&'static str],
+    /// The names of the options that decide the setting instead, if the same lock has one of them.
+    pub yields_to: &'static [&'static str],
     /// Returns whether a new value for these settings can be written in place of the old one.
     pub is_editable: fn(&Params) -> bool,
 }
@@ -170,6 +172,7 @@ impl OptionSyntax {
             implies: None,
             if_unset: None,
             unless: &[],
+            yields_to: &[],
             is_editable: |_| true,
         }
     }

@@ -38,6 +38,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
                 Call("weeklyOn"),
                 Call("twiceMonthly"),
                 Call("days"),
+                Call("daysOfMonth"),
                 Call("weekdays"),
                 Call("weekends"),
                 Call("mondays"),
@@ -74,13 +75,26 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         frequency!("everyFourHours", "4h"),
         frequency!("everySixHours", "6h"),
         frequency!("daily", "24h"),
-        // `at` is an alias, so it overrides the hour and the minute of any earlier frequency.
-        OptionSyntax::new(
-            "dailyAt",
-            &EVERY,
-            ValueSyntax::Fixed("24h"),
-            &[Call("dailyAt"), Call("at")],
-        ),
+        // This sets only the hour and the minute, so a frequency of whole days keeps its period.
+        OptionSyntax {
+            yields_to: &[
+                "daily",
+                "weekly",
+                "monthly",
+                "monthlyOn",
+                "lastDayOfMonth",
+                "quarterly",
+                "quarterlyOn",
+                "yearly",
+                "yearlyOn",
+            ],
+            ..OptionSyntax::new(
+                "dailyAt",
+                &EVERY,
+                ValueSyntax::Fixed("24h"),
+                &[Call("dailyAt"), Call("at")],
+            )
+        },
         frequency!("weekly", "168h"),
         frequency!("monthly", "672h"),
         frequency!("monthlyOn", "672h"),
