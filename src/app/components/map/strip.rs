@@ -25,6 +25,25 @@ enum Gesture {
     Released { x: i32 },
 }
 
+impl Gesture {
+    /// Returns whether a move to `x` starts or continues a drag.
+    fn is_drag_at(self, x: i32) -> bool {
+        match self {
+            Gesture::Pressed { x: start } => (x - start).abs() > CLICK_TOLERANCE,
+            Gesture::Dragging => true,
+            Gesture::Idle | Gesture::Released { .. } => false,
+        }
+    }
+
+    /// Returns the state after a release at `x`. Only a press without a drag awaits its click.
+    fn released(self, x: i32) -> Gesture {
+        match self {
+            Gesture::Pressed { .. } => Gesture::Released { x },
+            Gesture::Idle | Gesture::Dragging | Gesture::Released { .. } => Gesture::Idle,
+        }
+    }
+}
+
 /// Returns the CSS class that gives an outcome its color.
 pub fn outcome_class(outcome: DataOutcome) -> &'static str {
     match outcome {
@@ -82,21 +101,13 @@ pub fn StripSlider(
         }
     };
     let on_move = move |event: PointerEvent| {
-        let is_drag = match gesture.get_value() {
-            Gesture::Pressed { x } => (event.client_x() - x).abs() > CLICK_TOLERANCE,
-            Gesture::Dragging => true,
-            Gesture::Idle | Gesture::Released { .. } => false,
-        };
-        if is_drag {
+        if gesture.get_value().is_drag_at(event.client_x()) {
             gesture.set_value(Gesture::Dragging);
             select_at(event.client_x());
         }
     };
     let on_up = move |event: PointerEvent| {
-        gesture.set_value(match gesture.get_value() {
-            Gesture::Pressed { .. } => Gesture::Released { x: event.client_x() },
-            Gesture::Idle | Gesture::Dragging | Gesture::Released { .. } => Gesture::Idle,
-        });
+        gesture.set_value(gesture.get_value().released(event.client_x()));
     };
     // A tap's click can arrive frames after its release, and goes to whatever is under the finger
     // by then. So the page must not scroll before the click.
