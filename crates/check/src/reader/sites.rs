@@ -111,25 +111,35 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
     without_disabled(source, syntax, locks)
 }
 
-/// One place where the text turns a lock on or off.
+/// One place where the text names an option that turns a lock on or off.
 struct Switch {
     /// The token of the option's name.
     name: usize,
-    /// Whether the value is `false`. Any other value may turn the lock on.
-    is_off: bool,
+    value: SwitchValue,
 }
 
-fn find_switches(source: &Source, syntax: &ConfigSyntax) -> Vec<Switch> {
-    let names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
-    let switch = |&name: &usize| {
-        let value = entry_value(source, name)?.start;
-        // The same name can introduce a mapping of options.
-        let is_scalar = source.kind(name) == Some(Kind::Flag)
-            || !source.starts_line(value) && source.at(value) != "{";
-        let is_off = unquote(source.at(value)).eq_ignore_ascii_case("false");
-        is_scalar.then_some(Switch { name, is_off })
-    };
-    names.filter_map(switch).collect()
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum SwitchValue {
+    False,
+    /// Any other scalar, which may turn the lock on.
+    MaybeTrue,
+    /// No scalar follows, as when the name introduces a mapping or its address is taken.
+    Absent,
+}
+
+impl Switch {
+    fn at(source: &Source, name: usize) -> Switch {
+        let is_scalar = |&value: &usize| {
+            source.kind(name) == Some(Kind::Flag)
+                || !source.starts_line(value) && source.at(value) != "{"
+        };
+        let value = match entry_value(source, name).map(|it| it.start).filter(is_scalar) {
+            Some(it) if unquote(source.at(it)).eq_ignore_ascii_case("false") => SwitchValue::False,
+            Some(_) => SwitchValue::MaybeTrue,
+            None => SwitchValue::Absent,
+        };
+        Switch { name, value }
+    }
 }
 
 /// What the switches within the scope of one lock say.
@@ -143,8 +153,9 @@ enum SwitchState {
 
 impl SwitchState {
     fn of(lock: &LockSite, switches: &[Switch]) -> SwitchState {
-        let own = || switches.iter().filter(|it| lock.scope.contains(&it.name));
-        match (own().any(|it| !it.is_off), own().any(|it| it.is_off)) {
+        let has =
+            |value| switches.iter().any(|it| it.value == value && lock.scope.contains(&it.name));
+        match (has(SwitchValue::MaybeTrue), has(SwitchValue::False)) {
             (false, false) => SwitchState::Unset,
             (true, false) => SwitchState::On,
             (false, true) => SwitchState::Off,
@@ -159,14 +170,14 @@ fn without_disabled(
     syntax: &ConfigSyntax,
     mut locks: Vec<LockSite>,
 ) -> Vec<LockSite> {
-    let switches = find_switches(source, syntax);
+    let names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
+    let switches: Vec<Switch> = names.map(|&name| Switch::at(source, name)).collect();
     // Any use of the field may set it, such as binding its address to a flag.
-    let mut names = syntax.switches.iter().flat_map(|it| source.occurrences(it));
-    let is_enabled_later = names.any(|&name| {
-        source.before(name, 1) == "."
-            && source.at(name + 1) != "."
-            && !switches.iter().any(|it| it.name == name && it.is_off)
-            && !locks.iter().any(|it| it.scope.contains(&name))
+    let is_enabled_later = switches.iter().any(|switch| {
+        switch.value != SwitchValue::False
+            && source.before(switch.name, 1) == "."
+            && source.at(switch.name + 1) != "."
+            && !locks.iter().any(|it| it.scope.contains(&switch.name))
     });
     locks.retain_mut(|lock| match SwitchState::of(lock, &switches) {
         SwitchState::On => true,
