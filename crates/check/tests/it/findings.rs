@@ -263,6 +263,14 @@ fn more_frequent_renewal_is_named_as_tradeoff() {
 }
 
 #[test]
+fn less_room_for_clock_drift_is_named_as_tradeoff() {
+    assert_report_contains(
+        "library=client-go&lease=60&deadline=10&wait=30",
+        &["exceeds the renewal deadline by 100% instead of 500%"],
+    );
+}
+
+#[test]
 fn proposed_lease_of_client_go_is_explained() {
     assert_report_contains(
         "library=client-go&shutdown=release&outage=30",
