@@ -31,11 +31,25 @@ export function showFailure(error, html) {
   document.documentElement.dataset.failed = "";
 }
 
+/** The key of the prerendered handle that is being dragged, if any. */
+let draggedKey;
+
+function recordDrag(event) {
+  if (event.type === "pointerdown") draggedKey = event.target.dataset.handle;
+  const key = draggedKey;
+  if (key) queue.push(() => container.querySelector(`.drag-handle[data-handle=${key}]`)?.dispatchEvent(new PointerEvent(event.type, event)));
+  if (!event.buttons) draggedKey = undefined;
+}
+
 const recorders = {
+  pointerdown: recordDrag,
+  pointermove: recordDrag,
+  pointerup: recordDrag,
+  pointercancel: recordDrag,
   click({ target }) {
     // Select the number so that typing replaces it, as the app's fields do.
     if (target.type === "text" && target.selectionStart === target.selectionEnd) target.select();
-    const button = target.closest("button");
+    const button = target.closest("#simulator button");
     if (!button) return;
     button.setAttribute("aria-busy", "true");
     queue.push(() => {
@@ -45,7 +59,7 @@ const recorders = {
   },
   change({ target }) {
     isTyping = false;
-    if (target.closest("#simulator .sentence")) showWaiting();
+    if (target.closest("#simulator :is(.sentence, .fencing)")) showWaiting();
     const { value, checked } = target;
     queue.push(() => {
       const control = successor(target);

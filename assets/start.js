@@ -22,5 +22,5 @@ async function load() {
 }
 
 const staticHtml = document.getElementById("simulator").innerHTML;
-if (location.search.length > 1 && !document.querySelector(".check")) showWaiting(query);
+if (location.search.length > 1 && document.querySelector("#simulator .lk")) showWaiting(query);
 load().catch((error) => showFailure(error, staticHtml));

@@ -59,8 +59,8 @@ const withFetch = (entry, fetch) => bundle(entry, { inject: [source(fetch)], def
 
 const named = (file) => [basename(file), readFileSync(file)];
 const appPacks = pack([
-  // Figures never open the checker, so its chunk is excluded.
-  ...list(site).filter((file) => /(?<!split_check)\.wasm$/.test(file)).map(named),
+  // Figures never open the checker or the lesson, so their chunks are excluded.
+  ...list(site).filter((file) => /(?<!split_(check|lesson))\.wasm$/.test(file)).map(named),
   named(join(site, "page.css")),
   ["worker.js", Buffer.from(await withFetch("assets/worker.js", "assets/package/fetch-in-worker.js"))],
 ]);

@@ -12,7 +12,7 @@ export interface Keys {
   "workload"?: "update" | "cron" | "leader";
   /** What happens to client A. */
   "scenario"?: "normal" | "pause" | "check-pause" | "overrun" | "delay" | "crash" | "partition" | "clock-jump" | "failover" | "outage" | "hang" | "stop" | "revoke" | "late" | "custom";
-  /** What storage checks before it accepts a write: nothing, a fencing token, a version (conditional write), the lock value, a scheduled job’s idempotency key, or the lock itself within the same SQL transaction. */
+  /** What storage checks before it accepts a write: nothing, a fencing token, a version (compare-and-set), the lock value, a scheduled job’s idempotency key, or the lock itself within the same SQL transaction. */
   "storage"?: "any" | "fencing" | "conditional" | "value" | "idempotent" | "transaction";
   /** Whether clients also send their fencing token with reads, so that storage records the token before the first write. */
   "fence-reads"?: boolean | "on" | "off";

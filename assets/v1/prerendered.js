@@ -23,16 +23,12 @@ export async function loadPrerendered(query) {
   // Only the app can report an invalid query.
   if (!given.every(([key, value]) => Object.hasOwn(DEFAULTS, key) && /^[a-z-]+$/.test(value))) return;
   if (!["auto", "light", "dark"].includes(theme) || ![undefined, "none"].includes(controls)) return;
-  const response = await fetch(`${service}-${scenario}-${storage}.${quiz}.html`);
+  const variant = `${quiz}.${controls ? "readonly" : "editable"}`;
+  const response = await fetch(`${service}-${scenario}-${storage}.${variant}.html`);
   if (!response.ok) return;
   const wrapper = Object.assign(document.createElement("div"), { innerHTML: await response.text() });
   const figure = wrapper.firstElementChild;
-  if (innerWidth > MAX_COLUMN_WIDTH) await useSlideDiagram(figure, `${service}-${scenario}-${storage}-slide.${quiz}.html`);
+  if (innerWidth > MAX_COLUMN_WIDTH) await useSlideDiagram(figure, `${service}-${scenario}-${storage}-slide.${variant}.html`);
   figure.dataset.shown = new URLSearchParams(Object.entries(run).filter(([key, value]) => value !== DEFAULTS[key]));
-  if (controls) {
-    figure.querySelector(".next-btn")?.remove();
-    for (const field of figure.querySelectorAll(".sentence input"))
-      field.replaceWith(Object.assign(document.createElement("b"), { textContent: field.value }));
-  }
   return figure;
 }

@@ -9,10 +9,8 @@ use locksim_view::diagram::Placement;
 use super::controllers::navigator::Navigator;
 use super::controllers::next_step::NextStep;
 use super::controllers::playback::Playback;
-use super::controllers::presenter::Presenter;
 use super::controllers::resizer::Resizer;
 use super::state::drag::DragState;
-use super::state::lesson::LessonState;
 use super::state::panels::PanelState;
 use super::state::player::PlayerState;
 use super::state::quiz::QuizState;
@@ -27,17 +25,15 @@ pub fn provide(query_string: &str, placement: Placement) {
     bridge.add(bridge);
     let url = bridge.add(UrlState::new(query_string, placement));
     let panels = bridge.add(PanelState::new(&url.query_untracked()));
-    let lesson = bridge.add(LessonState::new(url));
     let player = bridge.add(PlayerState::new());
     let drag = bridge.add(DragState::default());
     let quiz = bridge.add(QuizState::default());
-    let run = bridge.add(RunState::new(url, lesson, drag));
-    bridge.add(TimelineState::new(run, player, drag, quiz, lesson, panels));
+    let run = bridge.add(RunState::new(url));
+    bridge.add(TimelineState::new(url, run, player, drag, quiz, panels));
     bridge.add(Playback::from_context());
     bridge.add(Navigator::from_context());
     bridge.add(Resizer::from_context());
     bridge.add(NextStep::from_context());
-    bridge.add(Presenter::from_context());
     quiz.reset(url, run);
 }
 
@@ -80,10 +76,6 @@ pub fn use_quiz() -> QuizState {
     expect_context()
 }
 
-pub fn use_lesson() -> LessonState {
-    expect_context()
-}
-
 pub fn use_panels() -> PanelState {
     expect_context()
 }
@@ -105,9 +97,5 @@ pub fn use_resizer() -> Resizer {
 }
 
 pub fn use_next_step() -> NextStep {
-    expect_context()
-}
-
-pub fn use_presenter() -> Presenter {
     expect_context()
 }

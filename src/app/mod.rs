@@ -12,6 +12,7 @@ mod controllers;
 mod course;
 mod figure;
 mod lazy;
+mod lesson;
 mod preview;
 mod run_page;
 mod simulator;
@@ -19,7 +20,7 @@ mod state;
 mod tasks;
 
 #[cfg(feature = "ssr")]
-pub(crate) use figure::{Figure, PrecomputedFollowUp};
+pub(crate) use figure::Figure;
 pub use lazy::entry::{Mount, handle_message, load_components};
 #[cfg(feature = "ssr")]
 use leptos::prelude::*;
@@ -30,7 +31,15 @@ use web_sys::js_sys::Function;
 /// Prerenders the simulator with the default run.
 #[cfg(feature = "ssr")]
 pub(crate) fn prerender_simulator() -> String {
-    view! { <simulator::Simulator query=String::new() /> }.to_html()
+    let default_follow_up =
+        Some(tasks::worker::reply_as_json::<tasks::requests::FollowUpRequest>(""));
+    view! { <simulator::Simulator query=String::new() default_follow_up /> }.to_html()
+}
+
+/// Prerenders the first step of the lesson.
+#[cfg(feature = "ssr")]
+pub(crate) fn prerender_lesson() -> String {
+    view! { <lesson::LessonPage query=String::new() /> }.to_html()
 }
 
 /// Prerenders the service comparison table.

@@ -1,9 +1,8 @@
 //! Shows a preview of the run in the URL while the components are still loading.
 
 use locksim_params::{Query, ResolvedQuery};
-use locksim_view::course::{LessonPosition, introduction};
-use locksim_view::diagram::{Placement, Scene, SceneOptions, SceneSpec, Theme};
-use locksim_view::text::run_summary;
+use locksim_view::diagram::{HandleKind, Placement, Scene, SceneSpec, Theme};
+use locksim_view::text::{premise, run_summary};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser::canvas::paint;
@@ -20,14 +19,11 @@ pub fn preview() -> bool {
 }
 
 fn render_preview(query: &ResolvedQuery) -> Option<()> {
-    let stage = find("#simulator .diagram")?;
+    let stage = find(".workbench .diagram")?;
     let width = f64::from(stage.client_width());
     let scene = Scene::try_quick(SceneSpec::of(query), Placement::Page).filter(|_| width > 0.0)?;
-    let position = LessonPosition::of(query);
-    let peers = position.filter(|_| !scene.run.is_client_view).map(|step| step.chapter().runs());
-    let axis = scene.shared_axis(&peers.unwrap_or_default(), width);
-    let diagram =
-        scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
+    let handles: &[_] = if scene.run.is_client_view { &[] } else { &HandleKind::ALL };
+    let diagram = scene.diagram_with_handles(handles, width);
 
     let canvas = stage.owner_document()?.create_element("canvas").ok()?;
     canvas.set_attribute("role", "img").ok()?;
@@ -37,12 +33,10 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
     stage.replace_children_with_node_1(&canvas);
 
-    find("#simulator .intro")?.set_text_content(Some(&introduction(position, scene.run.setup())));
+    find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
     find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
-    let takeaway = position.filter(|_| !scene.run.is_client_view).map(|it| it.step().takeaway);
-    let explanation = takeaway.unwrap_or(&scene.verdict.reason);
-    find("#simulator .explanation")?.set_text_content(Some(explanation));
+    find("#simulator .explanation")?.set_text_content(Some(&scene.verdict.reason));
     find("#simulator .strip")?.set_class_name(if scene.verdict.is_failure {
         "strip bad"
     } else {

@@ -5,7 +5,7 @@ use locksim_params::Query;
 use locksim_view::diagram::Placement;
 use web_sys::HtmlElement;
 
-use super::figure::{Figure, PrecomputedFollowUp, commands};
+use super::figure::{Figure, commands};
 use super::simulator::Simulator;
 use crate::app::browser;
 use crate::app::components::run_view::{Notices, init_page};
@@ -17,14 +17,15 @@ pub fn mount_run(root: HtmlElement) {
     let is_course = browser::find(".course").is_some() || Query::parse(&query).0.view.exercise > 0;
     let placement =
         if browser::find(".embed").is_some() { Placement::Embedded } else { Placement::Page };
-    let prepared = PrecomputedFollowUp::from_page();
+    let default_follow_up =
+        browser::find("[data-follow-up]").and_then(|page| page.get_attribute("data-follow-up"));
     root.set_text_content(None);
     if is_course {
         mount_to(root, move || view! { <Exercises query placement /> }).forget();
     } else if placement == Placement::Embedded {
-        mount_to(root, move || view! { <Figure query prepared /> }).forget();
+        mount_to(root, move || view! { <Figure query /> }).forget();
     } else {
-        mount_to(root, move || view! { <Simulator query /> }).forget();
+        mount_to(root, move || view! { <Simulator query default_follow_up /> }).forget();
     }
 }
 

@@ -1,4 +1,4 @@
-//! The article, which has one section and one figure per lesson chapter.
+//! The lesson's page, whose article has one section and one figure per chapter.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
@@ -18,8 +18,10 @@ const FEATURED_INCIDENTS: [(&str, &str); 3] =
 const FIGURE_WIDTH: f64 = 480.0;
 
 #[derive(Template)]
-#[template(path = "article.html")]
-pub struct Article<'a> {
+#[template(path = "learn.html")]
+pub struct LessonPage<'a> {
+    /// The prerendered HTML of the first step.
+    pub first_step: String,
     pub figures: &'a Figures,
 }
 

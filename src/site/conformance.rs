@@ -15,7 +15,7 @@ use locksim_model::{OutcomeClass, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::{Keyword, Params, Query, Scenario};
 use locksim_view::text::{
     join_with_and, outcome_label, scenario_name, server_software_name, service_name,
-    storage_check_name,
+    storage_check_predicate,
 };
 
 #[derive(Template)]

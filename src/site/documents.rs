@@ -3,8 +3,8 @@
 use std::path::Path;
 use std::{fs, io};
 
-use locksim_params::{Query, ViewOptions};
-use locksim_view::course::LessonPosition;
+use locksim_params::ThemeChoice;
+use locksim_view::course::{LessonPosition, LessonQuery, TAKEAWAYS};
 use locksim_view::diagram::embed::Host;
 use locksim_view::diagram::{Placement, Scene};
 
@@ -57,16 +57,15 @@ fn lecture_notes() -> String {
         let number = position.chapter_number().map(|it| format!("{it}. ")).unwrap_or_default();
         let is_first = LessonPosition::chapter_starts().any(|it| it == position);
         let title = if is_first { number + chapter.title } else { String::new() };
-        let query = step.opening_query();
-        let slide = Query { view: ViewOptions { present: true, ..query.view }, ..*query }.resolve();
-        let verdict =
-            Scene::of(&step.query(), Placement::Page).verdict.title.replace('\u{a0}', " ");
-        let (link, takeaway) = (slide.print(), step.takeaway);
-        format!(
-            "| {title} | `?{link}` | {} | {verdict} | {takeaway} |
-",
-            step.premise
-        )
+        let link = LessonQuery { position, theme: ThemeChoice::Auto, present: true }.print();
+        let (verdict, takeaway) = match step.activity.conclusion() {
+            Some(example) => (
+                Scene::of(&example.query(), Placement::Lesson).verdict.title,
+                example.takeaway.into(),
+            ),
+            None => (String::new(), TAKEAWAYS.map(|(claim, _)| claim).join(" ")),
+        };
+        format!("| {title} | `learn.html?{link}` | {} | {verdict} | {takeaway} |\n", step.premise)
     };
     let head =
         "| chapter | link | setup | verdict | what to say |\n| --- | --- | --- | --- | --- |\n";

@@ -1,8 +1,8 @@
 //! The embedding guide. Its tables and snippets are generated, and the rest is handwritten.
 
 use askama::Template;
-use locksim_params::{Keyword, Query, QuizSubject};
-use locksim_view::diagram::embed::{EmbedOptions, Host, SupportFile, snippet, support_file};
+use locksim_params::{Query, QuizSubject};
+use locksim_view::diagram::embed::{EmbedOptions, Host, snippet};
 
 /// A placeholder for the URL where the site is hosted.
 const EXAMPLE_SITE_URL: &str = "https://your.host/locks/";
@@ -34,13 +34,6 @@ fn quiz_snippet(site: &str) -> String {
     let options =
         EmbedOptions { question: Some(QuizSubject::Stored), ..EmbedOptions::new(Host::Html) };
     snippet(site, &Query::default(), &options)
-}
-
-/// Returns each host with its snippet and the support file that it needs, if any.
-fn host_snippets() -> impl Iterator<Item = (Host, String, Option<SupportFile>)> {
-    Host::ALL.iter().map(|&host| {
-        (host, example_snippet(host), support_file(EXAMPLE_SITE_URL, &EmbedOptions::new(host)))
-    })
 }
 
 #[cfg(test)]

@@ -3,8 +3,9 @@
 use askama::Template;
 
 /// The URL and label of each link in the header.
-const NAV_LINKS: [(&str, &str); 4] = [
-    ("./", "Learn"),
+const NAV_LINKS: [(&str, &str); 5] = [
+    ("./", "Simulator"),
+    ("learn.html", "Learn"),
     ("exercises.html", "Exercises"),
     ("check.html", "Check my lock"),
     ("embedding.html", "Embed"),
@@ -20,7 +21,7 @@ pub struct Header {
 #[derive(Template)]
 #[template(path = "footer.html")]
 pub struct Footer {
-    /// Whether to show the theme picker, which works only on the simulator page.
+    /// Whether to show the theme picker, which works only in the simulator and the lesson.
     pub has_theme_picker: bool,
 }
 
@@ -29,7 +30,12 @@ pub fn header(current: &'static str) -> Header {
     Header { current }
 }
 
-/// Returns the footer for every page except the home page.
+/// Returns the footer of the simulator and the lesson.
+pub fn footer_with_theme_picker() -> Footer {
+    Footer { has_theme_picker: true }
+}
+
+/// Returns the footer of the other pages.
 pub fn footer() -> Footer {
     Footer { has_theme_picker: false }
 }

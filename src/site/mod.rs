@@ -50,12 +50,13 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
     let campaigns: Vec<_> =
         serde_json::from_slice(&fs::read(root.join("crates/conformance/campaigns.json"))?)?;
     let figures = article::Figures::default();
+    let first_step = Owner::new().with(app::prerender_lesson);
     let pages = [
-        ("article", render(&article::Article { figures: &figures })),
+        ("learn", render(&article::LessonPage { first_step, figures: &figures })),
         ("first-screen", Owner::new().with(app::prerender_simulator)),
         ("table", Owner::new().with(app::prerender_service_table)),
         ("header", render(&layout::header("./"))),
-        ("footer", render(&layout::Footer { has_theme_picker: true })),
+        ("footer", render(&layout::footer_with_theme_picker())),
         ("check", render(&layout::CheckPage)),
         ("exercises", render(&layout::ExercisesPage)),
         ("404", render(&layout::NotFoundPage)),

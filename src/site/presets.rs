@@ -6,10 +6,10 @@ use std::collections::BTreeMap;
 use leptos::prelude::*;
 use locksim_analysis::table::cells;
 use locksim_model::StorageCheckKind;
-use locksim_params::{Keyword, Params, Quiz, QuizSubject, ResolvedQuery};
-use locksim_view::diagram::{Placement, Scene, svg};
+use locksim_params::{Controls, Keyword, Params, Quiz, QuizSubject, ResolvedQuery};
+use locksim_view::diagram::{HandleKind, Placement, Scene, svg};
 
-use crate::app::{Figure, PrecomputedFollowUp};
+use crate::app::Figure;
 
 /// Returns a preset for each service and scenario, plus a variant with fencing tokens if the
 /// service supports them. The names must match those that `assets/v1/prerendered.js` requests.
@@ -36,22 +36,23 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
 }
 
 /// Returns the name and content of every prerendered file. Each preset has a figure and a slide,
-/// with one version for each of the two usual quiz questions and one without a quiz.
+/// with and without controls, and for each of the two usual quiz questions or none.
 pub fn preset_files() -> impl Iterator<Item = (String, String)> {
-    presets().into_iter().flat_map(|(name, preset)| {
-        let prepared = PrecomputedFollowUp::compute(&preset);
-        [None].into_iter().chain([QuizSubject::Stored, QuizSubject::Holder].map(Some)).flat_map(
+    let with_controls = |(name, preset): (String, ResolvedQuery)| {
+        let read_only = preset.edit(|query| query.view.controls = Controls::NONE);
+        [(name.clone(), "readonly", read_only), (name, "editable", preset)]
+    };
+    presets().into_iter().flat_map(with_controls).flat_map(|(name, mode, preset)| {
+        [None, Some(QuizSubject::Stored), Some(QuizSubject::Holder)].into_iter().flat_map(
             move |question| {
-                let preset = preset
-                    .edit(|it| it.view.quiz = question.map(|subject| Quiz { subject, at: None }));
-                let html = Owner::new().with(|| {
-                    view! { <Figure query=preset.print() prepared=Some(prepared.clone()) /> }
-                        .to_html()
-                });
+                let quiz = question.map(|subject| Quiz { subject, at: None });
+                let preset = preset.edit(|query| query.view.quiz = quiz);
+                let html =
+                    Owner::new().with(|| view! { <Figure query=preset.print() /> }.to_html());
                 let question = question.map_or("none", QuizSubject::keyword);
                 [
-                    (format!("{name}.{question}.html"), html),
-                    (format!("{name}-slide.{question}.html"), slide_svg(&preset)),
+                    (format!("{name}.{question}.{mode}.html"), html),
+                    (format!("{name}-slide.{question}.{mode}.html"), slide_svg(&preset)),
                 ]
             },
         )
@@ -62,6 +63,9 @@ pub fn preset_files() -> impl Iterator<Item = (String, String)> {
 fn slide_svg(preset: &ResolvedQuery) -> String {
     const WIDTH: f64 = 1_256.0;
     let scene = Scene::of(preset, Placement::Embedded);
+    if preset.view.quiz.is_none() && preset.view.controls != Controls::NONE {
+        return svg(&scene.diagram_with_handles(&HandleKind::ALL, WIDTH), "");
+    }
     svg(&scene.static_or_quiz_diagram(preset.view.quiz, WIDTH), "")
 }
 

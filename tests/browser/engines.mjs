@@ -111,14 +111,20 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".cap", "B’s write is lost.");
     });
 
-    test("opens a chapter by name, and enters and leaves the client view", async () => {
-      await open();
+    test("opens a chapter by name, and uses its switch", async () => {
+      await open("learn.html");
       await (await find("[data-id=chapters]")).click();
-      await (await find("#chapters a[href^='?renew=off']")).click();
-      await expectText(".chapter h2", "Can the client protect itself?");
-      await (await find("[data-id=client-view]")).click();
+      await (await find("#chapters a[href='?step=fencing']")).click();
+      await expectText(".chapter h1", "Fencing tokens");
+      await (await find(".step-control input")).click();
+      await expectText(".cap", "B’s write is safe.");
+    });
+
+    test("enters and leaves the client view", async () => {
+      await open();
+      await (await find(".toolbar [role=switch]")).click();
       await expectText(".cap", "To A, everything looks fine.");
-      await (await find("[data-id=client-view]")).click();
+      await (await find(".toolbar [role=switch]")).click();
       await expectText(".cap", "B’s write is lost.");
     });
 
@@ -143,7 +149,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("a diagram handle moves by keyboard and by pointer", async () => {
       await open();
-      const handle = await find("[aria-label='Duration of A’s fault']");
+      const handle = await find("[aria-label='Duration of the fault']");
       await handle.sendKeys(Key.ARROW_LEFT);
       await page.wait(async () => (await handle.getAttribute("aria-valuenow")) === "7.75", 5_000);
       await page.actions().move({ origin: handle }).press().move({ origin: handle, x: -480, y: 0 }).release().perform();
@@ -202,7 +208,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
         URL.createObjectURL = (file) => file.text().then((text) => (document.body.dataset.saved = text));
         HTMLAnchorElement.prototype.click = () => {};
       });
-      for (const name of ["Share", "Standalone figure (HTML)"])
+      for (const name of ["Share", "HTML"])
         await (await page.wait(until.elementLocated(By.xpath(`//button[.='${name}']`)), 20_000)).click();
       const file = new URL(`test-results/${name}.html`, import.meta.url);
       mkdirSync(new URL(".", file), { recursive: true });

@@ -19,7 +19,7 @@ function round(page, isDragging) {
   return page.evaluate(
     async ([millis, isDragging]) => {
       const frame = () => new Promise(requestAnimationFrame);
-      const handle = document.querySelector("[aria-label='Duration of A’s fault']");
+      const handle = document.querySelector("[aria-label='Duration of the fault']");
       const { left, top, width, height } = handle.getBoundingClientRect();
       const send = (type, offset) => {
         const position = { clientX: left + width / 2 + offset, clientY: top + height / 2 };

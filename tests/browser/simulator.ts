@@ -19,11 +19,11 @@ export async function showAllSteps(page: Page) {
   return page.locator(".log:not(.story)");
 }
 
-/** Shows the editor's tools, which are behind a button while the page is in the lesson. */
-export async function showTools(page: Page) {
-  const button = page.getByRole("button", { name: "Tools", expanded: false });
-  if (await button.isVisible()) await button.click();
-}
+/** The phone and the laptop for which the first screen is designed. */
+export const SCREENS = [{ width: 390, height: 844 }, { width: 1280, height: 720 }];
+
+/** Returns the diagram's pixels. */
+export const pixels = (page: Page) => diagram(page).evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());
 
 /** Blocks requests that match a pattern until the returned function is called. */
 export async function blockRequests(page: Page, pattern: string | RegExp): Promise<() => void> {

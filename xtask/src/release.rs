@@ -14,10 +14,11 @@ use crate::step::step;
 use crate::{site_url, tools};
 
 /// The files in `dist/` that the page loads.
-const APP_FILES: [&str; 8] = [
+const APP_FILES: [&str; 9] = [
     "check.css",
     "colors.css",
     "figure.css",
+    "lesson.css",
     "page.css",
     "start.js",
     "worker.js",

@@ -166,7 +166,7 @@ keys! {
     SCENARIO "scenario" as "Scenario": ValueKind::Choice(Scenario::KEYWORDS), "What happens to client A.",
         always_relevant, params.scenario, to_keyword_value(Scenario::keyword), from_keyword_value(Scenario::from_keyword);
     STORAGE "storage" as "Storage check": ValueKind::Choice(StorageCheckKind::KEYWORDS),
-        "What storage checks before it accepts a write: nothing, a fencing token, a version (conditional write), the lock value, a scheduled job’s idempotency key, or the lock itself within the same SQL transaction.",
+        "What storage checks before it accepts a write: nothing, a fencing token, a version (compare-and-set), the lock value, a scheduled job’s idempotency key, or the lock itself within the same SQL transaction.",
         always_relevant, params.storage, to_keyword_value(StorageCheckKind::keyword), from_keyword_value(StorageCheckKind::from_keyword);
     FENCE_READS "fence-reads" as "Clients also send their token with reads": ValueKind::Switch, "Whether clients also send their fencing token with reads, so that storage records the token before the first write.",
         |params| params.storage == StorageCheckKind::Fencing && !is_scheduled(params), params.fence_reads, Value::Switch, Value::switch;

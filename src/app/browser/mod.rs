@@ -10,7 +10,6 @@ use leptos::prelude::*;
 use locksim_params::{Keyword, ThemeChoice};
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen::closure::Closure;
-use web_sys::js_sys::Array;
 use web_sys::{Element, IntersectionObserver, IntersectionObserverEntry, ResizeObserver};
 
 /// Returns the query string of the current URL.
@@ -40,7 +39,7 @@ pub fn set_query_string(query: &str, push: bool) {
         ["?", query].concat()
     };
     if let Ok(history) = window().history() {
-        let state = history_state(history_index() + u32::from(push), history_lesson_step());
+        let state = (history_index() + u32::from(push)).into();
         // This fails if the document has no URL of its own. Ignore the error, because the app works
         // without updating the address bar.
         let _ = if push {
@@ -53,29 +52,8 @@ pub fn set_query_string(query: &str, push: bool) {
 
 /// Returns the index of the current history entry, which is the number of edits that can be undone.
 pub fn history_index() -> u32 {
-    history_field(0).unwrap_or_default()
-}
-
-/// Returns the number that [`set_history_lesson_step`] stored in the current history entry.
-pub fn history_lesson_step() -> Option<u32> {
-    history_field(1)
-}
-
-/// Stores the lesson step in the current history entry, so that it survives Back and a reload
-/// without becoming part of the URL.
-pub fn set_history_lesson_step(step: u32) {
-    if let Some(history) = window().history().ok().filter(|_| history_lesson_step() != Some(step)) {
-        let _ = history.replace_state(&history_state(history_index(), Some(step)), "");
-    }
-}
-
-fn history_state(index: u32, lesson_step: Option<u32>) -> Array {
-    Array::of2(&index.into(), &lesson_step.into())
-}
-
-fn history_field(position: u32) -> Option<u32> {
-    let state: Array = window().history().ok()?.state().ok()?.dyn_into().ok()?;
-    Some(state.get(position).as_f64()? as u32)
+    let state = window().history().and_then(|history| history.state());
+    state.ok().and_then(|index| index.as_f64()).unwrap_or_default() as u32
 }
 
 /// Undoes or redoes an edit by moving through the history.
@@ -113,6 +91,12 @@ pub fn is_typing() -> bool {
     focused.is_some_and(|it| it.matches("input[type=text]:not([readonly]), textarea") == Ok(true))
 }
 
+/// Returns whether the target of an event matches a selector, or is inside an element that does.
+pub fn is_within(event: &web_sys::Event, selector: &str) -> bool {
+    let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
+    target.is_some_and(|target| matches!(target.closest(selector), Ok(Some(_))))
+}
+
 /// Returns the first element that matches a selector.
 pub fn find(selector: &str) -> Option<Element> {
     document().query_selector(selector).ok().flatten()
@@ -139,29 +123,17 @@ pub fn focus(selector: &str) {
     }
 }
 
-/// Scrolls to the simulator at the top of the page, and focuses its play button.
-pub fn scroll_to_run() {
-    focus("#simulator .play");
-    scroll_to_chapter();
-}
-
-/// Scrolls to the chapter heading, and shows as much of the run below it as fits.
-pub fn scroll_to_chapter() {
-    scroll_into_view("#simulator .strip");
-    scroll_into_view(".chapter");
-}
-
-/// Scrolls the timeline to the top of the viewport if the panel below it would be mostly hidden.
-pub fn reveal_panel() {
-    /// The minimum visible height of a panel, in pixels.
-    const MIN_VISIBLE: f64 = 200.0;
-    let height = window().inner_height().ok().and_then(|it| it.as_f64()).unwrap_or_default();
-    if let Some(toolbar) = find(".toolbar")
-        && toolbar.get_bounding_client_rect().bottom() + MIN_VISIBLE > height
-        && let Some(stage) = timeline_container()
-    {
-        stage.scroll_into_view();
-    }
+/// Calls `open` instead of following a link that matches `selector`, with the link and its query
+/// string. A click that opens a new tab is left to the browser.
+pub fn intercept_links(selector: &'static str, open: impl Fn(&Element, &str) + 'static) {
+    listen(&document(), "click", move |event| {
+        let link = event_target::<Element>(event).closest(selector).ok().flatten();
+        if let Some(link) = link.filter(|_| is_plain_click(event.unchecked_ref())) {
+            event.prevent_default();
+            let href = link.get_attribute("href").unwrap_or_default();
+            open(&link, href.split_once('?').unwrap_or_default().1);
+        }
+    });
 }
 
 /// Returns the value of the `<select>` with the given name, or `None` during prerendering.

@@ -1,11 +1,14 @@
 //! The components that display a run, on any page.
 
 pub mod caption;
-pub mod lesson;
+pub mod field;
+pub mod inline_figure;
 pub mod map;
 mod next_button;
 pub mod panels;
 pub mod run_view;
-mod sentence;
+pub mod sentence;
 mod shortcuts;
+pub mod site_frame;
+pub mod slides;
 pub mod timeline;

@@ -3,43 +3,44 @@
 use leptos::prelude::*;
 use locksim_check::next_step::ButtonLabel;
 
-use crate::app::context::{use_lesson, use_next_step, use_player, use_quiz, use_run, use_url};
+use crate::app::browser;
+use crate::app::context::{use_next_step, use_player, use_quiz, use_run, use_url};
 
 /// The next button. It also serves as the skip button, so that the focus is not lost when playback
 /// ends.
 #[component]
 pub fn NextButton() -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
-    let (quiz, lesson, next_step) = (use_quiz(), use_lesson(), use_next_step());
+    let (quiz, next_step) = (use_quiz(), use_next_step());
     let shows_whole_run = Memo::new(move |_| player.progress().elapsed.is_none());
-    let is_asking = move || quiz.open_question().is_some();
-    let label = Memo::new(move |_| match lesson.step() {
-        _ if !shows_whole_run.get() => ButtonLabel::new("Skip to the end", ""),
-        _ if is_asking() => ButtonLabel::new("Skip the question", ""),
-        _ if url.is_client_view() => ButtonLabel::new("Show what really happened", ""),
-        Some(step) => {
-            let [title, hint] =
-                step.next().map_or(["Key takeaways", ""], |it| it.step().button_label);
-            ButtonLabel::new(title, hint)
+    let label = Memo::new(move |_| match run.follow_ups().recent() {
+        _ if !shows_whole_run.get() => Some(ButtonLabel::new("Skip to the end", "")),
+        _ if quiz.open_question().is_some() || url.is_read_only() => None,
+        _ if url.is_client_view() => Some(ButtonLabel::new("Show what really happened", "")),
+        _ if !url.offers("next") => None,
+        Some(follow_up) => {
+            next_step.allows(&follow_up.reply.action).then(|| follow_up.reply.button.clone())
         }
-        None => match run.follow_ups().recent() {
-            Some(follow_up) => follow_up.reply.button.clone(),
-            None if run.follow_ups().has_failed() => {
-                ButtonLabel::new("What next?", "click to retry")
-            }
-            None => ButtonLabel::new("What next?", "computing …"),
-        },
+        None if run.follow_ups().has_failed() => {
+            Some(ButtonLabel::new("What next?", "click to retry"))
+        }
+        None => Some(ButtonLabel::new("What next?", "computing …")),
     });
     Effect::new(move || next_step.replay_deferred());
+    Effect::new(move || {
+        if label.read().is_none() && browser::find("[data-id=next]:focus").is_some() {
+            browser::focus("#simulator .play");
+        }
+    });
     view! {
         <button
             data-id="next"
-            class=move || if shows_whole_run.get() && !is_asking() { "next-btn" } else { "next-btn skip" }
-            hidden=move || shows_whole_run.get() && (is_asking() && lesson.step().is_none() || url.is_read_only())
+            class=move || if shows_whole_run.get() { "next-btn" } else { "next-btn skip" }
+            hidden=move || label.read().is_none()
             on:click=move |_| next_step.advance()
         >
-            <span>{move || label.get().title}</span>
-            <small>{move || label.get().subtitle}</small>
+            <span>{move || label.get().map(|label| label.title)}</span>
+            <small>{move || label.get().map(|label| label.subtitle)}</small>
         </button>
     }
 }

@@ -1,12 +1,9 @@
-//! The main view of a run, which the simulator and embedded figures share.
+//! The main view of a run, which the simulator, the lesson and embedded figures share.
 
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
-use super::caption::Caption;
-use super::lesson::{ChapterHeading, Experiment, Introduction};
-use super::sentence::Sentence;
 use super::shortcuts;
 use super::timeline::Timeline;
 use super::timeline::keyframes::Keyframes;
@@ -22,10 +19,14 @@ pub fn init_page(query_string: &str, placement: Placement) {
     shortcuts::listen();
 }
 
-/// The main view of a run: the failure map, the sentence that describes the settings, the timeline
-/// and the caption.
+/// The main view of a run: the failure map, the controls, the timeline and the caption.
 #[component]
-pub fn RunView() -> impl IntoView {
+pub fn RunView(
+    /// The controls above the timeline.
+    controls: AnyView,
+    /// The caption below the timeline.
+    children: Children,
+) -> impl IntoView {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
     let is_asking = move || quiz.open_question().is_some();
     let shows_map = Memo::new(move |_| url.query().shows_map());
@@ -38,16 +39,14 @@ pub fn RunView() -> impl IntoView {
         }
     };
     view! {
-        <Notices />
-        <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view() hidden=move || player.progress().shows_summary>
-            {(url.place() == Placement::Page).then(|| view! { <ChapterHeading /> <Introduction /> })}
+        <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view()>
             <div class="stage" class:with-map=shows_map>
                 <section class="map-slot" aria-label="Failure map" tabindex="-1" hidden=move || !shows_map.get()>
                     <Lazy chunk=Chunk::Map is_wanted=shows_map />
                 </section>
                 <div class="run">
-                    <Sentence />
-                    <Player />
+                    {controls}
+                    <Player children />
                 </div>
             </div>
         </div>
@@ -57,8 +56,8 @@ pub fn RunView() -> impl IntoView {
 /// The timeline and its caption. They stick to the top of the page together, so that neither covers
 /// the other.
 #[component]
-fn Player() -> impl IntoView {
-    let (url, element, height) = (use_url(), NodeRef::<leptos::html::Div>::new(), RwSignal::new(0));
+fn Player(children: Children) -> impl IntoView {
+    let (element, height) = (NodeRef::<leptos::html::Div>::new(), RwSignal::new(0));
     Effect::new(move || {
         if let Some(element) = element.get() {
             let measured = element.clone();
@@ -68,11 +67,8 @@ fn Player() -> impl IntoView {
     view! {
         <div class="player" node_ref=element style=move || format!("--player-height: {}px", height.get())>
             <Timeline />
-            <div class="progress-row">
-                <Keyframes />
-                {(url.place() == Placement::Page).then(|| view! { <Experiment /> })}
-            </div>
-            <Caption />
+            <Keyframes />
+            {children()}
         </div>
     }
 }

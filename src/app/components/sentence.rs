@@ -4,21 +4,17 @@ use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
-use locksim_params::{
-    Key, Keyword, Notice, Params, Query, Resolved, Scenario, Value, schema,
-    supported_storage_checks,
-};
+use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
 use locksim_view::text::{
-    describe_non_defaults, describe_non_defaults_beside_code, duration_preposition,
-    duration_suffix, granted_lease_suffix, receiver_name, scenario_option_label, scenario_suffix,
-    service_name, short_scenario_suffix, storage_check_name, unsupported_reason, workload_clause,
+    describe_non_defaults, describe_non_defaults_beside_code, describe_storage_check,
+    duration_preposition, duration_suffix, fencing_note, granted_lease_suffix,
+    scenario_option_label, scenario_suffix, service_name, short_scenario_suffix, workload_clause,
     workload_name,
 };
 
-use crate::app::browser;
+use super::field::{NumberField, Switch, set_key};
 use crate::app::context::{use_navigator, use_quiz, use_run, use_url};
-use crate::app::controllers::navigator::Navigator;
-use crate::app::state::url::{Change, UrlState};
+use crate::app::state::url::Change;
 
 /// The sentence that describes the run. An embedded figure uses [`ShortSentence`], unless its
 /// author lets users change the service, scenario or storage check.
@@ -29,8 +25,37 @@ pub fn Sentence() -> impl IntoView {
     let is_full = is_full.iter().any(|key| url.offers(key.name));
     move || match url.is_client_view() {
         true => EitherOf3::A(view! { <p class="sentence">{move || run.sentence()}</p> }),
-        false if is_full => EitherOf3::B(view! { <FullSentence /> }),
+        false if is_full => EitherOf3::B(view! {
+            <div class="settings">
+                <FullSentence />
+                {url.offers(schema::STORAGE.name).then(|| view! { <FencingSwitch /> })}
+            </div>
+        }),
         false => EitherOf3::C(view! { <ShortSentence /> }),
+    }
+}
+
+/// The storage checks that the Fencing switch and the storage lane show without further words.
+const SWITCH_STATES: &[StorageCheckKind] =
+    &[StorageCheckKind::Unchecked, StorageCheckKind::Fencing];
+
+/// The switch for fencing tokens, which replace any other storage check.
+#[component]
+fn FencingSwitch() -> impl IntoView {
+    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let is_on = Signal::derive(move || url.run().params().storage == StorageCheckKind::Fencing);
+    let is_disabled = Signal::derive(move || {
+        quiz.open_question().is_some() || !url.run().setup().profile().has_tokens
+    });
+    let on_change = Callback::new(move |is_on| {
+        let check = if is_on { StorageCheckKind::Fencing } else { StorageCheckKind::Unchecked };
+        set_key(navigator, Change::Step, &schema::STORAGE, check.keyword());
+    });
+    view! {
+        <p class="fencing">
+            <Switch label="Fencing" is_on is_disabled on_change described_by="fencing-note" />
+            <span id="fencing-note">{move || fencing_note(url.run().params())}</span>
+        </p>
     }
 }
 
@@ -70,22 +95,18 @@ fn ShortSentence() -> impl IntoView {
             <span class="w" hidden=move || !has_duration()>
                 {move || duration_preposition(&url.query().params)}<DurationInput key=&schema::PAUSE label="Fault duration in seconds" />
             </span>
-            {move || duration_suffix(&url.run()) + "."}
+            {move || duration_suffix(&url.run()) + "." + &describe_storage_check(url.run().params(), SWITCH_STATES)}
             <OtherSettings />
         </p>
     }
 }
 
-/// The full version of the sentence, with controls for the service, scenario, durations and storage
-/// check.
+/// The full version of the sentence, with controls for the service, scenario and durations.
 #[component]
 fn FullSentence() -> impl IntoView {
     let url = use_url();
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
-    let fences_reads = move || {
-        let params = url.query().params;
-        params.fence_reads && (schema::FENCE_READS.is_relevant)(&params)
-    };
+    let implied = if url.offers(schema::STORAGE.name) { SWITCH_STATES } else { &[] };
     let workload = Memo::new(move |_| url.run().setup().workload.kind());
     // If the scenario's `<select>` ends the sentence, keep the final "." in the same span.
     // Otherwise, it could wrap onto a line of its own.
@@ -96,14 +117,14 @@ fn FullSentence() -> impl IntoView {
         let setup = *url.run().setup();
         let has_period = ends_with_scenario() && !setup.profile().has_lease();
         format!(
-            "{}{} The {} ",
+            "{}{}{}",
             if setup.profile().has_lease() && !setup.profile().expires() {
                 " (it never expires)".into()
             } else {
                 granted_lease_suffix(&setup)
             },
             if has_period { "" } else { "." },
-            receiver_name(setup.workload.kind())
+            describe_storage_check(url.run().params(), implied)
         )
     };
     view! {
@@ -122,23 +143,17 @@ fn FullSentence() -> impl IntoView {
                 <span class="w"><DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
             </span>
             {after_lease}
-            <span class="w">
-                "checks " <InlineSelect key=&schema::STORAGE label="Storage check" options=policy_options /> "."
-            </span>
-            <span hidden=move || !fences_reads()>
-                " Clients send their token " <InlineSelect key=&schema::FENCE_READS label="When clients send their token" options=fence_reads_options /> "."
-            </span>
             <OtherSettings />
         </p>
     }
 }
 
 fn service_options(_: &Resolved) -> SelectOptions {
-    ServiceKind::ALL.iter().map(|it| (it.keyword(), service_name(*it).into(), true)).collect()
+    ServiceKind::ALL.iter().map(|it| (it.keyword(), service_name(*it).into())).collect()
 }
 
 fn workload_options(_: &Resolved) -> SelectOptions {
-    WorkloadKind::ALL.iter().map(|it| (it.keyword(), workload_name(*it).into(), true)).collect()
+    WorkloadKind::ALL.iter().map(|it| (it.keyword(), workload_name(*it).into())).collect()
 }
 
 /// Returns the workload's scenarios, always including the current one.
@@ -146,11 +161,7 @@ fn scenario_options(run: &Resolved) -> SelectOptions {
     let params = run.params();
     let offered = Scenario::for_workload(params.workload);
     let own = Some(&params.scenario).filter(|it| !offered.contains(it));
-    offered
-        .iter()
-        .chain(own)
-        .map(|&it| (it.keyword(), scenario_option_label(it, run), true))
-        .collect()
+    offered.iter().chain(own).map(|&it| (it.keyword(), scenario_option_label(it, run))).collect()
 }
 
 /// Renders the part of the sentence that describes the workload. The single-update workload needs
@@ -167,26 +178,8 @@ fn workload_clause_view(workload: WorkloadKind) -> impl IntoView {
     })
 }
 
-fn fence_reads_options(_: &Resolved) -> SelectOptions {
-    vec![("on", "with reads too".into(), true), ("off", "only with writes".into(), true)]
-}
-
-/// Returns the `<select>` options for the storage checks that apply to the workload.
-fn policy_options(run: &Resolved) -> SelectOptions {
-    let params = run.params();
-    let check = |&policy: &StorageCheckKind| {
-        let is_possible =
-            params.supports_storage_check(policy) || unsupported_reason(policy, params).is_none();
-        let none = format!(" ({} has none)", service_name(params.service));
-        let name = storage_check_name(policy).to_string() + if is_possible { "" } else { &none };
-        (policy.keyword(), name, is_possible)
-    };
-    supported_storage_checks(params.workload).iter().map(check).collect()
-}
-
-/// The options of a `<select>`. Each has a URL value, a label, and a flag that is true if the
-/// option is enabled.
-type SelectOptions = Vec<(&'static str, String, bool)>;
+/// The options of a `<select>`, each with its URL value and its label.
+type SelectOptions = Vec<(&'static str, String)>;
 
 /// A `<select>` for a setting in the sentence. If the setting is not editable, it renders as plain
 /// text.
@@ -211,9 +204,9 @@ fn InlineSelect(
             navigator.pick(Change::Step, choice);
         }
     };
-    let option = move |(keyword, name, is_possible): (&'static str, String, bool)| {
+    let option = move |(keyword, name): (&'static str, String)| {
         view! {
-            <option value=keyword disabled=!is_possible selected=move || chosen() == keyword prop:selected=move || chosen() == keyword>{name}</option>
+            <option value=keyword selected=move || chosen() == keyword prop:selected=move || chosen() == keyword>{name}</option>
         }
     };
     let options = move || options(&url.run()).into_iter();
@@ -232,104 +225,12 @@ fn InlineSelect(
 /// as plain text.
 #[component]
 fn DurationInput(key: &'static Key, label: &'static str) -> impl IntoView {
-    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
-    let printed = move || key.kind.display_text((key.get)(&url.query()));
-    let unit = move || key.kind.unit_suffix((key.get)(&url.query()));
-    let step = move |by: i32| {
-        let current = url.query_untracked();
-        let duration = (key.get)(&current).duration().unwrap_or_default();
-        let half = locksim_model::Duration::from_millis(500);
-        let next = if by < 0 { duration.saturating_sub(half) } else { duration + half };
-        set_key(navigator, Change::Adjustment(key.name), key, &next.to_string());
-    };
-    if !url.offers(key.name) {
-        return Either::Left(view! { <b>{printed}</b> {unit} });
+    let url = use_url();
+    let value = move || (key.get)(&url.query());
+    if url.offers(key.name) {
+        return Either::Left(view! { <NumberField key label /> });
     }
-    let error = FieldError::new();
-    Either::Right(view! {
-        <input
-            type="text"
-            data-id=label
-            inputmode=move || if unit().is_empty() { "text" } else { "decimal" }
-            disabled=move || quiz.open_question().is_some()
-            autocomplete="off"
-            size="1"
-            aria-label=label
-            prop:value=printed
-            value=printed
-            on:change:target=move |event| error.apply_input(key, &event.target())
-            on:click:target=move |event| browser::select_input_text(&event.target())
-            on:keydown=move |event| {
-                let by = match event.key().as_str() {
-                    "ArrowUp" => 1,
-                    "ArrowDown" => -1,
-                    _ => return,
-                };
-                event.prevent_default();
-                step(by);
-            }
-        />
-        {unit}
-        {error.view()}
-    })
-}
-
-/// The validation error of a text field, which is cleared when the query changes.
-#[derive(Clone, Copy)]
-pub struct FieldError {
-    message: RwSignal<Option<String>>,
-    url: UrlState,
-    navigator: Navigator,
-}
-
-impl FieldError {
-    pub fn new() -> FieldError {
-        let (url, message) = (use_url(), RwSignal::new(None));
-        Effect::watch(move || url.track(), move |(), _, _| message.set(None), false);
-        FieldError { message, url, navigator: use_navigator() }
-    }
-
-    /// Applies the input's value. An invalid value sets the error and leaves the query unchanged.
-    pub fn apply_input(self, key: &'static Key, input: &web_sys::HtmlInputElement) {
-        let FieldError { message, url, navigator } = self;
-        let current = || key.kind.display_text((key.get)(&url.query_untracked()));
-        let params = url.query_untracked().params;
-        let typed = key
-            .kind
-            .parse_user_input(&input.value())
-            .map_err(|error| format!("{}: {error}", key.name));
-        match typed.and_then(|value| conflict_message(&params, key, value).map_or(Ok(value), Err)) {
-            Ok(value) => navigator.pick(Change::Step, UserChoice::Value(key, value)),
-            Err(error) => message.set(Some(format!("{error} Using {}.", current()))),
-        }
-        input.set_value(&current());
-    }
-
-    /// Renders the error message. Place it directly after the field.
-    pub fn view(self) -> impl IntoView {
-        move || {
-            self.message
-                .get()
-                .map(|text| view! { <span class="field-error" role="alert">{text}</span> })
-        }
-    }
-}
-
-/// Returns an error message if the value conflicts with the other parameters.
-fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> {
-    let query_string =
-        [&Query::from(*params).print(), "&", key.name, "=", &key.kind.print(value)].concat();
-    Query::parse(&query_string).1.into_iter().find_map(|notice| match notice {
-        Notice::ConflictingValue { conflict, .. } if conflict.keyword() == key.name => {
-            Some(notice.message())
-        }
-        _ => None,
-    })
-}
-
-/// Parses `text` as the value of a URL parameter and applies it. Invalid values are ignored.
-pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, text: &str) {
-    if let Some(value) = key.kind.parse(text) {
-        navigator.pick(change, UserChoice::Value(key, value));
-    }
+    Either::Right(
+        view! { <b>{move || key.kind.display_text(value())}</b> {move || key.kind.unit_suffix(value())} },
+    )
 }

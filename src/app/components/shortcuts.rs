@@ -3,13 +3,12 @@
 
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
-use wasm_bindgen::JsCast as _;
 
 use crate::app::browser;
-use crate::app::context::{use_lesson, use_playback, use_player, use_presenter, use_quiz, use_url};
+use crate::app::context::{use_playback, use_player, use_quiz, use_url};
 
 /// A CSS selector for the elements that handle keyboard input themselves.
-const CONTROLS: &str =
+pub const CONTROLS: &str =
     "input, select, textarea, button, summary, a, [contenteditable], [role=slider]";
 
 /// Listens for keyboard shortcuts until the current reactive owner is cleaned up.
@@ -23,33 +22,22 @@ pub fn listen() {
 
 fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
-    let (lesson, playback, presenter) = (use_lesson(), use_playback(), use_presenter());
+    let playback = use_playback();
     move |event| {
-        let target = event.target().and_then(|it| it.dyn_into::<web_sys::Element>().ok());
-        let matches = |selector| {
-            target.as_ref().is_some_and(|it| it.closest(selector).is_ok_and(|it| it.is_some()))
-        };
+        let matches = |selector| browser::is_within(&event, selector);
         let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .progress-bar"));
         let has_ctrl = event.ctrl_key() || event.meta_key();
-        let is_presenting = untrack(|| lesson.is_presenting());
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = player.progress_untracked().elapsed.is_none();
-        let navigates_slides = is_presenting && !matches("input, select, [role=slider]");
         match event.key().to_ascii_lowercase().as_str() {
-            "z" if is_presenting || quiz.open_question().is_some() => return,
+            // Slides and dialogs have their own keys.
+            _ if url.is_presenting() || matches("dialog") => return,
+            "z" if url.place() != Placement::Page || quiz.open_question().is_some() => return,
             // Text fields have their own undo.
-            "z" if has_ctrl && !is_figure && !event.alt_key() && !browser::is_typing() => {
+            "z" if has_ctrl && !event.alt_key() && !browser::is_typing() => {
                 browser::undo(event.shift_key())
             }
             _ if has_ctrl || event.alt_key() => return,
-            "escape" if is_presenting => presenter.leave(),
-            "pagedown" if is_presenting => presenter.forward(),
-            "pageup" if is_presenting => presenter.back(),
-            "arrowright" | "arrowdown" if navigates_slides => presenter.forward(),
-            "arrowleft" | "arrowup" if navigates_slides => presenter.back(),
-            " " if is_presenting && (!is_in_control || matches(".play, .next-btn, .toolbar")) => {
-                presenter.forward()
-            }
             " " if !is_in_control => playback.toggle(),
             // There is no next keyframe. Ignore the key press, so that a slide deck that embeds
             // this figure can go to its next slide.

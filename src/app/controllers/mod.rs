@@ -4,5 +4,4 @@
 pub mod navigator;
 pub mod next_step;
 pub mod playback;
-pub mod presenter;
 pub mod resizer;

@@ -10,11 +10,11 @@ use locksim_view::diagram::{Placement, Story};
 use super::playback::Playback;
 use crate::app::browser;
 use crate::app::state::drag::DragState;
-use crate::app::state::lesson::LessonState;
 use crate::app::state::panels::{Panel, PanelState};
 use crate::app::state::player::PlayerState;
 use crate::app::state::quiz::QuizState;
 use crate::app::state::run::RunState;
+use crate::app::state::timeline::TimelineState;
 use crate::app::state::url::{Change, UrlState};
 
 /// The controller that switches to another run.
@@ -25,7 +25,7 @@ pub struct Navigator {
     player: PlayerState,
     drag: DragState,
     quiz: QuizState,
-    lesson: LessonState,
+    timeline: TimelineState,
     panels: PanelState,
     playback: Playback,
 }
@@ -39,7 +39,7 @@ impl Navigator {
             player: expect_context(),
             drag: expect_context(),
             quiz: expect_context(),
-            lesson: expect_context(),
+            timeline: expect_context(),
             panels: expect_context(),
             playback: expect_context(),
         }
@@ -57,7 +57,6 @@ impl Navigator {
         Effect::new(move || self.url.sync_history(true));
         Effect::new(move || {
             let listener = window_event_listener(leptos::ev::popstate, move |_| {
-                self.lesson.restore();
                 self.load(&browser::query_string());
                 self.url.sync_history(false);
             });
@@ -69,11 +68,12 @@ impl Navigator {
     /// browser history.
     pub fn load(self, query_string: &str) {
         let (query, notices) = Query::parse(query_string);
-        self.player.show_whole_run();
+        self.player.reset();
         self.drag.release();
         if query.compared().is_none() {
             self.panels.close(Panel::Compare);
         }
+        self.timeline.reset_scale();
         self.url.load(query, &notices);
         self.quiz.reset(self.url, self.run);
         self.seek_to_query();
@@ -84,16 +84,20 @@ impl Navigator {
         let at = self.url.query_untracked().view.time;
         if !at.is_zero() {
             self.playback.seek(Time::ZERO + at);
-        } else if untrack(|| self.lesson.is_presenting()) {
+        } else if untrack(|| self.url.is_presenting()) {
             self.run.when_ready(move || self.player.seek(0.0));
         }
     }
 
     /// Stops playback, displays the whole run of `query`, and records the change in the history.
     pub fn navigate(self, change: Change, query: Query) {
-        self.player.show_whole_run();
-        if change == Change::Step {
-            self.drag.release();
+        self.player.reset();
+        match change {
+            Change::Step => {
+                self.drag.release();
+                self.timeline.reset_scale();
+            }
+            Change::Adjustment(_) => self.timeline.keep_scale_of(self.run.scene_untracked()),
         }
         self.url.commit(change, query);
         self.quiz.reset(self.url, self.run);
@@ -108,7 +112,6 @@ impl Navigator {
             Change::Step,
             Query { view: ViewOptions { theme, present, ..query.view }, ..query },
         );
-        self.lesson.follow_run();
         if let Some(panel) = Panel::opened_by(&query) {
             self.panels.open(panel);
         }
@@ -116,12 +119,8 @@ impl Navigator {
 
     /// Navigates to the current run with edited parameters.
     pub fn edit(self, change: Change, edit: impl FnOnce(&mut Params)) {
-        let before = self.url.query_untracked().params;
-        let mut params = before;
+        let mut params = self.url.query_untracked().params;
         edit(&mut params);
-        if params.workload != before.workload {
-            self.lesson.leave();
-        }
         self.navigate(change, self.url.with_params(change, params));
     }
 
@@ -137,10 +136,10 @@ impl Navigator {
         self.navigate(Change::Step, query);
     }
 
-    /// Closes the comparison panel and removes the second run.
-    pub fn stop_comparing(self) {
-        self.panels.close(Panel::Compare);
-        if self.url.query_untracked().view.compare.is_some() {
+    /// Closes a panel. Closing the comparison also removes the second run.
+    pub fn close_panel(self, panel: Panel) {
+        self.panels.close(panel);
+        if panel == Panel::Compare && self.url.query_untracked().view.compare.is_some() {
             self.edit_view(|view| view.compare = None);
         }
     }
@@ -151,14 +150,6 @@ impl Navigator {
         self.edit_view(|view| view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }));
     }
 
-    /// Dismisses the quiz question and displays the whole run.
-    pub fn skip_quiz(self) {
-        self.quiz.clear();
-        self.url.update_view(|view| view.quiz = None);
-        self.player.show_whole_run();
-        self.playback.reveal();
-    }
-
     /// Records the user's answer and plays the rest of the run.
     pub fn answer_quiz(self, answer: Answer) {
         self.quiz.answer(answer);
@@ -166,6 +157,5 @@ impl Navigator {
         query.view.quiz = None;
         self.url.replace(query);
         self.playback.play(Story::decisive_keyframe_ms);
-        self.playback.reveal();
     }
 }

@@ -59,7 +59,7 @@ impl Playback {
     }
 
     /// Scrolls the timeline and its caption into view, for example after the failure map has
-    /// appeared above them. An embedded figure must not scroll its host page.
+    /// appeared above them. Only the main page scrolls by itself.
     pub fn reveal(self) {
         if self.run.scene_untracked().placement == Placement::Page {
             request_animation_frame(|| {

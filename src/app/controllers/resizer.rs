@@ -67,7 +67,11 @@ impl Resizer {
         self.url.end_adjustment();
         let axis = self.timeline.frame_untracked().diagram.axis.clone();
         let duration = duration_of(&self.url.query_untracked().params, handle.kind);
+        let is_beyond_axis = handle.at > axis.end();
         self.drag.grab(HandleDrag { handle, duration, axis });
+        if is_beyond_axis {
+            self.zoom_to_fit();
+        }
     }
 
     /// Sets a duration, rounded to the nearest step.
@@ -78,10 +82,7 @@ impl Resizer {
             return;
         }
         self.drag.update(|drag| drag.duration = duration);
-        let key = match kind {
-            HandleKind::Lease => &schema::LEASE,
-            HandleKind::Pause => &schema::PAUSE,
-        };
+        let key = kind.key();
         self.navigator
             .pick(Change::Adjustment(key.name), UserChoice::Value(key, Value::Duration(duration)));
     }
@@ -90,7 +91,7 @@ impl Resizer {
     pub fn zoom_to_fit(self) {
         self.drag.update(|drag| {
             while drag.axis.x(drag.handle.from + drag.duration) > drag.axis.width() - 20.0 {
-                drag.axis = drag.axis.zoomed_out(1.2);
+                drag.axis = drag.axis.zoomed_out(1.02);
             }
         });
     }

@@ -25,19 +25,20 @@ struct Commands {
     playback: Playback,
     navigator: Navigator,
     /// The query string that the host page most recently set.
-    host_query: StoredValue<String>,
+    host_query: RwSignal<String>,
 }
 
 /// Listens for commands from the host page. A command is a name and an argument, separated by a
-/// space, such as `seek 500000`. `query` is the host page's initial query string.
-pub fn listen(query: String) {
+/// space, such as `seek 500000`. `query` is the host page's initial query string. Returns the
+/// query string that the host page most recently set.
+pub fn listen(query: String) -> ReadSignal<String> {
     let commands = Commands {
         url: use_url(),
         run: use_run(),
         player: use_player(),
         playback: use_playback(),
         navigator: use_navigator(),
-        host_query: StoredValue::new(query),
+        host_query: RwSignal::new(query),
     };
     Effect::new(move || {
         browser::listen(&window(), "lock-simulator:command", move |event| {
@@ -47,6 +48,7 @@ pub fn listen(query: String) {
             }
         });
     });
+    commands.host_query.read_only()
 }
 
 impl Commands {
@@ -54,13 +56,13 @@ impl Commands {
         match name {
             "show" => {
                 self.show(&merge_queries(
-                    &self.host_query.get_value(),
+                    &self.host_query.get_untracked(),
                     argument,
                     &self.url.query_untracked(),
                 ));
-                self.host_query.set_value(argument.into());
+                self.host_query.set(argument.into());
             }
-            "reset" => self.navigator.load(&self.host_query.get_value()),
+            "reset" => self.navigator.load(&self.host_query.get_untracked()),
             _ => {
                 let (name, argument) = (name.to_string(), argument.to_string());
                 self.run.when_ready(move || self.control_playback(&name, &argument));

@@ -2,60 +2,32 @@
 
 pub mod commands;
 
-use std::sync::Arc;
-
 use leptos::prelude::*;
 use locksim_analysis::quiz::QuizQuestion;
-use locksim_params::{Keyword, Query};
+use locksim_model::Time;
+use locksim_params::{Keyword, Query, ViewOptions};
 use locksim_view::diagram::Placement;
 use serde_json::json;
 
 use crate::app::browser;
+use crate::app::components::caption::Caption;
 use crate::app::components::panels::toolbar::{Toolbar, has_toolbar};
-use crate::app::components::run_view::{RunView, init_page};
-use crate::app::context::{use_quiz, use_run, use_url};
-use crate::app::tasks::requests::FollowUpRequest;
-use crate::app::tasks::worker::Response;
+use crate::app::components::run_view::{Notices, RunView, init_page};
+use crate::app::components::sentence::Sentence;
+use crate::app::context::{use_navigator, use_player, use_quiz, use_run, use_timeline, use_url};
 
-/// The suggested next step for a figure's run, computed during prerendering. It lets the next
-/// button show its final label immediately, without starting a worker.
-#[derive(Clone)]
-pub struct PrecomputedFollowUp(Arc<Response<FollowUpRequest>>);
-
-impl PrecomputedFollowUp {
-    /// Computes the follow-up for a query.
-    #[cfg(feature = "ssr")]
-    pub fn compute(query: &locksim_params::ResolvedQuery) -> PrecomputedFollowUp {
-        use crate::app::tasks::worker::Request as _;
-
-        let request = FollowUpRequest(*query.run());
-        PrecomputedFollowUp(
-            Response { request, reply: FollowUpRequest::reply(&request.query_string()) }.into(),
-        )
-    }
-
-    /// Reads the follow-up from the page's prerendered figure, if there is one.
-    pub fn from_page() -> Option<PrecomputedFollowUp> {
-        let figure = browser::find("[data-follow-up]")?;
-        let request = FollowUpRequest(*Query::parse(&figure.get_attribute("data-shown")?).0.run());
-        let reply = serde_json::from_str(&figure.get_attribute("data-follow-up")?).ok()?;
-        Some(PrecomputedFollowUp(Response { request, reply }.into()))
-    }
-}
+/// The URL of the main page, relative to an embedded figure.
+const SIMULATOR_URL: &str = "../?";
 
 /// An embedded figure that displays the run of a query.
 #[component]
 pub fn Figure(
     /// The query string, without the leading `?`.
     query: String,
-    /// The suggested next step, if it was computed during prerendering.
-    prepared: Option<PrecomputedFollowUp>,
 ) -> impl IntoView {
     init_page(&query, Placement::Embedded);
-    commands::listen(query);
+    let host_query = commands::listen(query);
     let (url, run, quiz) = (use_url(), use_run(), use_quiz());
-    let follow_up = prepared.as_ref().and_then(|it| serde_json::to_string(&it.0.reply).ok());
-    run.follow_ups().preload(prepared.map(|it| it.0));
     // Components read `controls` only on creation, so they are recreated when it changes.
     let controls = move || [url.query().view.controls.print()];
     let headline = move || {
@@ -72,11 +44,50 @@ pub fn Figure(
     };
     // `assets/v1/figure.js` observes these data attributes and notifies the host page.
     view! {
-        <div class="embed" data-shown=move || url.query().print() data-headline=headline data-answer=answer data-follow-up=follow_up>
+        <div class="embed" data-shown=move || url.query().print() data-headline=headline data-answer=answer>
             <For each=controls key=Clone::clone let:_controls>
-                <RunView />
+                <Notices />
+                <RunView controls=Sentence().into_any()>
+                    <Caption><ResetButton host_query /><SimulatorLink /></Caption>
+                </RunView>
                 {has_toolbar(url).then(|| view! { <Toolbar /> })}
             </For>
         </div>
+    }
+}
+
+/// The button that restores the author's run, once the reader has changed anything.
+#[component]
+fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
+    let (url, navigator) = (use_url(), use_navigator());
+    let original = Memo::new(move |_| Query::parse(&host_query.get()).0.print());
+    let reset = move |_| {
+        navigator.load(&host_query.get());
+        url.replace(*url.query());
+        browser::focus(".play");
+    };
+    view! {
+        <button class="txt line reset" hidden=move || url.query().print() == original.get() on:click=reset>"Reset"</button>
+    }
+}
+
+/// A link from an embedded figure to the same run on the main page.
+#[component]
+fn SimulatorLink() -> impl IntoView {
+    let (url, player, timeline) = (use_url(), use_player(), use_timeline());
+    let href = move || {
+        let mut query = *url.query();
+        query.view = ViewOptions { quiz: query.view.quiz, ..query.view.for_full_page() };
+        if let (Some(_), Some(playhead)) = (player.progress().elapsed, &timeline.frame().playhead) {
+            query.view.time = playhead.now.since(Time::ZERO);
+        }
+        [SIMULATOR_URL, &query.print()].concat()
+    };
+    view! {
+        <a class="open-simulator" data-id="open-simulator" href=href target="_blank" rel="noopener" title="Open this run in the full simulator">
+            <svg viewBox="0 0 20 20" role="img" aria-label="Open this run in the full simulator">
+                <path d="M8 4H4v12h12v-4M11 3h6v6M17 3l-8 8"></path>
+            </svg>
+        </a>
     }
 }

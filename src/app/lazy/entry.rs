@@ -6,11 +6,15 @@ use super::{LoadError, replace_content};
 use crate::app::browser;
 use crate::app::check::CheckPage;
 use crate::app::check::requests::{PlotRequest, ReportRequest};
+use crate::app::components::panels::share::embed::GuideEmbed;
+use crate::app::lesson::mount_lesson;
 use crate::app::run_page::mount_run;
 use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
 use crate::app::tasks::worker::{Request as _, reply_as_json};
 
 split!(run_page() -> Mount, from page: mount_run);
+split!(lesson_page() -> Mount, from lesson: mount_lesson);
+split!(guide_page() -> Mount, from share: |root| replace_content(root, GuideEmbed));
 split!(check_page() -> Mount, from check: |root| replace_content(root, CheckPage));
 split!(report(query: &str) -> String, from check: reply_as_json::<ReportRequest>(query));
 split!(plot(query: &str) -> String, from check: reply_as_json::<PlotRequest>(query));
@@ -26,7 +30,15 @@ pub type Mount = fn(HtmlElement);
 ///
 /// Fails if the chunk cannot be fetched.
 pub async fn load_components() -> Result<Mount, LoadError> {
-    if browser::find(".check").is_some() { check_page().await } else { run_page().await }
+    if browser::find(".check").is_some() {
+        check_page().await
+    } else if browser::find(".lesson").is_some() {
+        lesson_page().await
+    } else if browser::find(".guide").is_some() {
+        guide_page().await
+    } else {
+        run_page().await
+    }
 }
 
 /// Computes the worker's reply to a message, or an empty string if the request is unknown.

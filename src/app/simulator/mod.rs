@@ -1,56 +1,79 @@
 //! The main page: the simulator, and the sections below it.
 
-mod inline_figure;
 mod sections;
 pub mod service_table;
 
 use leptos::prelude::*;
+use locksim_params::{Query, Resolved};
 use locksim_view::diagram::Placement;
+use locksim_view::text::premise;
 
-use crate::app::browser;
-use crate::app::components::caption::PrintedUrl;
-use crate::app::components::lesson::Summary;
+use crate::app::components::caption::{Caption, PrintedUrl};
 use crate::app::components::panels::toolbar::Toolbar;
-use crate::app::components::run_view::{RunView, init_page};
-use crate::app::context::{use_lesson, use_player, use_presenter, use_quiz};
+use crate::app::components::run_view::{Notices, RunView, init_page};
+use crate::app::components::sentence::Sentence;
+use crate::app::components::site_frame;
+use crate::app::components::slides::SlideControls;
+use crate::app::context::{use_playback, use_quiz, use_run, use_url};
+use crate::app::tasks::requests::FollowUpRequest;
+use crate::app::tasks::worker::Response;
+
+/// The label and the query string of each of the four runs to try first.
+const EXPERIMENTS: [(&str, &str); 4] = [
+    ("A long pause", ""),
+    ("With fencing", "storage=fencing"),
+    ("A short pause", "pause=3"),
+    ("Redlock’s clock jump", "service=redlock&scenario=clock-jump"),
+];
 
 /// The full simulator, which displays the run of a query.
 #[component]
 pub fn Simulator(
     /// The query string, without the leading `?`.
     query: String,
+    /// The follow-up of the default run, as JSON. It is computed during prerendering, so that the
+    /// first page needs no worker.
+    default_follow_up: Option<String>,
 ) -> impl IntoView {
     init_page(&query, Placement::Page);
+    site_frame::init();
     sections::init();
-    let (player, quiz, lesson) = (use_player(), use_quiz(), use_lesson());
-    let shows_summary = move || player.progress().shows_summary;
+    let (url, quiz, playback) = (use_url(), use_quiz(), use_playback());
+    let reply = default_follow_up.as_ref().and_then(|json| serde_json::from_str(json).ok());
+    let request = FollowUpRequest(Resolved::default());
+    use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
     view! {
-        <RunView />
-        <Show when=shows_summary><Summary /></Show>
-        <Show when=move || lesson.is_presenting()><SlideControls /></Show>
-        // The toolbar's panels would reveal the answer to a quiz question.
-        <div hidden=move || quiz.open_question().is_some() || lesson.is_presenting() || shows_summary()>
-            <Toolbar />
+        <p class="intro">{move || premise(url.run().setup())}</p>
+        <Experiments />
+        <Notices />
+        <div class="workbench" data-follow-up=default_follow_up>
+            <RunView controls=Sentence().into_any()><Caption /></RunView>
+            // The steps would reveal the answer to a quiz question.
+            <div class="tools" hidden=move || quiz.open_question().is_some() || url.is_presenting()>
+                <Toolbar />
+            </div>
         </div>
+        {move || url.is_presenting().then(|| view! {
+            <SlideControls forward=move || playback.step(1) back=move || playback.step(-1) />
+        })}
         <PrintedUrl />
     }
 }
 
-/// On-screen slide navigation, for devices without a keyboard.
+/// The links to the four experiments and to the lesson.
 #[component]
-fn SlideControls() -> impl IntoView {
-    let presenter = use_presenter();
-    // In full screen, the browser handles Escape itself and sends no key event.
-    browser::listen(&document(), "fullscreenchange", move |_| {
-        if document().fullscreen_element().is_none() {
-            presenter.leave();
-        }
-    });
+fn Experiments() -> impl IntoView {
+    let url = use_url();
+    let link = move |(label, query): (&'static str, &'static str)| {
+        let run = *Query::parse(query).0.run().setup();
+        let is_current = move || *url.run().setup() == run && !url.is_client_view();
+        view! { <a href=["?", query].concat() data-id=label aria-current=move || is_current().then_some("true")>{label}</a> }
+    };
     view! {
-        <nav class="slides" aria-label="Slides">
-            <button class="txt" aria-label="Previous slide" title="Left arrow, PageUp" on:click=move |_| presenter.back()>"←"</button>
-            <button class="txt" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| presenter.forward()>"→"</button>
-            <button class="txt" aria-label="Stop presenting" title="Escape" on:click=move |_| presenter.leave()>"×"</button>
+        <nav class="experiments" aria-label="Things to try">
+            <span>"Try"</span>
+            {EXPERIMENTS.map(link)}
+            <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
         </nav>
     }
 }

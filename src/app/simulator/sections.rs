@@ -1,20 +1,18 @@
-//! The article and the table below the simulator. Both are static HTML until the user first
-//! interacts with them, and are then replaced with components.
+//! The static HTML around the simulator: the table of services, and the links to runs.
 
 use leptos::prelude::*;
-use locksim_params::{AnalysisKind, Keyword, Params, Query, ResolvedQuery, ThemeChoice};
+use locksim_params::{AnalysisKind, Params, Query};
 use wasm_bindgen::JsCast as _;
-use web_sys::{Element, HtmlElement, MouseEvent};
+use web_sys::{Element, HtmlElement};
 
-use super::inline_figure::InlineFigure;
 use crate::app::browser;
 use crate::app::context::{ContextBridge, use_navigator, use_url};
-use crate::app::controllers::navigator::Navigator;
 use crate::app::lazy::views::{Chunk, load};
 use crate::app::state::url::UrlState;
 
-/// The inline figures that have been mounted so far, each with its current query.
-type MountedFigures = StoredValue<Vec<(Element, RwSignal<ResolvedQuery>)>, LocalStorage>;
+/// The anchors that the article had while it was on this page.
+const ARTICLE_ANCHORS: &str = "#why #pause #expiry #renewal #client-view #delay #tokens #gap \
+                               #versions #failover #jobs #choosing #redlock #leaders #sources";
 
 /// Connects the static sections to the simulator.
 pub fn init() {
@@ -22,41 +20,29 @@ pub fn init() {
     Effect::new(move || {
         mount_table_on_demand(url, contexts);
         redirect_legacy_url(url);
-        bind_theme_select(url);
-        let figures: MountedFigures = StoredValue::new_local(Vec::new());
-        let listener = window_event_listener(leptos::ev::click, move |event| {
-            handle_link_click(navigator, figures, &event);
-        });
-        on_cleanup(move || listener.remove());
+        browser::intercept_links(
+            ".experiments a[href^='?'], .run-summary a",
+            move |link, query| {
+                navigator.open(*Query::parse(query).0);
+                if link.matches(".run-summary a") == Ok(true) {
+                    browser::focus("#simulator .play");
+                    browser::scroll_into_view(".experiments");
+                }
+            },
+        );
     });
 }
 
-/// Redirects old links to the checker page. In earlier releases, the checker was a section of this
-/// page.
+/// Redirects old links to the checker and to the article, which used to be sections of this page.
 fn redirect_legacy_url(url: UrlState) {
     let (query, location) = (url.query_untracked(), window().location());
-    let has_anchor = location.hash().is_ok_and(|it| ["#own", "#which"].contains(&it.as_str()));
+    let hash = location.hash().unwrap_or_default();
+    let has_anchor = ["#own", "#which"].contains(&hash.as_str());
     if has_anchor || query.view.analysis.is_some_and(|it| it.kind == AnalysisKind::Lease) {
         let _ = location.replace(&untrack(|| url.checker_url()));
+    } else if query.print().is_empty() && ARTICLE_ANCHORS.split(' ').any(|anchor| anchor == hash) {
+        let _ = location.replace(&["learn.html", &hash].concat());
     }
-}
-
-/// Keeps the theme selector in sync with the query.
-fn bind_theme_select(url: UrlState) {
-    let select = document().get_element_by_id("theme").and_then(|it| it.dyn_into().ok());
-    let Some(select): Option<web_sys::HtmlSelectElement> = select else {
-        return;
-    };
-    let shown = select.clone();
-    Effect::new(move || {
-        let theme = url.query().view.theme;
-        shown.set_value(if theme == ThemeChoice::Auto { "" } else { theme.keyword() });
-    });
-    let chosen = select.clone();
-    browser::listen(&select, "change", move |_| {
-        let theme = ThemeChoice::from_keyword(&chosen.value()).unwrap_or(ThemeChoice::Auto);
-        url.update_view(|view| view.theme = theme);
-    });
 }
 
 /// Replaces the static table with its component when the user interacts with it. If the settings
@@ -93,42 +79,4 @@ fn mount_table_on_demand(url: UrlState, contexts: ContextBridge) {
             fetch();
         }
     });
-}
-
-/// Handles a click on a link to a run. The run opens in the adjacent inline figure or in the main
-/// simulator, without reloading the page.
-fn handle_link_click(navigator: Navigator, figures: MountedFigures, event: &MouseEvent) {
-    let target = event.target().and_then(|it| it.dyn_into::<Element>().ok());
-    let link =
-        target.and_then(|it| it.closest("a[href^='?']:not(.grid a[data-id])").ok().flatten());
-    let Some(link) = link.filter(|_| browser::is_plain_click(event)) else {
-        return;
-    };
-    event.prevent_default();
-    let (query, _) = Query::parse(&link.get_attribute("href").unwrap_or_default());
-    let pair = link.closest(".pair").ok().flatten().filter(|_| link.has_attribute("data-run"));
-    if let Some(figure) = pair.as_ref().and_then(|pair| pair.query_selector(".live").ok().flatten())
-    {
-        browser::set_aria_current(pair.as_ref(), &link);
-        return show_inline_figure(figures, figure, query);
-    }
-    navigator.open(*query);
-    browser::scroll_to_run();
-}
-
-/// Displays a run in an inline figure and starts playback. The figure is mounted on first use.
-fn show_inline_figure(figures: MountedFigures, figure: Element, query: ResolvedQuery) {
-    let known = figures.with_value(|figures| {
-        figures.iter().find(|(other, _)| *other == figure).map(|(_, run)| *run)
-    });
-    if let Some(run) = known {
-        return run.set(query);
-    }
-    let before = figure.get_attribute("data-query").unwrap_or_default();
-    let run = RwSignal::new(Query::parse(&before).0);
-    figure.set_text_content(None);
-    figures.update_value(|figures| figures.push((figure.clone(), run)));
-    mount_to(figure.unchecked_into(), move || view! { <InlineFigure query=run autoplay=true /> })
-        .forget();
-    run.set(query);
 }

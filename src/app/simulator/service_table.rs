@@ -13,8 +13,8 @@ use locksim_view::text::{
     storage_check_short_name,
 };
 
-use super::inline_figure::InlineFigure;
 use crate::app::browser;
+use crate::app::components::inline_figure::InlineFigure;
 use crate::app::context::use_url;
 use crate::app::tasks::slices::run_in_slices;
 
@@ -22,7 +22,7 @@ use crate::app::tasks::slices::run_in_slices;
 const POLICY_OPTIONS: [(Option<StorageCheckKind>, &str); 4] = [
     (None, "the best fit per service"),
     (Some(StorageCheckKind::Fencing), "fencing tokens"),
-    (Some(StorageCheckKind::Conditional), "versions"),
+    (Some(StorageCheckKind::Conditional), "compare-and-set"),
     (Some(StorageCheckKind::LockValue), "lock values"),
 ];
 
@@ -72,9 +72,9 @@ pub fn ServiceTable() -> impl IntoView {
         view! { <option value=index.to_string() selected=move || check.get() == index>{label}</option> }
     };
     let checks = move || match params.get().workload.is_scheduled() {
-        true => "each email’s idempotency key.",
+        true => "checks each email’s idempotency key.",
         false => {
-            "the fencing token of reads and writes or, if there is none, the version. A lock in a SQL database is checked at commit."
+            "checks the fencing token of reads and writes or, if there is none, uses compare-and-set (CAS). A lock in a SQL database is checked at commit."
         }
     };
     view! {
@@ -82,11 +82,11 @@ pub fn ServiceTable() -> impl IntoView {
             "Each cell is one run, with a lease of "{move || format_duration(params.get().lease)}" and a fault of "
             {move || format_duration(params.get().pause)}
             {move || has_default_durations(&params.get()).then_some(" (longer for Kubernetes and Consul)")}
-            ". In the left column, storage checks nothing. In the right column, it checks " {checks}
+            ". In the left column, storage checks nothing. In the right column, it " {checks}
         </p>
         {table}
         <p class="small">
-            "Select a cell to see its run. In the right column, storage checks "
+            "Select a cell to see its run. In the right column, storage uses "
             <select
                 name="check"
                 data-id="check"

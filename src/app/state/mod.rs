@@ -4,7 +4,6 @@
 //! change several objects belong in `controllers`.
 
 pub mod drag;
-pub mod lesson;
 pub mod panels;
 pub mod player;
 pub mod quiz;

@@ -1,14 +1,13 @@
-//! Tracks which panel is open below the timeline.
+//! Tracks which panel is open.
 
 use leptos::prelude::*;
 use locksim_params::{AnalysisKind, Query};
 
-/// A panel below the timeline. The variant's name is the `data-id` of its button.
+/// A panel that edits the run. The variant's name is the `data-id` of its button.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Panel {
     Compare,
     Faults,
-    Share,
     Options,
 }
 
@@ -24,15 +23,30 @@ impl Panel {
 
 /// Tracks which panel is open. At most one panel is open at a time.
 #[derive(Clone, Copy)]
-pub struct PanelState(RwSignal<Option<Panel>>);
+pub struct PanelState {
+    open: RwSignal<Option<Panel>>,
+    is_sharing: RwSignal<bool>,
+}
 
 impl PanelState {
     pub fn new(query: &Query) -> PanelState {
-        PanelState(RwSignal::new(Panel::opened_by(query)))
+        PanelState {
+            open: RwSignal::new(Panel::opened_by(query)),
+            is_sharing: RwSignal::new(false),
+        }
+    }
+
+    /// Returns whether the Share dialog is open, which leaves the panel behind it as it is.
+    pub fn is_sharing(self) -> bool {
+        self.is_sharing.get()
+    }
+
+    pub fn set_sharing(self, is_sharing: bool) {
+        self.is_sharing.set(is_sharing);
     }
 
     pub fn current(self) -> Option<Panel> {
-        self.0.get()
+        self.open.get()
     }
 
     pub fn is_open(self, panel: Panel) -> bool {
@@ -40,15 +54,15 @@ impl PanelState {
     }
 
     pub fn open(self, panel: Panel) {
-        self.0.set(Some(panel));
+        self.open.set(Some(panel));
     }
 
     /// Closes `panel` if it is the open one.
     pub fn close(self, panel: Panel) {
-        self.0.update(|open| *open = open.filter(|&open| open != panel));
+        self.open.update(|open| *open = open.filter(|&open| open != panel));
     }
 
     pub fn close_all(self) {
-        self.0.set(None);
+        self.open.set(None);
     }
 }

@@ -35,9 +35,6 @@ pub struct Progress {
     /// A verdict to show instead of the run's own. It is cleared when the playback position
     /// changes.
     pub verdict_override: Option<Verdict>,
-    /// Whether the lesson summary is shown instead of the run. It is reset when the playback
-    /// position changes.
-    pub shows_summary: bool,
 }
 
 impl PlayerState {
@@ -77,6 +74,12 @@ impl PlayerState {
         self.stop_at(None);
     }
 
+    /// Displays the whole of a run that has not been played yet.
+    pub fn reset(self) {
+        self.show_whole_run();
+        self.progress.set(Progress::default());
+    }
+
     pub fn pause(self) {
         self.stop_at(self.progress_untracked().elapsed);
     }
@@ -90,13 +93,6 @@ impl PlayerState {
     pub fn show_verdict(self, verdict: Verdict) {
         self.show_whole_run();
         self.progress.update(|it| it.verdict_override = Some(verdict));
-    }
-
-    /// Replaces the run with the lesson summary, and focuses its heading.
-    pub fn show_summary(self) {
-        self.show_whole_run();
-        self.progress.update(|it| it.shows_summary = true);
-        request_animation_frame(|| browser::focus(".summary h2"));
     }
 
     fn stop_at(self, elapsed: Option<f64>) {

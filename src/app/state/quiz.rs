@@ -14,6 +14,11 @@ use super::url::UrlState;
 pub struct QuizState(RwSignal<Option<(Arc<Question>, Option<Answer>)>>);
 
 impl QuizState {
+    /// Returns the current question, whether or not the user has answered it.
+    pub fn question(self) -> Option<Arc<Question>> {
+        self.0.get().map(|(question, _)| question)
+    }
+
     /// Returns the current question if the user has not answered it yet.
     pub fn open_question(self) -> Option<Arc<Question>> {
         self.0.get().filter(|(_, answer)| answer.is_none()).map(|(question, _)| question)

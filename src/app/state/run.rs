@@ -11,8 +11,6 @@ use locksim_params::{Resolved, ResolvedQuery};
 use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
 use locksim_view::text::run_summary;
 
-use super::drag::DragState;
-use super::lesson::LessonState;
 use super::url::UrlState;
 use crate::app::tasks::requests::{FollowUpRequest, PENDING_TEXT, VerdictRequest};
 use crate::app::tasks::slices::run_in_slices;
@@ -35,13 +33,11 @@ type Deferred = Box<dyn FnOnce()>;
 impl RunState {
     /// Creates the state. The scene is recomputed when the run changes, but not when only display
     /// options change.
-    pub fn new(url: UrlState, lesson: LessonState, drag: DragState) -> RunState {
+    pub fn new(url: UrlState) -> RunState {
         let counterexample = RwSignal::new(None::<Resolved>);
         // Slides use the compact layout of an embedded figure, scaled up to fill the screen.
         let placement =
-            Memo::new(
-                move |_| if lesson.is_presenting() { Placement::Embedded } else { url.place() },
-            );
+            Memo::new(move |_| if url.is_presenting() { Placement::Embedded } else { url.place() });
         let requested = Memo::new(move |_| {
             (
                 SceneSpec::of(
@@ -73,9 +69,7 @@ impl RunState {
                 untrack(|| ready.into_iter().for_each(|(_, callback)| callback()));
             }
         });
-        let follow_ups = WorkerResource::new(Memo::new(move |_| {
-            follow_up_request(url, lesson.step().is_some(), drag.handle().is_some())
-        }));
+        let follow_ups = WorkerResource::new(Memo::new(move |_| follow_up_request(url)));
         RunState { scene, is_pending, requested, queue, counterexample, follow_ups }
     }
 
@@ -126,16 +120,11 @@ impl RunState {
     }
 }
 
-/// Returns the request for the follow-up, or `None` if it is not needed. It is needed for the label
-/// of the next button, and while the user drags a handle.
-fn follow_up_request(url: UrlState, is_lesson: bool, is_dragging: bool) -> Option<FollowUpRequest> {
+/// Returns the request for the follow-up, or `None` if there is no next button to offer it.
+fn follow_up_request(url: UrlState) -> Option<FollowUpRequest> {
     let query = url.query();
-    let has_button = url.place() != Placement::Sidebar
-        && query.view.exercise == 0
-        && !is_lesson
-        && !url.is_read_only();
-    ((has_button || is_dragging) && !query.view.is_client_view())
-        .then(|| FollowUpRequest(*query.run()))
+    let is_needed = url.offers("next") && query.view.exercise == 0;
+    (is_needed && !query.view.is_client_view()).then(|| FollowUpRequest(*query.run()))
 }
 
 /// Creates a memo that compares scenes by pointer rather than by content.

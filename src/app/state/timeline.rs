@@ -3,16 +3,15 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use locksim_analysis::Run;
 use locksim_model::Time;
-use locksim_view::diagram::{Diagram, Placement, Playhead, SceneOptions, TimeAxis};
+use locksim_view::diagram::{Diagram, Placement, Playhead, Scene, SceneOptions, TimeAxis};
 
 use super::drag::DragState;
-use super::lesson::LessonState;
 use super::panels::{Panel, PanelState};
 use super::player::PlayerState;
 use super::quiz::QuizState;
 use super::run::RunState;
+use super::url::UrlState;
 
 /// The width of the timeline until it is measured, in pixels.
 const DEFAULT_WIDTH: f64 = 1_080.0;
@@ -29,25 +28,37 @@ pub struct Frame {
 pub struct TimelineState {
     width: RwSignal<f64>,
     divergence: RwSignal<Option<Time>>,
+    /// A scene whose time scale is kept, so that a shorter pause also looks shorter.
+    scale: RwSignal<Option<Arc<Scene>>>,
     axis: Memo<Arc<TimeAxis>>,
     frame: Memo<Arc<Frame>>,
 }
 
 impl TimelineState {
     pub fn new(
+        url: UrlState,
         run: RunState,
         player: PlayerState,
         drag: DragState,
         quiz: QuizState,
-        lesson: LessonState,
         panels: PanelState,
     ) -> TimelineState {
         let (width, divergence) = (RwSignal::new(DEFAULT_WIDTH), RwSignal::new(None));
-        let peers = runs_sharing_scale(run, lesson);
-        let axis = memo_without_eq(move |_| {
-            drag.fault_axis().unwrap_or_else(|| run.scene().shared_axis(&peers.get(), width.get()))
+        let scale = RwSignal::new(None::<Arc<Scene>>);
+        let axis = memo_without_eq(move || {
+            let (scene, scale) = (run.scene(), scale.get());
+            let peer = scale.as_ref().map(|earlier| &earlier.run);
+            let peer = peer.filter(|earlier| scene.should_keep_scale_of(earlier));
+            drag.fault_axis().unwrap_or_else(|| scene.shared_axis(peer, width.get()))
         });
-        let frame = memo_without_eq(move |_| {
+        // The fault editor has its own handles.
+        let handles =
+            Memo::new(
+                move |_| {
+                    if panels.is_open(Panel::Faults) { Vec::new() } else { url.handles() }
+                },
+            );
+        let frame = memo_without_eq(move || {
             let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
             let elapsed = player.progress().elapsed;
             if let (None, Some(question)) = (elapsed, quiz.open_question()) {
@@ -55,19 +66,35 @@ impl TimelineState {
                 return Frame { diagram, playhead: Some(question.playhead.clone()) };
             }
             let playhead = elapsed.map(|elapsed| scene.story().playhead_at(elapsed, &axis));
-            let follow_up = handle.as_ref().and_then(|_| run.follow_ups().recent());
+            // Only the main page has room for the flags that mark the losing durations.
+            let has_flags = handle.is_some() && scene.placement == Placement::Page;
+            let follow_up = has_flags.then(|| run.follow_ups().recent()).flatten();
             let diagram = scene.diagram(SceneOptions {
                 width: width.get(),
                 axis: &axis,
                 playhead: playhead.as_ref(),
-                has_handles: scene.placement == Placement::Page && !panels.is_open(Panel::Faults),
+                handles: &handles.get(),
                 drag: handle.as_ref(),
                 loss_intervals: follow_up.as_ref().map_or(&[], |it| &it.reply.loss_intervals),
                 diverges_at: divergence.get(),
             });
             Frame { diagram, playhead }
         });
-        TimelineState { width, divergence, axis, frame }
+        TimelineState { width, divergence, scale, axis, frame }
+    }
+
+    /// Keeps the time scale of `scene` for runs that differ from it only in a duration, unless the
+    /// scale of an earlier scene still applies.
+    pub fn keep_scale_of(self, scene: Arc<Scene>) {
+        let kept = self.scale.get_untracked();
+        if !kept.is_some_and(|earlier| scene.should_keep_scale_of(&earlier.run)) {
+            self.scale.set(Some(scene));
+        }
+    }
+
+    /// Fits the time scale to the current run again.
+    pub fn reset_scale(self) {
+        self.scale.set(None);
     }
 
     pub fn frame(self) -> Arc<Frame> {
@@ -103,24 +130,7 @@ impl TimelineState {
 
 /// Creates a memo that notifies its subscribers after every recomputation.
 fn memo_without_eq<T: Send + Sync + 'static>(
-    compute: impl Fn(Option<&Arc<T>>) -> T + Send + Sync + 'static,
+    compute: impl Fn() -> T + Send + Sync + 'static,
 ) -> Memo<Arc<T>> {
-    Memo::new_with_compare(move |previous| Arc::new(compute(previous)), |_, _| true)
-}
-
-/// Returns the runs that share a time scale with the current run, so that a shorter pause also
-/// looks shorter. In a lesson, these are all runs of the chapter. Otherwise, it is the run from
-/// before the user changed a duration.
-fn runs_sharing_scale(run: RunState, lesson: LessonState) -> Memo<Arc<Vec<Run>>> {
-    memo_without_eq(move |previous: Option<&Arc<Vec<Run>>>| {
-        let scene = run.scene();
-        if let Some(step) = lesson.step().filter(|_| !scene.run.is_client_view) {
-            return step.chapter().runs();
-        }
-        let kept = previous
-            .into_iter()
-            .flat_map(|runs| runs.iter())
-            .find(|it| scene.should_keep_scale_of(it));
-        vec![kept.unwrap_or(&scene.run).clone()]
-    })
+    Memo::new_with_compare(move |_| Arc::new(compute()), |_, _| true)
 }

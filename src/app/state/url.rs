@@ -2,12 +2,12 @@
 
 use leptos::prelude::*;
 use locksim_check::query::CheckQuery;
-use locksim_model::Duration;
+use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{
     Controls, EditSequence, KEYS, Key, Notice, Params, Query, Resolved, ResolvedQuery, ViewOptions,
 };
-use locksim_view::diagram::Placement;
+use locksim_view::diagram::{HandleKind, Placement};
 use locksim_view::text::unsupported_reason;
 
 use crate::app::browser;
@@ -37,6 +37,7 @@ pub struct UrlState {
     place: Placement,
     query: RwSignal<ResolvedQuery>,
     is_client_view: Memo<bool>,
+    is_presenting: Memo<bool>,
     notices: RwSignal<Vec<String>>,
     history: RwSignal<HistoryPosition>,
     /// The URL parameter that the user is currently adjusting, if any.
@@ -56,6 +57,10 @@ impl UrlState {
             place,
             query,
             is_client_view: Memo::new(move |_| query.get().view.is_client_view()),
+            is_presenting: Memo::new(move |_| {
+                let view = query.get().view;
+                view.present && view.exercise == 0 && place != Placement::Embedded
+            }),
             notices: RwSignal::new(notices.iter().map(ToString::to_string).collect()),
             history: RwSignal::default(),
             adjusting: StoredValue::new(None),
@@ -93,12 +98,30 @@ impl UrlState {
         self.is_client_view.get()
     }
 
+    /// Returns whether the run is displayed as full-screen slides.
+    pub fn is_presenting(self) -> bool {
+        self.is_presenting.get()
+    }
+
     /// Returns whether the user may change the named setting or open the named panel. Everything is
-    /// allowed on the main page, while the author of an embedded figure can restrict it. Not
-    /// reactive.
+    /// allowed on the main page, while the author of an embedded figure can restrict it. The
+    /// lesson brings its own controls. Not reactive.
     pub fn offers(self, name: &str) -> bool {
         let controls = self.query_untracked().view.controls;
-        self.place == Placement::Page || controls.has(name) && !controls.is_locked(name)
+        match self.place {
+            Placement::Page => true,
+            Placement::Embedded => controls.has(name) && !controls.is_locked(name),
+            Placement::Lesson | Placement::Sidebar => false,
+        }
+    }
+
+    /// Returns the durations that the user may drag. Slides and the client view have none.
+    pub fn handles(self) -> Vec<HandleKind> {
+        let can_drag = !self.query().view.is_client_view() && !self.is_presenting();
+        HandleKind::ALL
+            .into_iter()
+            .filter(|kind| can_drag && self.offers(kind.key().name))
+            .collect()
     }
 
     /// Returns whether this is an embedded figure without any controls.
@@ -146,7 +169,19 @@ impl UrlState {
     /// Sets the query and replaces the current history entry.
     pub fn replace(self, query: Query) {
         self.set(query);
-        browser::set_query_string(&query.print(), false);
+        self.write_address(&query.print(), false);
+    }
+
+    /// Writes the run into the address bar, unless the page's URL names something other than a run.
+    fn write_address(self, query_string: &str, is_new_entry: bool) {
+        let push = match self.place {
+            Placement::Page => is_new_entry,
+            // The history of an embedded figure belongs to its host page.
+            Placement::Embedded => false,
+            Placement::Lesson | Placement::Sidebar => return,
+        };
+        browser::set_query_string(query_string, push);
+        self.sync_history(push);
     }
 
     /// Changes display options without adding a history entry.
@@ -187,8 +222,10 @@ impl UrlState {
         if query.params != before.params && !self.notices.with_untracked(Vec::is_empty) {
             self.notices.set(Vec::new());
         }
-        // Warn the user if the new service does not support the current storage check.
+        // Warn the user if the new service does not support the current storage check. The
+        // Fencing switch gives its own reason.
         if query.params.service != before.params.service
+            && query.params.storage != StorageCheckKind::Fencing
             && query.params.storage == before.params.storage
             && let Some(reason) = unsupported_reason(before.run().params().storage, &query.params)
         {
@@ -197,10 +234,7 @@ impl UrlState {
         self.set(query);
         let query_string = query.print();
         if query_string != before.print() {
-            // The history of an embedded figure belongs to its host page.
-            let push = is_new_entry && self.place == Placement::Page;
-            browser::set_query_string(&query_string, push);
-            self.sync_history(push);
+            self.write_address(&query_string, is_new_entry);
         }
     }
 

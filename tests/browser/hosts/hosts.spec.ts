@@ -1,4 +1,4 @@
-// Pastes the Share panel's snippets into each site in tests/hosts, builds the site, and exercises
+// Pastes the Share dialog's snippets into each site in tests/hosts, builds the site, and exercises
 // its figures.
 
 import { execSync } from "node:child_process";
@@ -11,7 +11,7 @@ import { Figure, openShare, serveFolder, unpackPackage } from "../host";
 const ROOT = fileURLToPath(new URL("../../hosts/", import.meta.url));
 
 type Host = {
-  /** The platform's name in the Share panel. */
+  /** The platform's name in the Share dialog. */
   name: string;
   /** The file under `sites` that the snippets are pasted into. */
   post: string;
@@ -54,7 +54,7 @@ async function paste(page: Page, { name, post }: Host): Promise<string> {
   rmSync(folder, { recursive: true, force: true });
   cpSync(join(ROOT, "sites", id), folder, { recursive: true });
   const snippets = [];
-  for (const { run, choices, title } of FIGURES) snippets.push(await openShare(page, run, { Platform: name, ...choices }, title));
+  for (const { run, choices, title } of FIGURES) snippets.push(await openShare(page, run, { "Embed in": name, ...choices }, title));
   for (const supportFile of await page.locator(".embedding label:has(textarea)").all()) {
     const file = join(folder, (await supportFile.textContent())!);
     mkdirSync(dirname(file), { recursive: true });

@@ -25,8 +25,8 @@ test("a prerendered figure stays static until clicked, then starts without layou
   expect(files).not.toContain("program.js");
   const captionTop = async () => (await page.locator(".strip").boundingBox())!.y;
   const before = await captionTop();
-  await page.getByRole("button", { name: "Protect B’s write" }).click();
-  await expect(caption(page)).toHaveText("B’s write is safe.", { timeout: 20_000 });
+  await page.getByRole("button", { name: "Play" }).click();
+  await expect(caption(page)).toContainText("Client A acquires", { timeout: 20_000 });
   await expect(diagram(page)).toBeVisible();
   expect(await captionTop()).toBe(before);
   expect(errors).toEqual([]);
@@ -50,8 +50,8 @@ for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
   });
 }
 
-test("a figure shows its explanation in a narrow column, shows the premise with a quiz, and fills a slide", async ({ page }) => {
-  await page.setViewportSize({ width: 660, height: 500 });
+test("a figure shows its explanation on a phone, shows the premise with a quiz, and fills a slide", async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 500 });
   await page.goto("v1/");
   await expect(page.getByText("Client A read the file before B wrote.")).toBeVisible();
   await page.setViewportSize({ width: 1280, height: 720 });
@@ -83,6 +83,46 @@ test("durations are editable by default, and the controls key changes what is ed
   await expect(page.locator(".sentence")).toContainText("The storage checks nothing.");
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
   await expect(page).toHaveURL(/service=redis/);
+});
+
+test("only an offered duration has a handle, and Reset restores the author's run", async ({ page }) => {
+  await page.goto("v1/?pause=3&renew=off&controls=pause");
+  const reset = page.getByRole("button", { name: "Reset" });
+  await expect(page.getByRole("slider")).toHaveAccessibleName("Duration of the fault");
+  await expect(page.getByRole("button")).toHaveAccessibleName("Play");
+  for (let presses = 0; presses < 4; presses++) await page.getByRole("slider").press("PageUp");
+  await expect(caption(page)).toHaveText("B’s write is lost.");
+  await reset.click();
+  await expect(caption(page)).toHaveText("Nothing is lost.");
+  await expect(page).toHaveURL(/\?pause=3&renew=off&controls=pause$/);
+  await expect(reset).toBeHidden();
+});
+
+for (const pointer of ["mouse", "touch"]) {
+  test(`the first drag by ${pointer} on a prerendered figure starts the app and continues in it`, async ({ page, context }) => {
+    await page.setViewportSize({ width: 390, height: 600 });
+    await page.goto("v1/");
+    const { x, y } = (await page.locator("rect[data-handle=pause]:visible").boundingBox())!;
+    const devtools = await context.newCDPSession(page);
+    const touch = (type: "touchStart" | "touchMove", left: number) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints: [{ x: left, y: y + 14 }] });
+    const move = (left: number) => (pointer === "mouse" ? page.mouse.move(left, y + 14) : touch("touchMove", left));
+    await (pointer === "mouse" ? move(x + 14).then(() => page.mouse.down()) : touch("touchStart", x + 14));
+    await move(x - 20);
+    await expect(page).toHaveURL(/pause=/);
+    await move(x - 190);
+    await expect(caption(page)).toHaveText("Nothing is lost.");
+  });
+}
+
+test("the next button is opt-in, and neither starts over nor changes a locked key", async ({ page }) => {
+  await page.goto("v1/?controls=next");
+  await page.getByRole("button", { name: "Protect B’s write" }).click();
+  await expect(page).toHaveURL(/storage=fencing/);
+  for (const query of ["storage=conditional&controls=next", "controls=storage:locked,next"]) {
+    await page.goto(`v1/?${query}`);
+    await expect(diagram(page)).toBeVisible();
+    await expect(page.locator(".next-btn")).toBeHidden();
+  }
 });
 
 test("a figure can include the simulator's steps and tools", async ({ page }) => {

@@ -22,7 +22,7 @@ test("the map is one press away from the first page, and jobs and leaders have n
   await expect(map).toBeHidden();
   await button.click();
   await expect(page).toHaveURL(/\?map=on$/);
-  await expect(headline(page)).toHaveText("A pause of 4.981 s or more can lose data.");
+  await expect(headline(page)).toHaveText("A pause of 4.9 s or more can lose data.");
   for (const workload of ["cron", "leader"]) {
     await open(page, `workload=${workload}&map=on`);
     for (const part of [button, map]) await expect(part).toBeHidden();
@@ -33,10 +33,10 @@ test("each defense edits the code, and the red recedes", async ({ page }) => {
   const errors = collectErrors(page);
   await openMap(page, "renew=off&work=2&pause=9");
   for (const [name, code, summary] of [
-    ["Longer lease", "ttl=10", "A pause of 8.481 s or more can lose data, and so can a delay that long."],
-    ["Renewal", "lock.keep_alive()", "A pause of 8.481 s or more can lose data."],
-    ["Check before writing", "if lock.expired(): abort()", "A pause of 8.481 s or more after the check can lose data."],
-    ["Token on writes", "if token < highest: reject()", "A pause of 8.481 s to 10.52 s after the check can lose data."],
+    ["Longer lease", "ttl=10", "A pause of 8.4 s or more can lose data, and so can a delay that long."],
+    ["Renewal", "lock.keep_alive()", "A pause of 8.4 s or more can lose data."],
+    ["Check before writing", "if lock.expired(): abort()", "A pause of 8.4 s or more after the check can lose data."],
+    ["Token on writes", "if token < highest: reject()", "A pause of 8.4 s to 10.6 s after the check can lose data."],
     ["Token on reads", "storage.read(lock.token)", "No single pause or delayed write loses data."],
     ["Compare-and-set", "if version != current: reject()", "No single pause or delayed write loses data."],
   ]) {
@@ -84,7 +84,7 @@ test("a drag shows each run, and is undone in one step", async ({ page }) => {
 test("a strip is a slider whose ranges a screen reader can read", async ({ page }) => {
   await openMap(page, "storage=fencing");
   const slider = strip(page, "Pause after the read");
-  await expect(slider).toHaveAccessibleDescription(/From 0.s: nothing lost. From 4.981.s \(B reads\): lost update. From 5.521.s \(B writes\): write rejected./);
+  await expect(slider).toHaveAccessibleDescription(/From 0.s: nothing lost. From 4.9.s: lost update. From 5.6.s: write rejected./);
   for (const [key, value, verdict] of [
     ["Home", /^0.s: nothing lost$/, "Nothing is lost."],
     ["PageUp", /^5.s: lost update$/, "A’s write is lost."],

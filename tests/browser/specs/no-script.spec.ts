@@ -23,8 +23,10 @@ test("without JavaScript, the diagram, steps, table and article are shown, and i
   await page.goto("./");
   await expect(page.locator("noscript p")).toBeVisible();
   await expect(page.locator("#simulator .prerendered:visible svg")).toBeVisible();
-  for (const part of [".log li", "#services table", "#why h3"]) await expect(page.locator(part).first()).toBeVisible();
+  for (const part of [".log li", "#services table"]) await expect(page.locator(part).first()).toBeVisible();
   await expect(page.getByText("Show all steps")).toBeHidden();
+  await page.getByRole("link", { name: "Start the lesson" }).click();
+  await expect(page.locator("#why h3").first()).toBeVisible();
   await page.getByRole("banner").getByRole("link", { name: "Check my lock" }).click();
   await expect(page.locator("noscript p")).toContainText("The checker needs JavaScript.");
 });

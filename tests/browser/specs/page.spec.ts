@@ -2,15 +2,15 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, test, type Page } from "@playwright/test";
-import { showAllSteps, axeViolations, collectErrors, blockRequests, open, diagram, caption, scrollsHorizontally, showTools } from "../simulator";
+import { showAllSteps, axeViolations, collectErrors, blockRequests, open, diagram, caption, scrollsHorizontally, SCREENS } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const next = (page: Page) => page.locator("#simulator .next-btn:visible");
 
-for (const { width, height, maxControls } of [
-  { width: 390, height: 844, maxControls: 19 },
-  { width: 1280, height: 720, maxControls: 23 },
-]) {
+/** Four pages, four experiments, the lesson, five settings, two handles, Play, the next step and nine tools. */
+const MAX_CONTROLS = 27;
+
+for (const { width, height } of SCREENS) {
   test(`the sentence, diagram, verdict and next button are above the fold at ${width} x ${height}`, { tag: "@layout" }, async ({ page }) => {
     const errors = collectErrors(page);
     await page.setViewportSize({ width, height });
@@ -24,7 +24,7 @@ for (const { width, height, maxControls } of [
     expect(await page.locator("#simulator .sentence :is(select, input)").count()).toBeLessThanOrEqual(6);
     const isOnScreen = (it: Element) => it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
     const controls = await Promise.all((await page.locator(".top a[href], #simulator :is(a, button, select, input, summary)").all()).map((it) => it.evaluate(isOnScreen)));
-    expect(controls.filter(Boolean).length).toBeLessThanOrEqual(maxControls);
+    expect(controls.filter(Boolean).length).toBeLessThanOrEqual(MAX_CONTROLS);
     expect(errors).toEqual([]);
   });
 }
@@ -178,7 +178,7 @@ test("playback starts from the beginning, can be paused, and ends on the verdict
 test("the “How long can A pause?” animation can be interrupted", async ({ page }) => {
   await open(page, "pause=3");
   await next(page).click();
-  await expect(caption(page)).toHaveText("Less than 5 s.");
+  await expect(caption(page)).toHaveText("Less than 4.9 s.");
   await open(page, "pause=3");
   await next(page).click();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
@@ -221,7 +221,7 @@ test("an invalid duration shows an error and leaves the run unchanged", async ({
 
 test("the diagram's handles are sliders that work by keyboard and by pointer", async ({ page }) => {
   await open(page);
-  const handle = page.getByRole("slider", { name: "Duration of A’s fault" });
+  const handle = page.getByRole("slider", { name: "Duration of the fault" });
   await handle.focus();
   await page.keyboard.press("ArrowLeft");
   await expect(handle).toHaveAttribute("aria-valuetext", "7.75 seconds");
@@ -250,7 +250,7 @@ test("the log lists key steps, expands to all steps, and seeks to a clicked step
 
 test("a shorter pause is drawn shorter", async ({ page }) => {
   await open(page);
-  const handle = page.getByRole("slider", { name: "Duration of A’s fault" });
+  const handle = page.getByRole("slider", { name: "Duration of the fault" });
   const lease = (await page.getByRole("slider", { name: "Lease duration" }).boundingBox())!.x;
   const long = (await handle.boundingBox())!.x;
   await page.getByRole("textbox", { name: "Fault duration in seconds" }).fill("4");
@@ -262,7 +262,7 @@ test("a shorter pause is drawn shorter", async ({ page }) => {
 test("every change can be undone, and consecutive moves of one slider count as one change", async ({ page }) => {
   await open(page);
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
-  const handle = page.getByRole("slider", { name: "Duration of A’s fault" });
+  const handle = page.getByRole("slider", { name: "Duration of the fault" });
   await handle.focus();
   for (const key of ["ArrowLeft", "ArrowLeft", "ArrowLeft"]) await page.keyboard.press(key);
   await expect(page).toHaveURL(/\?service=redis&pause=7\.25$/);
@@ -313,7 +313,6 @@ test("a shared link restores the run and playback position, and diagrams and eve
 test("a run can be compared with another storage check, showing where the runs diverge", async ({ page }) => {
   await open(page);
   const { height } = (await diagram(page).boundingBox())!;
-  await showTools(page);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
   await expect(page.locator(".comparison")).toHaveText(
     "Above: B’s write is lost. Below (with fencing tokens): B’s write is safe.",
@@ -331,7 +330,6 @@ test("a run can be compared with another storage check, showing where the runs d
 test("a run can be compared with another service and with the previous run", async ({ page }) => {
   await open(page);
   await page.getByRole("combobox", { name: "Scenario", exact: true }).selectOption({ label: "A crashes" });
-  await showTools(page);
   await page.getByRole("button", { name: "Compare", exact: true }).click();
   await page.getByRole("combobox", { name: "Lock service to compare with" }).selectOption("redlock");
   await expect(page.locator(".comparison")).toContainText("Below (with Redlock): ");
@@ -344,7 +342,6 @@ test("a run can be compared with another service and with the previous run", asy
 
 test("faults are shown as sentences with inline controls", { tag: "@smoke" }, async ({ page }) => {
   await open(page);
-  await showTools(page);
   await page.getByRole("button", { name: "Faults", exact: true }).click();
   const panel = page.getByRole("region", { name: "Faults" });
   await expect(panel.getByRole("listitem").first()).toContainText("pauses");
@@ -422,6 +419,7 @@ test("an exported run can be imported", async ({ page }) => {
   const file = await (await download).path();
   await open(page);
   await page.getByRole("button", { name: "Share" }).click();
+  await page.getByText("Open a saved run", { exact: true }).click();
   const fileInput = page.getByLabel("To open a saved run");
   await fileInput.setInputFiles({ name: "x.json", mimeType: "application/json", buffer: Buffer.from("{}") });
   await expect(page.getByText("The JSON does not contain a run.")).toBeVisible();
@@ -449,11 +447,11 @@ test("the page does not scroll horizontally", { tag: "@layout" }, async ({ page 
 test("the embed snippet and its preview follow the selected options", { tag: "@smoke" }, async ({ page, baseURL }) => {
   await open(page, "service=redis");
   await page.getByRole("button", { name: "Share" }).click();
-  const snippet = page.getByRole("textbox", { name: "Snippet" });
-  await page.getByText("Embed in your own page").click();
+  const snippet = page.getByRole("textbox", { name: "Embed code" });
+  await page.getByText("Customize and preview").click();
   await expect(snippet).toHaveValue(/<lock-simulator /);
   await expect(page.getByRole("combobox", { name: "Script from" })).toHaveCount(process.env.NPM_PACKAGE ? 1 : 0);
-  await page.getByRole("combobox", { name: "Platform", exact: true }).selectOption("an iframe");
+  await page.getByRole("combobox", { name: "Embed in", exact: true }).selectOption("an iframe");
   await expect(snippet).toHaveValue(new RegExp(`^<iframe src="${baseURL}v1/\\?service=redis" title="Redis: A pauses"`));
   const preview = page.frameLocator(".preview iframe");
   await expect(preview.locator(".cap")).toHaveText("B’s write is lost.");
@@ -464,9 +462,9 @@ test("the embed snippet and its preview follow the selected options", { tag: "@s
   await expect(snippet).toHaveValue(/\?service=redis&amp;controls=none&amp;quiz=stored" title="Guess!"/);
   await expect(preview.locator(".cap")).toHaveText("What will be stored?");
   expect(await page.evaluate(() => history.length)).toBe(before);
-  await page.getByRole("combobox", { name: "Platform", exact: true }).selectOption("plain HTML");
+  await page.getByRole("combobox", { name: "Embed in", exact: true }).selectOption("plain HTML");
   await expect(snippet).toHaveValue(/^<div>\n<script src="[^"]+\/v1\/embed\.js" async><\/script>\n<lock-simulator service="redis"/);
-  await page.getByRole("combobox", { name: "Platform", exact: true }).selectOption("Hugo");
+  await page.getByRole("combobox", { name: "Embed in", exact: true }).selectOption("Hugo");
   await expect(page.getByRole("textbox", { name: "layouts/shortcodes/lock-simulator.html" })).toBeVisible();
 });
 

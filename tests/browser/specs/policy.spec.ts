@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, test, type Page, type Request } from "@playwright/test";
 import { serveFolder } from "../host";
 import { DIST } from "../release";
-import { collectErrors, open, caption, showTools } from "../simulator";
+import { collectErrors, open, caption } from "../simulator";
 
 const PAGES = readdirSync(DIST)
   .filter((name) => name.endsWith(".html"))
@@ -62,14 +62,13 @@ test("normal use causes no CSP violations, external requests or failed requests"
   context.on("request", (request) => !/^(data|blob):/.test(request.url()) && !request.url().startsWith(baseURL!) && badRequests.push(request.url()));
   context.on("response", (response) => response.status() >= 400 && badRequests.push(`${response.status()} ${response.url()}`));
   await open(page, "service=redlock&scenario=clock-jump");
-  await showTools(page);
   for (const name of ["Compare", "Faults", "Share"]) await page.getByRole("button", { name, exact: true }).click();
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Diagram (PNG)" }).click();
   await (await download).path();
-  for (const summary of await page.locator("summary.ask, .ask > summary").all()) await summary.click();
+  await page.keyboard.press("Escape");
   await page.getByRole("button", { name: "Play", exact: true }).first().click();
-  for (const name of ["incidents.html", "embedding.html", "conformance.html", "404.html", "index.html"]) {
+  for (const name of ["learn.html", "incidents.html", "embedding.html", "conformance.html", "404.html", "index.html"]) {
     await visit(page, name);
     await expect(page.getByRole("heading").first()).toBeVisible();
   }

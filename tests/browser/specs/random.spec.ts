@@ -129,7 +129,7 @@ for (let session = 0; session < SESSIONS; session += 1) {
 
     const snapshot = async () => ({
       run: await page.locator("#simulator:not(.waiting) .diagram canvas").getAttribute("aria-label"),
-      sentence: await page.locator("#simulator .lk > .sentence :is(select, input)").evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
+      sentence: await page.locator("#simulator .run .sentence :is(select, input)").evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
     });
     const before = await snapshot();
     await page.goto(page.url().includes("?") ? page.url() : "./?lease=5");

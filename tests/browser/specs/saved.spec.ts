@@ -1,4 +1,4 @@
-// The files that the Share panel exports.
+// The files that the Share dialog exports.
 
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
@@ -72,7 +72,7 @@ test("the standalone exercises work from disk and in a sandbox", async ({ page, 
   expect(errors).toEqual([]);
 });
 
-test("the animation is exported as a GIF, and the encoder loads only with the Share panel", async ({ page }) => {
+test("the animation is exported as a GIF, and the encoder loads only with the Share dialog", async ({ page }) => {
   test.slow();
   const loaded = () => page.evaluate(() => performance.getEntriesByType("resource").some(({ name }) => name.includes("split_share")));
   await open(page, "pause=9");

@@ -27,7 +27,7 @@ test("changing an attribute keeps the user's edits, and reset discards them", as
   await call(figure, "reset");
   await expect(embed).toHaveAttribute("data-shown", "storage=fencing");
   await set(figure, "controls", "steps,tools");
-  for (const name of ["Steps", "Share", "Faults"]) await figure.content.getByRole("button", { name, exact: true }).click();
+  for (const name of ["Steps", "Faults", "Share"]) await figure.content.getByRole("button", { name, exact: true }).click();
   await expect(figure.content.locator(".faults")).toBeVisible();
   await set(figure, "controls", "none");
   await set(figure, "pause", "3");

@@ -1,7 +1,7 @@
 // The rest of the page: the fault search, the service table, the article and the header.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, open, caption, scrollsHorizontally } from "../simulator";
+import { axeViolations, collectErrors, open, caption, diagram, scrollsHorizontally } from "../simulator";
 
 const FIND = { name: "Find a fault that breaks this" };
 const faults = (page: Page) => page.getByRole("region", { name: "Faults" });
@@ -68,7 +68,7 @@ test("the table uses the run's durations, and a cell shows its run inline", asyn
   const table = page.locator("#services table").first();
   await table.scrollIntoViewIfNeeded();
   await expect(page.locator("#services")).toContainText("a fault of 3 s");
-  await page.getByRole("combobox", { name: "Storage check in the right column" }).selectOption("versions");
+  await page.getByRole("combobox", { name: "Storage check in the right column" }).selectOption("compare-and-set");
   await table.getByRole("row", { name: /clock/ }).getByRole("link", { name: /^Redlock, no check: / }).click();
   await expect(table.locator(".live .cap")).toHaveText("A’s write is lost.");
   await expect(page).toHaveURL(/\?pause=3$/);
@@ -87,12 +87,13 @@ test("the first click on the prerendered table also shows the cell's run", async
 });
 
 test("an article link updates its section's figure, which links to the same run in the simulator", async ({ page }) => {
-  await open(page);
+  await page.goto("learn.html");
+  await expect(diagram(page)).toBeVisible();
   const section = page.locator("#expiry");
   await section.scrollIntoViewIfNeeded();
   await section.getByRole("link", { name: /without expiry/ }).click();
   await expect(section.locator(".live canvas")).toBeVisible();
-  await expect(page).toHaveURL(/\/locks\/$/);
+  await expect(page).toHaveURL(/learn\.html$/);
   await section.getByRole("link", { name: "Open in the simulator" }).click();
   await expect(page).toHaveURL(/\?service=redis&scenario=crash&lease=none$/);
 });
@@ -123,10 +124,10 @@ test("no horizontal overflow at any width with the search open", { tag: "@layout
 test("every page has the same header and footer on a small phone", { tag: "@layout" }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 640 });
   const layouts = new Set<string>();
-  for (const name of ["./", "exercises.html", "check.html", "embedding.html", "incidents.html", "conformance.html", "404.html"]) {
+  for (const name of ["./", "learn.html", "exercises.html", "check.html", "embedding.html", "incidents.html", "conformance.html", "404.html"]) {
     await page.goto(name);
     const links = page.getByRole("banner").locator("a");
-    await expect(links).toHaveText(["Learn", "Exercises", "Check my lock", "Embed"]);
+    await expect(links).toHaveText(["Simulator", "Learn", "Exercises", "Check my lock", "Embed"]);
     await expect(page.getByRole("contentinfo").getByRole("link")).toHaveText(["Errors and symptoms", "Tested against real servers"]);
     const boxes = await links.evaluateAll((all) => all.map((it) => it.getBoundingClientRect()).map(({ x, y }) => ({ x, y })));
     expect(new Set(boxes.map(({ y }) => y)).size, name).toBe(1);

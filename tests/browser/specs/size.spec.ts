@@ -1,6 +1,6 @@
-import { readFile } from "node:fs/promises";
+import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
+import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, type Page, test } from "@playwright/test";
 import { DIST } from "../release";
 import { showAllSteps, blockRequests, diagram, caption } from "../simulator";
@@ -34,6 +34,7 @@ test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at m
   expect(await size("the first diagram", /(\/|\.css)$/)).toBeLessThanOrEqual(FIRST_DIAGRAM);
   expect(await size("everything but the app", /(?<!lock-simulator.*|\.wasm)$/)).toBeLessThanOrEqual(40);
   expect(await size("the controls", /./)).toBeLessThanOrEqual(CONTROLS);
+  expect([...requested].filter((url) => url.includes("lesson"))).toEqual([]);
   expect([...requested].filter((url) => !url.endsWith(".svg")).length).toBeLessThanOrEqual(9);
 });
 
@@ -50,4 +51,15 @@ test("the full step log loads at most three more WebAssembly files", async ({ pa
   const { requested } = trackRequests(page, baseURL!);
   await expect((await showAllSteps(page)).locator("li").first()).toBeVisible();
   expect([...requested].filter((url) => url.endsWith(".wasm")).length).toBeLessThanOrEqual(3);
+});
+
+test("only the lesson's own files contain its text", async () => {
+  const containing = [];
+  for (const name of (await readdir(DIST, { recursive: true })).filter((name) => /\.(html|js|wasm)$/.test(name))) {
+    const file = await readFile(join(DIST, name));
+    const packs = [...file.toString("latin1").matchAll(/"gzip":"([^"]+)"/g)].map(([, data]) => gunzipSync(Buffer.from(data, "base64")));
+    const content = Buffer.concat([file, ...packs]);
+    if (["They share no memory", "This is the gap in fencing", "the simplest lock will do"].some((text) => content.includes(text))) containing.push(name.split(/[\\/]/).at(-1));
+  }
+  expect(containing.sort()).toEqual(["learn.html", "split_lesson.wasm"]);
 });

@@ -144,16 +144,14 @@ test("a table of long runs fills in incrementally and restarts when the run chan
 const NO_WORKERS_POLICY = "default-src 'none'; script-src https://your.host/locks/ 'unsafe-inline' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:";
 for (const [host, policy, workers] of [["an unrestricted page", undefined, 1], ["a sandbox", "sandbox allow-scripts", 1], ["a page that forbids workers", NO_WORKERS_POLICY, 0]] as const) {
   test(`a figure in ${host} computes its next step`, async ({ page, baseURL }) => {
-    await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="9"></lock-simulator>`, policy);
+    await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="9" controls="next"></lock-simulator>`, policy);
     await expect(new Figure(page).content.locator(".next-btn")).toContainText("Protect B’s write");
     await expect.poll(() => page.workers().length).toBe(workers);
   });
 }
 
-test("a prerendered figure keeps its next button when activated, without starting a worker", async ({ page, baseURL }) => {
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
-  const figure = new Figure(page);
-  await figure.activate();
-  expect(await figure.content.locator(".next-btn").textContent()).toContain("Protect B’s write");
-  await expect.poll(() => page.workers().length).toBe(0);
+test("the first page has its next step without starting a worker", async ({ page }) => {
+  await open(page);
+  expect(await next(page).textContent()).toContain("Protect B’s write");
+  expect(page.workers()).toHaveLength(0);
 });

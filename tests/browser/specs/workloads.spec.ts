@@ -1,7 +1,7 @@
 // The scheduled job and leader workloads: their scenarios, remedies, options and quizzes.
 
 import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, open, caption, scrollsHorizontally, showTools } from "../simulator";
+import { axeViolations, collectErrors, open, caption, scrollsHorizontally } from "../simulator";
 
 test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
 
@@ -10,7 +10,6 @@ const workloads = (page: Page) => page.getByLabel("Workload", { exact: true });
 
 async function choose(page: Page, entry: string) {
   const [workload, scenario] = entry.split(":");
-  await showTools(page);
   await workloads(page).selectOption(workload);
   await scenarios(page).selectOption(scenario);
 }

@@ -11,6 +11,13 @@ use super::{generated, links};
 /// The result that the article claims for each linked run: the query string, the stored value and
 /// the outcome class.
 const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
+    ("service=redis&scenario=normal&lease=none&work=2", "from B", OutcomeClass::Safe),
+    ("storage=fencing&pause-at=write&renew=off&work=2", "from B", OutcomeClass::Protected),
+    (
+        "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2",
+        "from B",
+        OutcomeClass::Corrupted,
+    ),
     ("service=redis&scenario=crash", "from B", OutcomeClass::Safe),
     ("scenario=check-pause&client-view=on", "from A", OutcomeClass::Corrupted),
     ("lease=10&pause-at=work~3.25&work=6", "from B", OutcomeClass::Corrupted),
@@ -84,8 +91,9 @@ fn linked_runs_match_article_claims() {
 
 #[test]
 fn run_links_are_valid_and_canonical() {
-    let pages = ["article.html", "table.html", "incidents.html"].map(generated);
-    let links: Vec<String> = pages.iter().flat_map(|page| links(page)).collect();
+    let pages = ["learn.html", "table.html", "incidents.html"].map(generated);
+    let mut links: Vec<String> = pages.iter().flat_map(|page| links(page)).collect();
+    links.retain(|link| !link.starts_with("step="));
     assert!(links.len() > 130, "{}", links.len());
     for link in links {
         let (query, notices) = Query::parse(&link);

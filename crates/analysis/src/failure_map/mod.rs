@@ -6,12 +6,10 @@
 //! Each [stop](Band::stops) is therefore simulated as well, so that it always has the outcome of
 //! its band.
 
-mod crossing;
 mod probe;
 mod site;
 mod statement;
 
-pub use crossing::Crossing;
 use locksim_model::search::{Bounds, SearchSpace};
 use locksim_model::{Duration, Fault, Setup, Trace};
 use locksim_params::ranges;
@@ -59,8 +57,6 @@ pub struct Band {
     pub from: Duration,
     /// The outcome from there up to the next band.
     pub outcome: DataOutcome,
-    /// Why the previous band ends, if there is one and the reason is a single event.
-    pub crossing: Option<Crossing>,
     /// The faults that a user can select, in order of duration. There is at least one, however
     /// narrow the band is.
     pub stops: Vec<Fault>,
@@ -155,7 +151,7 @@ impl Mapper {
     /// Schedules a run for the end of the axis and for every stop. Returns whether any of those
     /// runs is new.
     fn include_stops(&mut self) -> bool {
-        let map = self.map_without_crossings();
+        let map = self.map();
         let stops = map.strips.iter().flat_map(Strip::stops);
         let mut has_new = false;
         let mut include = |sweep: &mut Sweep, duration| {
@@ -176,24 +172,6 @@ impl Mapper {
 
     /// Returns the map. It is complete once [`Mapper::advance`] has returned false.
     pub fn map(&self) -> FailureMap {
-        let mut map = self.map_without_crossings();
-        for Strip { site, bands } in &mut map.strips {
-            for index in 1..bands.len() {
-                // The fault that matters is the one that causes the worse of the two outcomes.
-                let (longer, is_worse) =
-                    (bands[index].from, bands[index].outcome > bands[index - 1].outcome);
-                let shorter = longer.saturating_sub(PRECISION);
-                let worst = self.worst(*site, if is_worse { longer } else { shorter });
-                bands[index].crossing = worst.and_then(|(fault, _)| {
-                    let with = |duration| self.base.with_faults([fault.with_amount(duration)]);
-                    Crossing::between(with(shorter), with(longer))
-                });
-            }
-        }
-        map
-    }
-
-    fn map_without_crossings(&self) -> FailureMap {
         let last_change = self.sweeps.iter().flat_map(Sweep::changes).max().unwrap_or_default();
         // Half of the search's bound is the time that another client needs to take over and write.
         let needed = (last_change + last_change / 8).max(self.search_bound / 2);
@@ -229,7 +207,7 @@ impl Mapper {
         let band = |(&(from, outcome), end): (&(Duration, DataOutcome), Duration)| {
             let durations = stop_durations(from, end, axis_end / AXIS_STEPS);
             let stops = durations.into_iter().filter_map(|it| Some(self.worst(site, it)?.0));
-            Band { from, outcome, crossing: None, stops: stops.collect() }
+            Band { from, outcome, stops: stops.collect() }
         };
         Strip { site, bands: starts.iter().zip(ends).map(band).collect() }
     }

@@ -19,6 +19,7 @@ use locksim_params::{Params, Resolved};
 pub use progress::ScheduledJob;
 pub(super) use progress::work_overlaps;
 pub use reads::StorageRead;
+pub use renewals::RenewalFailure;
 pub use types::{
     AcceptedWrite, ClientAttempt, ClockChange, DelayedMessage, DisplacedHolder, Interval, Overlap,
     Partition, RejectedWrite, ServerKey, ServiceFault, ServiceFaultKind, Tenure, WriteArrival,

@@ -1,4 +1,4 @@
-//! Finds a renewal that fails because the lock service is unavailable.
+//! Finds a renewal that fails because the lock service is unavailable or the holder is paused.
 
 use locksim_model::{Duration, RenewalPolicy, Time};
 
@@ -8,13 +8,23 @@ use super::types::{ClientAttempt, ServiceFaultKind};
 /// The minimum time for which a renewal must stay unconfirmed to count as failed.
 const MIN_FAILURE_DURATION: Duration = Duration::from_millis(100);
 
+/// Why a renewal that is due does not extend the lease.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RenewalFailure {
+    /// The service does not respond.
+    ServiceUnavailable,
+    /// The holder, whose work takes long enough to need the renewal, is paused until its lease has
+    /// expired.
+    ClientPaused,
+}
+
 impl Run {
-    /// Returns when a holder's next renewal is due, if the service is unavailable at that time and
-    /// the holder never renews again.
+    /// Returns when a holder's next renewal is due and why it fails, if the holder
+    /// never renews again.
     ///
     /// A trace records only successful renewals, so the time is an estimate: one renewal interval
     /// after the previous confirmation.
-    pub fn failed_renewal(&self, client: &ClientAttempt) -> Option<Time> {
+    pub fn failed_renewal(&self, client: &ClientAttempt) -> Option<(Time, RenewalFailure)> {
         let setup = self.setup();
         setup.granted_lease().finite()?;
         let write_sent_at = match setup.clients[client.id].renewal {
@@ -32,7 +42,14 @@ impl Run {
                 && fault.span.contains(due)
                 && fault.span.contains(overdue)
         });
-        let is_renewing = overdue < stopped_at.min(self.end) && !client.is_paused(due);
-        (is_unavailable && is_renewing).then_some(due)
+        let cause = match client.pauses.iter().find(|pause| pause.contains(due)) {
+            Some(pause) => {
+                let needs_renewal = setup.clients[client.id].work > setup.renewal_interval();
+                let loses_lock = client.lock_lost_at.is_some_and(|at| due < at && at <= pause.to);
+                (needs_renewal && loses_lock).then_some(RenewalFailure::ClientPaused)
+            }
+            None => is_unavailable.then_some(RenewalFailure::ServiceUnavailable),
+        };
+        (overdue < stopped_at.min(self.end)).then_some((due, cause?))
     }
 }

@@ -1,8 +1,6 @@
 //! Tests that the failure map agrees with single runs, with the search and with the limits.
 
-use locksim_analysis::failure_map::{
-    Crossing, DataOutcome, FailureMap, FaultSite, Mapper, Statement, Strip,
-};
+use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite, Mapper, Statement, Strip};
 use locksim_model::limits::Limits;
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchAnswer, SearchSpace};
 use locksim_model::{
@@ -157,26 +155,19 @@ fn defenses_remove_losses_one_at_a_time() {
 }
 
 #[test]
-fn boundaries_name_event_that_client_a_no_longer_precedes() {
+fn bands_follow_from_place_of_pause_and_storage_check() {
     use DataOutcome::{Lost, Rejected, Safe};
     let bands = |query, statement| {
         let map = map_of(query);
         let bands = &strip_at(&map, FaultSite::PauseAfter(statement)).bands;
-        bands.iter().map(|band| (band.crossing, band.outcome)).collect::<Vec<_>>()
+        bands.iter().map(|band| band.outcome).collect::<Vec<_>>()
     };
-    let (reads, writes) = (Some(Crossing::Read(B)), Some(Crossing::Write(B)));
-    assert_eq!(bands("", Statement::Acquire), [(None, Safe), (reads, Lost), (writes, Safe)]);
-    assert_eq!(
-        bands("storage=fencing", Statement::Work),
-        [(None, Safe), (reads, Lost), (writes, Rejected)]
-    );
-    assert_eq!(
-        bands("storage=fencing&fence-reads=on", Statement::Work),
-        [(None, Safe), (reads, Rejected)]
-    );
+    assert_eq!(bands("", Statement::Acquire), [Safe, Lost, Safe]);
+    assert_eq!(bands("storage=fencing", Statement::Work), [Safe, Lost, Rejected]);
+    assert_eq!(bands("storage=fencing&fence-reads=on", Statement::Work), [Safe, Rejected]);
     assert_eq!(
         bands("service=chubby&storage=fencing&sequencer=checked", Statement::Work),
-        [(None, Safe), (Some(Crossing::LeaseExpiry), Rejected)]
+        [Safe, Rejected]
     );
 }
 

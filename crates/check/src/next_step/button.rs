@@ -94,6 +94,7 @@ fn describe_remedy(kind: RemedyKind, run: &Resolved) -> String {
         RemedyKind::StorageCheck(StorageCheckKind::Transaction) => {
             "write in the lock’s transaction".into()
         }
+        RemedyKind::StorageCheck(StorageCheckKind::Conditional) => "use compare-and-set".into(),
         RemedyKind::StorageCheck(policy) => format!("check {}", storage_check_name(policy)),
         RemedyKind::FenceReads { was_fenced: true } => "send the token with reads too".into(),
         RemedyKind::FenceReads { was_fenced: false } => {

@@ -7,7 +7,7 @@ use locksim_model::Duration;
 use locksim_view::diagram::{Handle, handles};
 use serde::{Deserialize, Serialize};
 
-use super::{ButtonLabel, NextStep, button_label, next_step};
+use super::{ButtonLabel, NextStep, Variation, button_label, next_step};
 
 /// The next-step button for a run, and the fault durations that cause a lost update.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -25,6 +25,8 @@ pub struct FollowUp {
 pub enum FollowUpAction {
     /// Shows the run with this query string.
     ShowRun(String),
+    /// Returns to the default run, because there is nothing more to suggest.
+    StartOver,
     /// Extends the fault until a write is lost.
     ExtendFault,
 }
@@ -41,6 +43,7 @@ impl FollowUp {
             next => next,
         };
         let action = match next {
+            NextStep::NewRun(Variation::FirstRun, _) => FollowUpAction::StartOver,
             NextStep::NewRun(_, to) | NextStep::Remedy(_, _, to) => {
                 FollowUpAction::ShowRun(to.print())
             }
@@ -88,6 +91,6 @@ mod tests {
     fn loss_threshold_verdict_states_duration() {
         let limit = follow_up("pause=3").loss_intervals[0].from.since(Time::ZERO);
         let verdict = loss_threshold_verdict(limit, &Scene::new(Resolved::default()).verdict);
-        assert_eq!(verdict.title.replace('\u{a0}', " "), "Less than 5 s.");
+        assert_eq!(verdict.title.replace('\u{a0}', " "), "Less than 4.9 s.");
     }
 }

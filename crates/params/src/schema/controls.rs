@@ -5,7 +5,7 @@ use super::{KEYS, Key};
 use crate::alias::Scope;
 
 /// The names of the controls that do not correspond to a URL parameter.
-pub const EXTRA_CONTROLS: [&str; 2] = ["steps", "tools"];
+pub const EXTRA_CONTROLS: [&str; 3] = ["steps", "tools", "next"];
 
 /// The controls that are shown if the URL has no `controls` parameter.
 const DEFAULT_CONTROLS: [&str; 2] = ["lease", "pause"];

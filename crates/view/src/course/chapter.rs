@@ -1,84 +1,154 @@
 //! Lesson chapters and their steps.
 
+use std::ops::RangeInclusive;
+
 use locksim_analysis::Run;
+use locksim_analysis::failure_map::FaultSite;
+use locksim_model::Duration;
 use locksim_params::{Query, Quiz, ResolvedQuery};
 
 use crate::diagram::map::Defense;
 
-/// A lesson chapter: one idea and the runs that demonstrate it. The Next button, the slides, the
+/// A lesson chapter: one idea and the steps that demonstrate it. The lesson, its slides, the
 /// article and the lecture notes are all derived from the chapter list.
 pub struct Chapter {
     /// The HTML `id` of the chapter's section in the article.
     pub id: &'static str,
-    /// The question that the chapter answers. Only the first chapter has a statement instead.
+    /// The heading in the table of contents and in the article.
     pub title: &'static str,
-    /// The chapter's steps, in order. There is at least one. No two steps in the lesson have the
-    /// same run.
+    /// The chapter's steps, in order. There is at least one.
     pub steps: &'static [Step],
-    /// The zero-based index of the step that is shown as a figure beside the article section.
-    pub figure_step: usize,
+    /// The query string of the figure beside the article section.
+    pub figure: &'static str,
     /// The HTML of the article section. Empty in the WebAssembly build, because the page already
     /// contains it.
     pub section_html: &'static str,
 }
 
-/// A lesson step, which shows one run.
+/// One screen of the lesson.
 pub struct Step {
-    /// The title and subtitle of the button that leads to this step. The title is a question or a
-    /// goal, and the subtitle says what changes.
-    pub button_label: [&'static str; 2],
-    /// The query string of the step's run, once its outcome is revealed.
-    pub query_string: &'static str,
-    /// The text above the diagram, which sets up the run without giving away its outcome.
+    /// The step's name in the URL, which is unique in the lesson.
+    pub id: &'static str,
+    /// The heading, which does not give away the outcome.
+    pub title: &'static str,
+    /// The text above the diagram. It gives every fact that decides the outcome, and is true for
+    /// every state of the step's control.
     pub premise: &'static str,
-    /// How the outcome is revealed.
-    pub opening: Opening,
-    /// What the run teaches. It replaces the reason in the verdict, where the user is looking when
-    /// the outcome appears.
+    /// What the reader does.
+    pub activity: Activity,
+}
+
+/// A run and what it teaches.
+pub struct Example {
+    /// The canonical query string of the run.
+    pub query_string: &'static str,
+    /// The text that replaces the reason in the verdict.
     pub takeaway: &'static str,
 }
 
-/// How a step begins.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Opening {
-    /// The outcome is shown immediately.
-    Revealed,
-    /// The run stops before its outcome, and the user predicts it.
-    Prediction(Quiz),
-    /// The run is shown as client A observes it.
-    ClientView,
+/// What the reader does in a step.
+pub enum Activity {
+    /// Looks at a run.
+    Observation(Example),
+    /// Answers a question before the outcome is shown.
+    Prediction(Quiz, Example),
+    /// Sees a run as client A observes it, and then reveals the rest.
+    ClientView(Example),
+    /// Changes a run with one control.
+    Experiment {
+        /// The only control that the step offers.
+        control: Control,
+        /// The initial run. Its takeaway holds for every run that has not reached the goal.
+        start: Example,
+        /// A run that reaches the goal. Its takeaway holds for every such run.
+        goal: Example,
+    },
+    /// Reads the [`TAKEAWAYS`](super::TAKEAWAYS), without a run.
+    Summary,
 }
 
-impl Step {
-    /// Returns the query with which the step begins.
-    pub fn opening_query(&self) -> ResolvedQuery {
-        self.query().edit(|query| match self.opening {
-            Opening::Revealed => {}
-            Opening::Prediction(quiz) => query.view.quiz = Some(quiz),
-            Opening::ClientView => query.view.client_view = true,
-        })
-    }
+/// The control of an [`Activity::Experiment`].
+pub enum Control {
+    /// A switch with this label, which is off at the start and on at the goal.
+    Switch(&'static str),
+    /// A slider for the pause, in multiples of [`Control::SLIDER_STEP`]. The goal is a lost update.
+    PauseSlider(RangeInclusive<Duration>),
+    /// One strip of the failure map. The goal is a lost update.
+    Strip(FaultSite),
+    /// The whole failure map. The goal is the same set of defenses as in the goal's run.
+    Map {
+        /// The takeaway for a map that is safe, but with more defenses than necessary.
+        redundant: &'static str,
+    },
+}
 
-    /// Returns the defenses that the failure map offers in this step: those that the step uses,
-    /// and all that the lesson has tried before them. The first map invites the user to try two.
-    pub fn defenses(&self) -> &'static [Defense] {
-        let query = self.query();
-        let is_used = |it: &Defense| it.is_on(query.run(), query.params.lease);
-        match query.shows_map() {
-            true => &Defense::ALL[..=Defense::ALL.iter().rposition(is_used).unwrap_or(1)],
-            false => &Defense::ALL,
-        }
-    }
+impl Control {
+    /// The distance between two values of a [`Control::PauseSlider`].
+    pub const SLIDER_STEP: Duration = Duration::from_millis(250);
+}
 
-    /// Returns the step's parsed query.
+impl Example {
+    /// Returns the parsed query.
     pub fn query(&self) -> ResolvedQuery {
         Query::parse(self.query_string).0
     }
 }
 
-impl Chapter {
-    /// Simulates every step. The diagrams of these runs share one time scale.
-    pub fn runs(&self) -> Vec<Run> {
-        self.steps.iter().map(|step| Run::of(step.query().run())).collect()
+impl Activity {
+    /// Returns the query with which the activity begins, or `None` if it has no run.
+    pub fn opening_query(&self) -> Option<ResolvedQuery> {
+        Some(match self {
+            Activity::Observation(start) | Activity::Experiment { start, .. } => start.query(),
+            Activity::Prediction(quiz, example) => {
+                example.query().edit(|query| query.view.quiz = Some(*quiz))
+            }
+            Activity::ClientView(example) => {
+                example.query().edit(|query| query.view.client_view = true)
+            }
+            Activity::Summary => return None,
+        })
+    }
+
+    /// Returns the example with which the activity ends, or `None` if it has no run.
+    pub fn conclusion(&self) -> Option<&Example> {
+        match self {
+            Activity::Observation(example)
+            | Activity::Prediction(_, example)
+            | Activity::ClientView(example)
+            | Activity::Experiment { goal: example, .. } => Some(example),
+            Activity::Summary => None,
+        }
+    }
+
+    /// Returns whether this is an experiment whose goal `run` does not reach.
+    pub fn is_short_of_goal(&self, run: &Run) -> bool {
+        let Activity::Experiment { control, goal, .. } = self else { return false };
+        let goal = *goal.query().run();
+        match control {
+            Control::Switch(_) => run.resolved != goal,
+            Control::PauseSlider(_) | Control::Strip(_) => run.overwritten_clients().is_empty(),
+            Control::Map { .. } => Defense::ALL.iter().any(|defense| {
+                let baseline = goal.params().lease;
+                defense.is_on(&run.resolved, baseline) != defense.is_on(&goal, baseline)
+            }),
+        }
+    }
+
+    /// Returns what `run` teaches, which must be a run that the activity can reach. The client view
+    /// has no takeaway, because it would reveal the outcome.
+    pub fn takeaway(&self, run: &Run) -> Option<&'static str> {
+        let closes_gap = [Defense::TokenOnReads, Defense::CompareAndSet]
+            .iter()
+            .any(|defense| defense.is_on(&run.resolved, run.params().lease));
+        match self {
+            _ if run.is_client_view => None,
+            Activity::Experiment { control, start, .. } if self.is_short_of_goal(run) => {
+                match control {
+                    Control::Map { redundant } if closes_gap => Some(redundant),
+                    _ => Some(start.takeaway),
+                }
+            }
+            _ => self.conclusion().map(|example| example.takeaway),
+        }
     }
 }

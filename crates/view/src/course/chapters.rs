@@ -1,29 +1,30 @@
 //! The lesson chapters. Their article sections are in the `chapters` directory.
 
+use locksim_analysis::failure_map::{FaultSite, Statement};
 use locksim_model::Duration;
 use locksim_params::{Quiz, QuizSubject};
 
-use super::chapter::{Chapter, Opening, Step};
+use super::chapter::{Activity, Chapter, Control, Example, Step};
 
-/// The number of chapters before the summary. The rest are optional, and the summary links to them.
-pub const NUMBERED_CHAPTERS: usize = 10;
+/// The number of chapters on the main path. The rest are optional, and the summary links to them.
+pub const NUMBERED_CHAPTERS: usize = 8;
 
 /// The main points of the lesson summary. Each is a statement followed by its explanation.
 pub const TAKEAWAYS: [(&str, &str); 3] = [
     (
         "Any lock that expires can have two holders.",
         "A pause, a delayed write or a Redis failover is enough. A longer lease, renewal and a check \
-         before the write only make it rarer.",
+         before the write cannot rule it out.",
     ),
     (
         "For efficiency, the simplest lock will do.",
-        "If a failure only repeats work, such as generating a report, use one Redis server.",
+        "If a failure only repeats work, such as refilling a cache or resizing an image, use one Redis server.",
     ),
     (
         "For correctness, the receiver has to check.",
-        "Use compare-and-set, or a fencing token on reads and writes, which etcd provides. For a \
-         payment or an email, send an idempotency key. If the receiver checks nothing, no lock rules \
-         out a duplicate.",
+        "For an account balance, use compare-and-set, or a fencing token on reads and writes. For a \
+         card payment, send an idempotency key. If the receiver checks nothing, no lock rules out a \
+         duplicate.",
     ),
 ];
 
@@ -37,238 +38,376 @@ macro_rules! section {
     };
 }
 
-/// Asks the user for a prediction just before the decisive write arrives.
-const fn predict(subject: QuizSubject) -> Opening {
-    Opening::Prediction(Quiz { subject, at: None })
+/// Asks a question `millis` into the run, before the diagram gives away its answer.
+const fn quiz(subject: QuizSubject, millis: u64) -> Quiz {
+    Quiz { subject, at: Some(Duration::from_millis(millis)) }
 }
 
-/// Asks the user for a prediction `millis` into the run, before the diagram gives it away.
-const fn predict_at(subject: QuizSubject, millis: u64) -> Opening {
-    Opening::Prediction(Quiz { subject, at: Some(Duration::from_millis(millis)) })
-}
+// The runs that fail in one step and are fixed in a later one.
+const CRASH_WITHOUT_EXPIRY: &str = "service=redis&scenario=crash&lease=none";
+const FENCING_GAP: &str = "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2";
+const LATE_TIMER: &str = "workload=cron&scenario=late&lease=30&pause=2";
 
 /// All chapters, in order.
 pub static CHAPTERS: &[Chapter] = &[
     Chapter {
-        id: "pause",
-        title: "A pause can lose data",
+        id: "lock",
+        title: "A lock between machines",
         steps: &[Step {
-            button_label: ["Start over", "with etcd, A pauses"],
-            query_string: "",
-            premise: "Two clients lock a file and add a line. Unlike a mutex, the lock is a lease: it expires, even during a GC pause.",
-            opening: Opening::Revealed,
-            takeaway: "The lease expired while A was paused, so B took the lock and wrote. Client A then wrote back its old copy.",
+            id: "lock",
+            title: "A mutex between machines",
+            premise: "Clients A and B run on different machines. Each reads a file, adds a line, and writes it back. They share no memory, so they ask a lock service: a server, here Redis, that grants the lock to one client at a time.",
+            activity: Activity::Observation(Example {
+                query_string: "service=redis&scenario=normal&lease=none&work=2",
+                takeaway: "Time runs from left to right. Client B waits until A releases the lock, so it reads A’s line and adds its own.",
+            }),
         }],
-        figure_step: 0,
-        section_html: section!("pause"),
+        figure: "service=redis&scenario=normal&lease=none&work=2",
+        section_html: section!("lock"),
     },
     Chapter {
         id: "expiry",
-        title: "Why do locks expire?",
-        steps: &[Step {
-            button_label: ["Why do locks expire?", "try one that does not"],
-            query_string: "service=redis&scenario=crash&lease=none",
-            premise: "Without expiry, a paused client would keep its lock. Redis, another lock service, lets you try that. But this time, Client A crashes while it holds the lock.",
-            opening: predict_at(QuizSubject::Stored, 1_000),
-            takeaway: "A crashed client never releases its lock, and the lock service cannot tell a crash from a pause. So a lock has to expire, even though its holder may still be alive.",
-        }],
-        figure_step: 0,
+        title: "Why locks expire",
+        steps: &[
+            Step {
+                id: "crash",
+                title: "The holder crashes",
+                premise: "Redis keeps this lock until its holder releases it. Client A acquires it, and crashes before it has written anything. Client B keeps asking for the lock, and writes only if it acquires it.",
+                activity: Activity::Prediction(
+                    quiz(QuizSubject::Stored, 340),
+                    Example {
+                        query_string: CRASH_WITHOUT_EXPIRY,
+                        takeaway: "A mutex disappears with its process, but this lock outlives its holder. Nobody releases it, so B waits forever.",
+                    },
+                ),
+            },
+            Step {
+                id: "lease",
+                title: "A lock that expires",
+                premise: "The service cannot tell a crashed client from a slow one. So it grants the lock for a limited time, called a lease. Turn on the lease.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Lease of 5\u{a0}s"),
+                    start: Example {
+                        query_string: CRASH_WITHOUT_EXPIRY,
+                        takeaway: "Without a lease, the crashed client keeps the lock.",
+                    },
+                    goal: Example {
+                        query_string: "service=redis&scenario=crash",
+                        takeaway: "The lease expires after 5\u{a0}s, so B acquires the lock and writes. But Redis never learned whether A had really crashed.",
+                    },
+                },
+            },
+        ],
+        figure: "service=redis&scenario=crash",
         section_html: section!("expiry"),
     },
     Chapter {
-        id: "renewal",
-        title: "How much of a lease can you rely on?",
+        id: "pause",
+        title: "A pause can lose data",
         steps: &[Step {
-            button_label: ["Use a longer lease", "10\u{a0}s, and keep renewing it"],
-            query_string: "lease=10&pause-at=work~3.25&work=6",
-            premise: "Client A’s library renews a 10\u{a0}s lease every 3.3\u{a0}s while A works. Just before a renewal, A pauses for 8\u{a0}s, which is shorter than the lease.",
-            opening: predict_at(QuizSubject::Loss, 4_000),
-            takeaway: "A pause stops the renewals too, and it can start when 3.3\u{a0}s of the lease are already used up. You can rely on a renewed 10\u{a0}s lease for only about 6.6\u{a0}s.",
+            id: "pause",
+            title: "The holder only pauses",
+            premise: "A process can stop for seconds and then resume, for example during garbage collection. Client A reads the file and pauses, with a 5\u{a0}s lease. Drag the slider to the right until data is lost.",
+            activity: Activity::Experiment {
+                control: Control::PauseSlider(Duration::from_secs(2)..=Duration::from_secs(9)),
+                start: Example {
+                    query_string: "service=redis&pause=3",
+                    takeaway: "Client A resumes and writes before B reads, so the file gets both lines.",
+                },
+                goal: Example {
+                    query_string: "service=redis",
+                    takeaway: "The lease expired before A wrote, so B acquired the lock and read the same empty file. The later write erased the earlier one: a lost update.",
+                },
+            },
         }],
-        figure_step: 0,
+        figure: "",
+        section_html: section!("pause"),
+    },
+    Chapter {
+        id: "renewal",
+        title: "Fixes that do not work",
+        steps: &[
+            Step {
+                id: "renewal",
+                title: "Renew the lease",
+                premise: "Slow work is just as dangerous: Client A now works for 8\u{a0}s on a 5\u{a0}s lease, without a pause. A background thread can renew the lease, which restarts its 5\u{a0}s. Turn on renewal.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Renewal"),
+                    start: Example {
+                        query_string: "service=redis&scenario=overrun",
+                        takeaway: "Without renewal, the lease expires while A is still working.",
+                    },
+                    goal: Example {
+                        query_string: "service=redis&scenario=overrun&renew=on",
+                        takeaway: "Each notch in the top bar is a renewal. Client A keeps the lock until its work is done, and B waits.",
+                    },
+                },
+            },
+            Step {
+                id: "missed-renewal",
+                title: "Renewal and a longer lease",
+                premise: "The lease is now 10\u{a0}s, renewed every 3.3\u{a0}s. Client A has read the file. Just before the first renewal, its whole process pauses for 8\u{a0}s. It will then finish its work and write. Client B is waiting.",
+                activity: Activity::Prediction(
+                    quiz(QuizSubject::Loss, 3_330),
+                    Example {
+                        query_string: "service=redis&lease=10&pause-at=work~3.2&renew=on&work=4",
+                        takeaway: "The pause stopped the renewal thread too. A third of the lease was already used up, so a pause shorter than the lease was enough.",
+                    },
+                ),
+            },
+            Step {
+                id: "check",
+                title: "Check before writing",
+                premise: "Back to a 5\u{a0}s lease without renewal. Client A now checks its lease just before it writes. First see the run as A does, and then show what really happened.",
+                activity: Activity::ClientView(Example {
+                    query_string: "service=redis&scenario=check-pause&work=2",
+                    takeaway: "Client A paused between the check and the write. However late you put a check, the client can pause right after it.",
+                }),
+            },
+            Step {
+                id: "delay",
+                title: "No pause, but a slow network",
+                premise: "Client A passes its check and sends its write in time, but the network delays it for 8\u{a0}s. The 5\u{a0}s lease is not renewed. Client B needs 2\u{a0}s once it has the lock, and each write replaces the whole file.",
+                activity: Activity::Prediction(
+                    quiz(QuizSubject::Stored, 3_000),
+                    Example {
+                        query_string: "service=redis&scenario=delay&check=on&work=2",
+                        takeaway: "A’s write arrived last and erased B’s line. No client can recall a write, so storage has to check each one when it arrives.",
+                    },
+                ),
+            },
+        ],
+        figure: "lease=10&pause-at=work~3.25&work=6",
         section_html: section!("renewal"),
     },
     Chapter {
-        id: "client-view",
-        title: "Can the client protect itself?",
-        steps: &[
-            Step {
-                button_label: ["Look at the code", "and at every possible pause"],
-                query_string: "renew=off&work=2&map=on",
-                premise: "Each strip of this map stands for a pause after that line of code: short on the left, long on the right, and red where it loses data. Select a point to play its run. Can the two defenses remove the red?",
-                opening: Opening::Revealed,
-                takeaway: "How long is too long also depends on the work. Here it uses up 2\u{a0}s of the lease, so a pause of 3.5\u{a0}s is enough for B to read the file before A writes.",
-            },
-            Step {
-                button_label: ["Would a check help?", "see what A sees"],
-                query_string: "pause-at=write&renew=off&check=on&work=2&map=on",
-                premise: "A longer lease and renewal only change how long a pause has to be. So Client A now checks its lease against its own clock, and writes only if it is still valid. Is the data safe?",
-                opening: Opening::ClientView,
-                takeaway: "Client A paused between the check and the write. However late you put a check, the client can pause right after it.",
-            },
-        ],
-        figure_step: 1,
-        section_html: section!("client-view"),
-    },
-    Chapter {
-        id: "delay",
-        title: "What if the client never pauses?",
-        steps: &[Step {
-            button_label: ["What if A never pauses?", "but the network is slow"],
-            query_string: "scenario=delay&renew=off&check=on&work=2&map=on",
-            premise: "Client A does not renew. It finishes its work, passes its check and sends its write in time. The network then delays that write for 8\u{a0}s.",
-            opening: predict(QuizSubject::Loss),
-            takeaway: "A client cannot take back a write. Renewal helps only while A stays alive and keeps waiting for the reply, so storage has to check writes when they arrive.",
-        }],
-        figure_step: 0,
-        section_html: section!("delay"),
-    },
-    Chapter {
         id: "tokens",
-        title: "When does a fencing token protect you?",
+        title: "Let storage check",
         steps: &[
             Step {
-                button_label: ["Let storage check", "with a fencing token"],
-                query_string: "storage=fencing&pause-at=write&renew=off&check=on&work=2&map=on",
-                premise: "etcd numbers its grants: A gets 33 and B gets 34. Each write carries this fencing token, and storage rejects one that is lower than the highest it has seen.",
-                opening: predict(QuizSubject::Loss),
-                takeaway: "Storage saw 34 with B’s write, so it rejects 33, and A knows that it failed. Long pauses are harmless now, but the map still has a red band.",
+                id: "fencing",
+                title: "Fencing tokens",
+                premise: "The lock service etcd numbers its grants: A gets 33 and B gets 34. With fencing, each write carries this token, and storage rejects one below the highest it has seen. Client A pauses for 8\u{a0}s. Turn on fencing.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Fencing"),
+                    start: Example {
+                        query_string: "pause-at=write&renew=off&work=2",
+                        takeaway: "Without fencing, etcd loses the same update as Redis did.",
+                    },
+                    goal: Example {
+                        query_string: "storage=fencing&pause-at=write&renew=off&work=2",
+                        takeaway: "Storage has seen 34, so it rejects 33, and A knows that it must retry. etcd, ZooKeeper, Consul and Chubby provide tokens. A plain Redis lock has none.",
+                    },
+                },
             },
             Step {
-                button_label: ["Is a shorter pause safer?", "A pauses for only 4.5\u{a0}s"],
-                query_string: "storage=fencing&pause=4.5&pause-at=write&renew=off&check=on&work=2&map=on",
-                premise: "The code is the same, but the pause is shorter. Client A now resumes after B has read the file, and before B has written it.",
-                opening: predict(QuizSubject::Loss),
-                takeaway: "A token protects only after storage has seen it. Storage had not seen 34 yet, so it accepted 33, and B then wrote back its old copy.",
+                id: "gap",
+                title: "Fencing and a shorter pause",
+                premise: "Storage still checks the token of each write, but A pauses for only 4.5\u{a0}s. Both clients have read the empty file. Client A writes first, with token 33, and B writes a second later, with 34.",
+                activity: Activity::Prediction(
+                    quiz(QuizSubject::Stored, 6_000),
+                    Example {
+                        query_string: FENCING_GAP,
+                        takeaway: "Storage had not seen 34 yet, so it accepted 33. Client B then wrote back its old copy. This is the gap in fencing.",
+                    },
+                ),
             },
             Step {
-                button_label: ["Close this gap", "send the token with reads too"],
-                query_string: "storage=fencing&fence-reads=on&pause=4.5&pause-at=write&renew=off&check=on&retry-work=on&work=2&map=on",
-                premise: "Clients now send their token with reads too, and retry if their write is rejected. Which defenses can you switch off again without any red on the map?",
-                opening: Opening::Revealed,
-                takeaway: "Storage sees 34 when B reads, so it rejects 33 in time. A rejected write is safe but not done, so A retries.",
+                id: "read-tokens",
+                title: "Close the gap",
+                premise: "This is the run that just failed. Storage would learn of the new holder sooner if clients also sent their token when they read. Turn on the token on reads.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Token on reads"),
+                    start: Example {
+                        query_string: FENCING_GAP,
+                        takeaway: "Storage first sees 34 with B’s write, which is too late.",
+                    },
+                    goal: Example {
+                        query_string: "storage=fencing&fence-reads=on&pause=4.5&pause-at=write&renew=off&work=2",
+                        takeaway: "Storage sees 34 when B reads, so it rejects 33 in time. A rejected write is not a lost one, because A gets an error and can retry.",
+                    },
+                },
+            },
+            Step {
+                id: "compare-and-set",
+                title: "Close the gap without tokens",
+                premise: "Here is the failed run once more. With compare-and-set, each write names the version that its client read, and storage rejects it if the file has changed since. Turn on compare-and-set.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Compare-and-set instead of tokens"),
+                    start: Example {
+                        query_string: FENCING_GAP,
+                        takeaway: "With tokens on writes alone, B overwrites a line that it never read.",
+                    },
+                    goal: Example {
+                        query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&work=2",
+                        takeaway: "The first write wins, whoever holds the lock. This works with any lock service, and the lock only makes retries rare.",
+                    },
+                },
             },
         ],
-        figure_step: 1,
+        figure: "storage=fencing",
         section_html: section!("tokens"),
     },
     Chapter {
-        id: "versions",
-        title: "If storage can check, what is the lock for?",
-        steps: &[Step {
-            button_label: ["What is the lock for, then?", "try compare-and-set"],
-            query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2&map=on",
-            premise: "Only the check in storage was needed. Compare-and-set is another such check, and it needs no token: a write fails if the file has changed since it was read.",
-            opening: Opening::Revealed,
-            takeaway: "The first write wins, whoever holds the lock, so the lock only makes retries rare. Tokens suit a holder that writes many times or to several places.",
-        }],
-        figure_step: 0,
-        section_html: section!("versions"),
+        id: "map",
+        title: "Every pause on one map",
+        steps: &[
+            Step {
+                id: "strip",
+                title: "Every pause in one strip",
+                premise: "Back to tokens on writes alone. Each point of this strip is a whole run, with a short pause on the left and a long one on the right. Its color is the outcome. Select a point in the red band.",
+                activity: Activity::Experiment {
+                    control: Control::Strip(FaultSite::PauseAfter(Statement::Work)),
+                    start: Example {
+                        query_string: "storage=fencing&pause-at=write&renew=off&work=2",
+                        takeaway: "Left of the red band, A writes before B reads. Right of it, storage has seen B’s token and rejects A’s write.",
+                    },
+                    goal: Example {
+                        query_string: FENCING_GAP,
+                        takeaway: "The red band is the gap: A writes after B has read, but before B writes. A test with one long pause would miss it.",
+                    },
+                },
+            },
+            Step {
+                id: "map",
+                title: "Remove all the red",
+                premise: "The failure map shows A’s code, with a strip for a pause after each line. Turn on the fewest defenses that remove all the red.",
+                activity: Activity::Experiment {
+                    control: Control::Map {
+                        redundant: "No red is left, but you can do it with fewer defenses.",
+                    },
+                    start: Example {
+                        query_string: "renew=off&work=2&map=on",
+                        takeaway: "The map still has red, so some pause loses data.",
+                    },
+                    goal: Example {
+                        query_string: "storage=conditional&renew=off&work=2&map=on",
+                        takeaway: "Solved with one defense. Only a check in storage removes all the red.",
+                    },
+                },
+            },
+        ],
+        figure: "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2",
+        section_html: section!("map"),
     },
     Chapter {
         id: "failover",
-        title: "What if the lock service fails?",
+        title: "When the lock service fails",
         steps: &[
             Step {
-                button_label: ["Can the lock service fail?", "Redis, and nobody pauses"],
-                query_string: "service=redis&scenario=failover&work=2",
-                premise: "Storage checks nothing again, and no client pauses. Redis grants the lock to A and then crashes, so its replica takes over.",
-                opening: predict_at(QuizSubject::Loss, 200),
-                takeaway: "Redis replies first and replicates later. The replica had not received A’s lock yet, so it granted the same lock to B.",
+                id: "redis-failover",
+                title: "Redis fails over",
+                premise: "Storage checks nothing again. Redis replies first, and copies a lock to its replica later. It grants A the lock and crashes before copying it. The replica takes over, and B requests the lock while A works.",
+                activity: Activity::Observation(Example {
+                    query_string: "service=redis&scenario=failover&work=2",
+                    takeaway: "The replica had never heard of A’s lock, so it granted the lock to B. No client paused, and no lease expired.",
+                }),
             },
             Step {
-                button_label: ["What about etcd?", "the same failover"],
-                query_string: "scenario=failover&work=2",
-                premise: "The same crash now hits the leader of an etcd cluster, and another server takes over.",
-                opening: Opening::Revealed,
-                takeaway: "etcd replies only after a majority of its servers have stored the lock, so the new leader knows about it and B waits. That covers a failover, but not a pause.",
+                id: "etcd-failover",
+                title: "etcd fails over",
+                premise: "etcd replies only after a majority of its servers have stored the lock. It grants A the lock, and its leader crashes. A majority elects a new one. Client B requests the lock while A works for 2\u{a0}s on a 5\u{a0}s lease.",
+                activity: Activity::Prediction(
+                    quiz(QuizSubject::Loss, 200),
+                    Example {
+                        query_string: "scenario=failover&work=2",
+                        takeaway: "Any two majorities share a server, so the new leader knows A’s lock, and B waits. That covers a failover, but not a pause.",
+                    },
+                ),
+            },
+            Step {
+                id: "redlock",
+                title: "Redlock and a clock jump",
+                premise: "Redlock needs no replica: a client holds the lock if it sets a key on three of five independent Redis servers. Here the clock on server 3 jumps ahead, which expires A’s key there. Turn on the partition.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Partition A from servers 4 and 5"),
+                    start: Example {
+                        query_string: "service=redlock&scenario=custom&faults=jump:redis3:acquired:6",
+                        takeaway: "Client A set all five keys, and one jump takes away only one. Four are still a majority, so B waits.",
+                    },
+                    goal: Example {
+                        query_string: "service=redlock&scenario=clock-jump",
+                        takeaway: "Client A had only three keys, so one jump lets B set three too. Redlock has no fencing token, but compare-and-set would protect the file.",
+                    },
+                },
             },
         ],
-        figure_step: 0,
+        figure: "service=redlock&scenario=clock-jump",
         section_html: section!("failover"),
     },
     Chapter {
         id: "jobs",
-        title: "Does a lock make a job run once?",
-        steps: &[Step {
-            button_label: ["Does a job run only once?", "one email, two schedulers"],
-            query_string: "workload=cron&scenario=late&lease=30&pause=2",
-            premise: "Both clients schedule the same job, which sends an email under the lock. Nothing fails, but B’s timer fires 2\u{a0}s late.",
-            opening: predict(QuizSubject::Stored),
-            takeaway: "Client A had finished and released the lock before B’s timer fired. A lock keeps two runs from overlapping, but it does not record that the job is done.",
-        }],
-        figure_step: 0,
+        title: "Which lock for which purpose",
+        steps: &[
+            Step {
+                id: "job",
+                title: "A scheduled job",
+                premise: "Both clients schedule the same job: acquire the lock, send an email, and release the lock, all within a second. A client skips the job if the lock is taken. Nothing fails, but B’s timer fires 2\u{a0}s late.",
+                activity: Activity::Prediction(
+                    quiz(QuizSubject::Stored, 500),
+                    Example {
+                        query_string: LATE_TIMER,
+                        takeaway: "Client A had already released the lock. A lock keeps two runs from overlapping, but it does not record that the job is done.",
+                    },
+                ),
+            },
+            Step {
+                id: "idempotency",
+                title: "Send it only once",
+                premise: "Fencing cannot help, because both clients held the lock in turn. But many email and payment APIs accept an idempotency key, such as the job’s ID, and drop a request whose key they have seen. Turn on the key.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Idempotency key"),
+                    start: Example {
+                        query_string: LATE_TIMER,
+                        takeaway: "Without a key, the receiver cannot tell that both emails belong to one job.",
+                    },
+                    goal: Example {
+                        query_string: "workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
+                        takeaway: "The job still runs twice, but the receiver drops the second email, whatever the lock does.",
+                    },
+                },
+            },
+            Step {
+                id: "summary",
+                title: "Which lock do you need?",
+                premise: "Ask what it costs if two clients do the work.",
+                activity: Activity::Summary,
+            },
+        ],
+        figure: "workload=cron&scenario=late&lease=30&pause=2",
         section_html: section!("jobs"),
     },
     Chapter {
-        id: "choosing",
-        title: "Which lock for a report, and which for a payment?",
-        steps: &[Step {
-            button_label: ["Which lock do you need?", "for a report, or for a payment"],
-            query_string: "workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
-            premise: "Ask what a duplicate costs: a second report only wastes work, but a second payment or email does damage. Their receivers cannot check tokens, but many accept a job ID as an idempotency key.",
-            opening: predict(QuizSubject::Stored),
-            takeaway: "The receiver drops a key that it has seen, whatever the lock does. A payment needs such a key with any lock. For a report, one Redis server is enough.",
-        }],
-        figure_step: 0,
-        section_html: section!("choosing"),
-    },
-    Chapter {
-        id: "redlock",
-        title: "What does Redlock depend on?",
-        steps: &[
-            Step {
-                button_label: ["Redlock’s clocks", "a lock on five servers"],
-                query_string: "service=redlock&scenario=normal",
-                premise: "Redlock keeps one lock on five independent Redis servers, so that no single failover can lose it.",
-                opening: Opening::Revealed,
-                takeaway: "Client A tries to set a key on five servers. It holds the lock once it has a majority (three).",
-            },
-            Step {
-                button_label: ["What if two are unreachable?", "A reaches only three"],
-                query_string: "service=redlock&scenario=custom&faults=partition:A-redis4:0,partition:A-redis5:0",
-                premise: "Client A can now reach only three of the five servers.",
-                opening: Opening::Revealed,
-                takeaway: "Three keys are enough. Client B can set only the other two, so it waits.",
-            },
-            Step {
-                button_label: ["What if one clock jumps?", "on one of A’s three servers"],
-                query_string: "service=redlock&scenario=clock-jump",
-                premise: "Client A still reaches only three servers, and the clock on one of them jumps ahead.",
-                opening: Opening::Revealed,
-                takeaway: "The jump expires A’s key on server 3 early. Client B now sets three keys, and A is not notified.",
-            },
-        ],
-        figure_step: 2,
-        section_html: section!("redlock"),
-    },
-    Chapter {
         id: "leaders",
-        title: "Why does a healthy leader step down?",
+        title: "Leader election",
         steps: &[
             Step {
-                button_label: ["Leaders", "a healthy one steps down"],
-                query_string: "workload=leader&scenario=outage&lease=15&deadline=2",
-                premise: "A leader holds the lock and keeps working, while a standby waits. Here, etcd is down for a few seconds.",
-                opening: Opening::Revealed,
-                takeaway: "Client A cannot tell an outage from a partition, so it must step down before another client could take over.",
+                id: "leader",
+                title: "A leader and an outage",
+                premise: "A leader holds the lock and keeps working, while a standby waits. It steps down if its renewals fail until a deadline. The lease is 15\u{a0}s, and etcd is down for 8\u{a0}s. Turn on the longer deadline.",
+                activity: Activity::Experiment {
+                    control: Control::Switch("Deadline of 10\u{a0}s instead of 2\u{a0}s"),
+                    start: Example {
+                        query_string: "workload=leader&scenario=outage&lease=15&deadline=2",
+                        takeaway: "Client A cannot tell an outage from a partition, so it steps down before another client could take over.",
+                    },
+                    goal: Example {
+                        query_string: "workload=leader&scenario=outage&lease=15&deadline=10",
+                        takeaway: "The longer deadline rides out this outage. It must not outlast the lease, or two clients could lead at the same time.",
+                    },
+                },
             },
             Step {
-                button_label: ["Ride out this outage", "retry for 10\u{a0}s"],
-                query_string: "workload=leader&scenario=outage&lease=15&deadline=10",
-                premise: "The outage is the same, but the leader keeps trying to renew for 10\u{a0}s.",
-                opening: Opening::Revealed,
-                takeaway: "A longer renewal deadline rides out the outage, but it must pass before the lease expires.",
-            },
-            Step {
-                button_label: ["Why not a very long lease?", "A crashes"],
-                query_string: "workload=leader&scenario=crash&lease=15",
-                premise: "This time the leader crashes, and the standby has to take over.",
-                opening: Opening::Revealed,
-                takeaway: "After a crash, there is no leader until the lease expires. A longer lease means a longer failover time.",
+                id: "failover-time",
+                title: "The cost of a long lease",
+                premise: "A longer lease would allow an even longer deadline. But this time the leader crashes, and the standby has to take over.",
+                activity: Activity::Observation(Example {
+                    query_string: "workload=leader&scenario=crash&lease=15",
+                    takeaway: "After a crash, there is no leader until the lease expires. A longer lease means a longer failover time.",
+                }),
             },
         ],
-        figure_step: 0,
+        figure: "workload=leader&scenario=outage&lease=15&deadline=2",
         section_html: section!("leaders"),
     },
 ];

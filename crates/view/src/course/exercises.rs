@@ -107,7 +107,7 @@ pub static EXERCISES: &[Exercise] = &[
             "In the attack, one client writes between the other client’s read and write.",
             "Storage could learn the new token sooner, or it could detect that the file has changed since the read.",
         ],
-        takeaway: "The check must cover the whole interval from read to write. Sending the token with reads does this, and so does checking versions.",
+        takeaway: "The check must cover the whole interval from read to write. Sending the token with reads does this, and so does compare-and-set.",
     },
     Exercise {
         title: "Two holders with Redis",

@@ -1,16 +1,48 @@
-//! Lesson navigation. Finds the step in [`CHAPTERS`] that shows a given run, and the steps before
-//! and after it.
+//! Lesson navigation: the order of the steps, and the URL that names one.
 
-use locksim_model::Setup;
-use locksim_params::ResolvedQuery;
+use locksim_params::{Query, ThemeChoice};
 
 use super::chapter::{Chapter, Step};
 use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
-use crate::text::premise;
 
-/// Returns the text above the diagram: the premise of the lesson step, or else what the clients do.
-pub fn introduction(position: Option<LessonPosition>, setup: &Setup) -> String {
-    position.map_or_else(|| premise(setup), |it| it.step().premise.into())
+/// The query string of the lesson's page.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LessonQuery {
+    /// The current step.
+    pub position: LessonPosition,
+    /// The color theme.
+    pub theme: ThemeChoice,
+    /// Whether the lesson is shown as slides.
+    pub present: bool,
+}
+
+impl LessonQuery {
+    /// Parses a query string, with or without the leading question mark. Also returns a message for
+    /// each invalid value, which is replaced by its default.
+    pub fn parse(text: &str) -> (LessonQuery, Vec<String>) {
+        let (steps, others): (Vec<&str>, Vec<&str>) =
+            text.trim_start_matches('?').split('&').partition(|pair| pair.starts_with("step="));
+        let (query, notices) = Query::parse(&others.join("&"));
+        let mut messages: Vec<String> = notices.iter().map(ToString::to_string).collect();
+        let id = steps.last().and_then(|pair| pair.strip_prefix("step="));
+        let position = LessonPosition::all().find(|position| Some(position.step().id) == id);
+        if let (Some(id), None) = (id, position) {
+            let ids: Vec<&str> = LessonPosition::all().map(|position| position.step().id).collect();
+            messages.push(format!(
+                "Invalid value for step: {id:.40}. Expected one of {}. Showing the first step.",
+                ids.join(", ")
+            ));
+        }
+        let (position, view) = (position.unwrap_or_default(), query.view);
+        (LessonQuery { position, theme: view.theme, present: view.present }, messages)
+    }
+
+    /// Returns the query string, without the leading question mark.
+    pub fn print(self) -> String {
+        let mut query = Query::default();
+        (query.view.theme, query.view.present) = (self.theme, self.present);
+        format!("step={}&{}", self.position.step().id, query.print()).trim_end_matches('&').into()
+    }
 }
 
 /// The position of a step in the lesson. Defaults to the first step.
@@ -34,15 +66,6 @@ impl LessonPosition {
         LessonPosition::all().filter(|it| it.step == 0)
     }
 
-    /// Returns the position of the step that shows the same run as `query`, if any. A step that
-    /// talks about the failure map matches only if the map is on.
-    pub fn of(query: &ResolvedQuery) -> Option<LessonPosition> {
-        LessonPosition::all().find(|it| {
-            let step = it.step().query();
-            step.run() == query.run() && (query.view.map || !step.view.map)
-        })
-    }
-
     /// Returns the chapter that contains this position.
     pub fn chapter(self) -> &'static Chapter {
         &CHAPTERS[self.chapter]
@@ -58,16 +81,30 @@ impl LessonPosition {
         (self.chapter < NUMBERED_CHAPTERS).then_some(self.chapter + 1)
     }
 
-    /// Returns the next position, or `None` if the summary comes next.
-    pub fn next(self) -> Option<LessonPosition> {
-        let next = LessonPosition::all().skip_while(|it| *it != self).nth(1)?;
-        (next.chapter == self.chapter || next.chapter_number().is_some()).then_some(next)
+    /// Returns the steps that Next leads through: the main path, or one optional chapter.
+    pub fn path(self) -> impl Iterator<Item = LessonPosition> {
+        LessonPosition::all().filter(move |other| {
+            other.chapter == self.chapter || other.chapter.max(self.chapter) < NUMBERED_CHAPTERS
+        })
     }
 
-    /// Returns the previous position. Going back from the start of an optional chapter leads to the
-    /// end of the last numbered chapter.
+    /// Returns the one-based number of the step on its [path](Self::path).
+    pub fn number(self) -> usize {
+        self.path().take_while(|other| *other != self).count() + 1
+    }
+
+    /// Returns the next step. An optional chapter leads back to the summary, which has none.
+    pub fn next(self) -> Option<LessonPosition> {
+        self.path().nth(self.number()).or_else(|| self.branch_point())
+    }
+
+    /// Returns the previous step. The summary precedes an optional chapter.
     pub fn previous(self) -> Option<LessonPosition> {
-        let before = LessonPosition::all().take_while(|it| *it != self);
-        before.filter(|it| it.chapter == self.chapter || it.chapter_number().is_some()).last()
+        self.path().take(self.number() - 1).last().or_else(|| self.branch_point())
+    }
+
+    /// Returns the summary if this step is in an optional chapter.
+    fn branch_point(self) -> Option<LessonPosition> {
+        LessonPosition::default().path().last().filter(|_| self.chapter_number().is_none())
     }
 }

@@ -12,7 +12,7 @@ use super::axis::TimeAxis;
 use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{
-    Diagram, DrawOptions, Handle, Layout, draw, handles, has_same_client_behavior,
+    Diagram, DrawOptions, Handle, HandleKind, Layout, draw, handles, has_same_client_behavior,
 };
 use crate::text::{Verdict, client_view_verdict, verdict};
 
@@ -93,6 +93,8 @@ pub enum Placement {
     /// On the simulator's own page.
     #[default]
     Page,
+    /// In a step of the lesson.
+    Lesson,
     /// In a figure embedded in another page.
     Embedded,
     /// In a sidebar next to body text.
@@ -108,8 +110,8 @@ pub struct SceneOptions<'a> {
     pub axis: &'a TimeAxis,
     /// The playback position, or `None` to show the whole run.
     pub playhead: Option<&'a Playhead>,
-    /// Whether to draw drag handles at the ends of the lease and the fault.
-    pub has_handles: bool,
+    /// The durations that the user may drag, and which therefore get a handle.
+    pub handles: &'a [HandleKind],
     /// The drag in progress, if any.
     pub drag: Option<&'a HandleDrag>,
     /// The fault durations that cause a lost update. They are highlighted during a drag.
@@ -125,7 +127,7 @@ impl<'a> SceneOptions<'a> {
             width,
             axis,
             playhead: None,
-            has_handles: false,
+            handles: &[],
             drag: None,
             loss_intervals: &[],
             diverges_at: None,
@@ -180,6 +182,7 @@ impl Scene {
         let needs_own_diagram = |other: &Run| !has_same_client_behavior(&self.run, other);
         match self.placement {
             Placement::Sidebar => Layout::Sidebar,
+            Placement::Lesson => Layout::for_page(width),
             Placement::Page if !self.compared.as_ref().is_some_and(needs_own_diagram) => {
                 Layout::for_page(width)
             }
@@ -189,12 +192,12 @@ impl Scene {
 
     /// Returns the time axis to use when no handle is being dragged.
     pub fn axis(&self, width: f64) -> TimeAxis {
-        self.shared_axis(&[], width)
+        self.shared_axis(None, width)
     }
 
-    /// Returns a time axis that fits both this scene and `peers`, so that they share a scale.
-    pub fn shared_axis(&self, peers: &[Run], width: f64) -> TimeAxis {
-        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.compared).chain(peers).collect();
+    /// Returns a time axis that fits both this scene and `peer`, so that they share a scale.
+    pub fn shared_axis(&self, peer: Option<&Run>, width: f64) -> TimeAxis {
+        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.compared).chain(peer).collect();
         axis(&runs, width, self.layout(width))
     }
 
@@ -221,7 +224,7 @@ impl Scene {
             diverges_at: options.diverges_at.filter(|_| self.compared.is_some()),
             axis: Some(options.drag.map_or(options.axis, |drag| &drag.axis)),
             playhead: options.playhead,
-            has_handles: options.has_handles,
+            handles: options.handles,
             drag: options.drag.map(|drag| (drag.handle, drag.duration)),
             loss_intervals: &losses,
             ..DrawOptions::new(options.width, self.layout(options.width))
@@ -231,10 +234,12 @@ impl Scene {
 
     /// Draws the whole run without drag handles.
     pub fn static_diagram(&self, width: f64) -> Diagram {
-        let axis = self.axis(width);
-        let (axis, compared) = (Some(&axis), self.compared.as_ref());
-        let defaults = DrawOptions::new(width, self.layout(width));
-        draw(&self.run, &DrawOptions { axis, compared, ..defaults })
+        self.diagram_with_handles(&[], width)
+    }
+
+    /// Draws the whole run on its own axis, with the given drag handles.
+    pub fn diagram_with_handles(&self, handles: &[HandleKind], width: f64) -> Diagram {
+        self.diagram(SceneOptions { handles, ..SceneOptions::new(width, &self.axis(width)) })
     }
 
     /// Draws the quiz diagram if there is a quiz, and the whole run otherwise.

@@ -8,12 +8,21 @@ use super::paint::{
 };
 use super::palette::{ColorRole, style_sheet};
 use super::shape::{Font, Point, Shape, Stroke, Style, Text};
-use super::timeline::Diagram;
+use super::timeline::{Diagram, HandlePosition};
 
 /// Renders a diagram as an inline SVG element. The page must define the color of each
-/// [`ColorRole`].
+/// [`ColorRole`]. Each drag handle gets an invisible hit area whose `data-handle` is its URL key.
 pub fn svg(diagram: &Diagram, label: &str) -> String {
-    format!("<svg {}>{}</svg>", attributes(diagram, label), elements(&diagram.shapes))
+    let hit_area = |HandlePosition { handle, x, top, height }: &HandlePosition| {
+        let (key, scale) = (handle.kind.key().name, f64::from(svg_size(diagram).0) / diagram.width);
+        let [x, y, width, height] =
+            [x - 14.0, top - 6.0, 28.0, height + 12.0].map(|pixels| (pixels * scale) as i32);
+        format!(
+            r#"<rect data-handle="{key}" x="{x}" y="{y}" width="{width}" height="{height}" opacity="0"/>"#
+        )
+    };
+    let hit_areas: String = diagram.handle_positions.iter().map(hit_area).collect();
+    format!("<svg {}>{}{hit_areas}</svg>", attributes(diagram, label), elements(&diagram.shapes))
 }
 
 /// Renders a diagram as a standalone SVG file that follows the page's light or dark theme.

@@ -141,7 +141,7 @@ mod tests {
     #[test]
     fn alternative_check_depends_on_service_and_current_check() {
         let redlock = Query::parse("service=redlock").0;
-        assert_eq!(other_check_label(&redlock), "with versions");
+        assert_eq!(other_check_label(&redlock), "with compare-and-set");
         assert_eq!(other_check_label(&ResolvedQuery::default()), "with fencing tokens");
         assert_eq!(other_check_label(&Query::parse("storage=fencing").0), "without a check");
     }

@@ -1,19 +1,20 @@
 //! Text for the failure map.
 
 use locksim_analysis::Run;
-use locksim_analysis::failure_map::{
-    Band, Crossing, DataOutcome, FailureMap, FaultSite, Statement, Strip,
-};
+use locksim_analysis::failure_map::{Band, DataOutcome, FailureMap, FaultSite, Statement, Strip};
 use locksim_model::{ClientId, Duration, RenewalPolicy, Setup, StorageCheck, Time};
 
 use super::names::{format_exact, nowrap_duration};
-use super::phrases::describe_lines;
+use super::phrases::{describe_lines, threshold_above, threshold_below};
 
 /// The caption of the strips that lie between the lines of code.
 pub const PAUSE_CAPTION: &str = "Client A, and a pause after each line";
 
 /// The title of the horizontal axis.
 pub const AXIS_TITLE: &str = "Duration of the pause or delay";
+
+/// The reason why one toggle can switch another.
+pub const DEFENSE_DEPENDENCIES: &str = "A token on reads needs one on writes. Storage runs one check, so compare-and-set replaces both.";
 
 /// The maximum number of bands that a strip's description lists.
 const MAX_DESCRIBED_BANDS: usize = 6;
@@ -56,44 +57,33 @@ pub fn site_name(site: FaultSite) -> &'static str {
     }
 }
 
-/// The name of a boundary between two bands. It has no number, which would be mistaken for the time
-/// of the event rather than the duration of the pause.
-pub struct BoundaryLabel {
-    /// The wording for the band that ends at the boundary.
-    pub before: String,
-    /// The wording for the band that starts at the boundary.
-    pub after: String,
+/// Returns the labels of a band, from the longest to the shortest.
+pub fn band_labels(outcome: DataOutcome) -> [&'static str; 2] {
+    let short = match outcome {
+        DataOutcome::Safe => "safe",
+        DataOutcome::Rejected => "rejected",
+        DataOutcome::Unknown => "unknown",
+        DataOutcome::Lost => "lost",
+    };
+    [outcome_name(outcome), short]
 }
 
-impl BoundaryLabel {
-    /// Names the boundary at which client A falls behind `crossing`.
-    pub fn of(crossing: Crossing) -> BoundaryLabel {
-        let name = crossing_name(crossing);
-        BoundaryLabel { before: format!("until {name}"), after: format!("{name} first") }
-    }
-}
-
-fn crossing_name(crossing: Crossing) -> String {
-    match crossing {
-        Crossing::LeaseExpiry => "lease expires".into(),
-        Crossing::Read(client) => format!("{client} reads"),
-        Crossing::Write(client) => format!("{client} writes"),
-    }
-}
-
-/// Describes the bands of a strip in words, for a screen reader.
+/// Describes the bands of a strip in words, for a screen reader. Rounding widens the worse of two
+/// adjacent bands.
 pub fn describe_strip(strip: &Strip) -> String {
-    let describe = |band: &Band| {
-        let when = band.crossing.map(|it| format!(" ({})", crossing_name(it))).unwrap_or_default();
-        let range = match strip.bands.len() {
-            1 => "Any duration".into(),
-            _ => format!("From {}{when}", exact(band.from)),
+    let describe = |(index, band): (usize, &Band)| {
+        let range = match strip.bands[..index].last() {
+            None if strip.bands.len() == 1 => "Any duration".into(),
+            Some(previous) if previous.outcome > band.outcome => {
+                format!("From {}", exact(threshold_above(band.from)))
+            }
+            Some(_) | None => format!("From {}", exact(threshold_below(band.from))),
         };
         format!("{range}: {}.", outcome_name(band.outcome))
     };
     let omitted = strip.bands.len().saturating_sub(MAX_DESCRIBED_BANDS);
     let rest = (omitted > 0).then(|| format!("Ranges not listed: {omitted}."));
-    let listed = strip.bands.iter().take(MAX_DESCRIBED_BANDS).map(describe);
+    let listed = strip.bands.iter().take(MAX_DESCRIBED_BANDS).enumerate().map(describe);
     listed.chain(rest).collect::<Vec<String>>().join(" ")
 }
 
@@ -143,9 +133,10 @@ struct LossRange {
 
 impl LossRange {
     fn text(self) -> String {
-        // Rounding either end could name a duration that loses nothing.
-        let from = exact(self.from);
-        match self.to.map(|to| exact(to.saturating_sub(Duration::from_millis(1)))) {
+        // Round outward, so that every duration outside the range is safe.
+        let from = exact(threshold_below(self.from));
+        let last = self.to.map(|to| to.saturating_sub(Duration::from_millis(1)));
+        match last.map(|last| exact(threshold_above(last))) {
             None => format!("{from} or more"),
             Some(last) if last == from => from,
             Some(last) => format!("{from} to {last}"),

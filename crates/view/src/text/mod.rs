@@ -35,8 +35,8 @@ pub use names::{
     actor_name, backend_name, capitalize, elapsed_rounded, format_exact, format_instant,
     join_clients, join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
     receiver_name, renewal_description, scenario_name, server_name, server_software_name,
-    service_name, storage_check_name, storage_check_short_name, stored_value_name,
-    unsupported_reason, workload_name,
+    service_name, storage_check_name, storage_check_predicate, storage_check_short_name,
+    stored_value_name, unsupported_reason, workload_name,
 };
 pub use phrases::{
     describe_lines, format_approx, format_duration, format_times, join_possessives,
@@ -45,8 +45,9 @@ pub use phrases::{
 pub use services::service_text;
 pub use status::status_at;
 pub use summary::{
-    describe_non_defaults, describe_non_defaults_beside_code, duration_preposition,
-    duration_suffix, granted_lease_suffix, premise, run_summary, scenario_clause,
-    scenario_option_label, scenario_suffix, short_scenario_suffix, workload_clause,
+    describe_non_defaults, describe_non_defaults_beside_code, describe_storage_check,
+    duration_preposition, duration_suffix, fencing_note, granted_lease_suffix, premise,
+    run_summary, scenario_clause, scenario_option_label, scenario_suffix, short_scenario_suffix,
+    workload_clause,
 };
 pub use verdict::{Verdict, client_view_verdict, loss_threshold_verdict, verdict};

@@ -79,11 +79,17 @@ pub fn storage_check_name(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "nothing",
         StorageCheckKind::Fencing => "fencing tokens",
-        StorageCheckKind::Conditional => "versions",
+        StorageCheckKind::Conditional => "compare-and-set",
         StorageCheckKind::LockValue => "lock values",
         StorageCheckKind::Transaction => "locks at commit",
         StorageCheckKind::IdempotencyKey => "idempotency keys",
     }
+}
+
+/// Returns what storage does with a write, such as "checks fencing tokens".
+pub fn storage_check_predicate(policy: StorageCheckKind) -> String {
+    let verb = if policy == StorageCheckKind::Conditional { "uses" } else { "checks" };
+    format!("{verb} {}", storage_check_name(policy))
 }
 
 /// Returns [`stored_value_name`] in quotation marks.
@@ -262,7 +268,7 @@ pub fn storage_check_short_name(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "no check",
         StorageCheckKind::Fencing => "token",
-        StorageCheckKind::Conditional => "version",
+        StorageCheckKind::Conditional => "CAS",
         StorageCheckKind::LockValue => "value",
         StorageCheckKind::IdempotencyKey => "key",
         StorageCheckKind::Transaction => "commit",

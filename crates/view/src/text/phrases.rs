@@ -18,6 +18,22 @@ pub fn format_approx(duration: Duration) -> String {
     format_rounded(duration, if duration < Duration::from_secs(1) { 10 } else { 100 })
 }
 
+/// The precision with which a threshold is displayed.
+const THRESHOLD_STEP: Duration = Duration::from_millis(100);
+
+/// Rounds a threshold down to 0.1 s. A shorter one stays exact, because zero would mean "always".
+pub fn threshold_below(duration: Duration) -> Duration {
+    match duration.as_micros() / THRESHOLD_STEP.as_micros() {
+        0 => duration,
+        steps => THRESHOLD_STEP * steps,
+    }
+}
+
+/// Rounds a threshold up to 0.1 s.
+pub fn threshold_above(duration: Duration) -> Duration {
+    duration.round_up(THRESHOLD_STEP)
+}
+
 /// Rounds a duration to the nearest `step_millis` and formats it. Long durations are rounded more
 /// coarsely, so that they need at most two units, as in "1 h 5 min".
 fn format_rounded(duration: Duration, step_millis: u64) -> String {
@@ -74,7 +90,7 @@ pub fn storage_check_clause(policy: StorageCheckKind) -> &'static str {
     match policy {
         StorageCheckKind::Unchecked => "checks nothing",
         StorageCheckKind::Fencing => "checks tokens",
-        StorageCheckKind::Conditional => "checks versions",
+        StorageCheckKind::Conditional => "uses compare-and-set",
         StorageCheckKind::LockValue => "checks values",
         StorageCheckKind::IdempotencyKey => "checks keys",
         StorageCheckKind::Transaction => "checks locks",

@@ -42,7 +42,7 @@ pub fn feedback(question: &QuizQuestion, given: Answer) -> String {
 }
 
 /// Says whether `given` is correct and, if not, which answer is.
-pub fn grade(question: &QuizQuestion, given: Answer) -> String {
+fn grade(question: &QuizQuestion, given: Answer) -> String {
     let [chosen, correct] =
         [given, question.correct_answer].map(|answer| answer_label(answer, question.subject));
     match given == question.correct_answer {

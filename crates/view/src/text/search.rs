@@ -11,7 +11,7 @@ use locksim_params::Resolved;
 use super::facts::property_clause;
 use super::faults::{Tense, fault_clause, fault_names};
 use super::names::{
-    format_exact, format_instant, format_thousands, service_name, storage_check_name,
+    format_exact, format_instant, format_thousands, service_name, storage_check_predicate,
 };
 use super::phrases::spell_number;
 
@@ -142,9 +142,9 @@ fn describe_settings(run: &Resolved, base: &Setup) -> String {
         count => format!(", {count} configured faults"),
     };
     format!(
-        "{}, storage checks {}, {}, {} of work, {clients} clients{faults}",
+        "{}, storage {}, {}, {} of work, {clients} clients{faults}",
         service_name(service),
-        storage_check_name(storage),
+        storage_check_predicate(storage),
         base.granted_lease()
             .finite()
             .map_or("no expiry".into(), |it| format!("{} lease", format_exact(it))),

@@ -3,7 +3,8 @@
 
 use locksim_analysis::Run;
 use locksim_model::{
-    ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, Target, Time, WorkloadKind,
+    ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, StorageCheckKind, Target, Time,
+    WorkloadKind,
 };
 use locksim_params::schema::{
     CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RENEW, RETRY_WORK, STARTS, WORK,
@@ -13,23 +14,62 @@ use locksim_params::{
 };
 
 use super::faults::{Tense, fault_clause, start_clause};
-use super::names::{backend_name, join_with_and, nowrap_units, receiver_name, service_name};
+use super::names::{
+    backend_name, join_with_and, nowrap_units, receiver_name, service_name, storage_check_name,
+    storage_check_predicate, unsupported_reason,
+};
 use super::phrases::{format_duration, spell_number, storage_check_clause};
 use super::settings::describe_setting;
 
-/// Returns the sentences that introduce the workload and the kind of lock to a first-time user.
+/// Returns the sentence that introduces the workload and the kind of lock to a first-time user.
 pub fn premise(setup: &Setup) -> String {
-    let work = match setup.workload.kind() {
-        WorkloadKind::Update => "Each client reads a file, adds a line, and writes it back.",
-        WorkloadKind::Cron => "Each client has a timer, but only one should send an email.",
-        WorkloadKind::Leader => "One client leads and keeps writing while others stand by.",
-    };
     let lock = match (setup.profile().has_lease(), setup.profile().expires()) {
         (false, _) => "a lock tied to its connection",
         (true, false) => "a lock that never expires",
         (true, true) => "a lease (a lock that expires)",
     };
-    format!("{work} It first acquires {lock}.")
+    match setup.workload.kind() {
+        WorkloadKind::Update => {
+            format!("Each client acquires {lock}, reads a file, adds a line, and writes it back.")
+        }
+        WorkloadKind::Cron => {
+            format!("Each client has a timer, but only the holder of {lock} sends an email.")
+        }
+        WorkloadKind::Leader => {
+            format!("One client leads and keeps writing, as long as it holds {lock}.")
+        }
+    }
+}
+
+/// Returns the text beside the Fencing switch: what it does, or why it is unavailable.
+pub fn fencing_note(params: &Params) -> String {
+    let receiver = receiver_name(params.workload);
+    match (unsupported_reason(StorageCheckKind::Fencing, params), params.storage) {
+        (Some(reason), _) => reason.into(),
+        (None, StorageCheckKind::Fencing) => {
+            format!("On: the {receiver} rejects tokens below the highest it has seen.")
+        }
+        (None, StorageCheckKind::Unchecked) => format!("Off: the {receiver} accepts every write."),
+        (None, other) => format!("Off: it would replace {}.", storage_check_name(other)),
+    }
+}
+
+/// Describes the storage check of a run, in sentences that each start with a space. The checks in
+/// `implied` are not named, because a control or the diagram already shows them.
+pub fn describe_storage_check(params: &Params, implied: &[StorageCheckKind]) -> String {
+    let check = (!implied.contains(&params.storage)).then(|| {
+        format!(
+            " The {} {}.",
+            receiver_name(params.workload),
+            storage_check_predicate(params.storage)
+        )
+    });
+    check.unwrap_or_default() + describe_fenced_reads(params)
+}
+
+fn describe_fenced_reads(params: &Params) -> &'static str {
+    let is_fenced = params.fence_reads && (FENCE_READS.is_relevant)(params);
+    if is_fenced { " Clients send their token with reads too." } else { "" }
 }
 
 /// Returns the part of the summary that describes a scenario, such as "A pauses".
@@ -285,14 +325,12 @@ pub fn run_summary(run: &Run) -> String {
         if params.workload.is_scheduled() { format_duration(params.every) } else { String::new() };
     let workload =
         workload_clause(params.workload).map(|it| format!("{it}{every}, and ")).unwrap_or_default();
-    let reads = (params.fence_reads && (FENCE_READS.is_relevant)(params))
-        .then_some(" Clients send their token with reads too.");
     format!(
         "With {service}, {workload}{scenario}{duration}{lease}{}. The {} {}.{}{}",
         granted_lease_suffix(setup),
         receiver_name(params.workload),
         storage_check_clause(params.storage),
-        reads.unwrap_or_default(),
+        describe_fenced_reads(params),
         describe_non_defaults(run)
     )
 }

@@ -3,34 +3,31 @@
 use leptos::prelude::*;
 use locksim_model::Duration;
 use locksim_view::diagram::map::Defense;
+use locksim_view::text::map::DEFENSE_DEPENDENCIES;
 
-use crate::app::context::{use_lesson, use_navigator, use_quiz, use_url};
+use crate::app::context::{use_navigator, use_quiz, use_url};
 use crate::app::state::url::Change;
 
-/// A toggle for each defense, and the reasons why some are unavailable.
+/// A toggle for each defense, and the reasons why some are unavailable or switch others.
 #[component]
 pub fn Defenses() -> impl IntoView {
-    let (url, lesson) = (use_url(), use_lesson());
+    let url = use_url();
     // Doubling the lease keeps the baseline, and any other change of the lease replaces it.
     let baseline = Memo::new(move |previous: Option<&Duration>| {
         let lease = url.run().params().lease;
         previous.copied().filter(|it| *it * 2 == lease).unwrap_or(lease)
     });
-    let offered =
-        Memo::new(move |_| lesson.step().map_or(&Defense::ALL[..], |it| it.step().defenses()));
-    let is_shown = move |defense: Defense| {
-        offered.get().contains(&defense) || defense.is_on(&url.run(), baseline.get())
-    };
     let obstacles = move || {
-        let shown = Defense::ALL.into_iter().filter(|it| is_shown(*it));
-        let mut reasons: Vec<&str> =
-            shown.filter_map(|it| it.toggled(&url.run(), baseline.get()).err()).collect();
+        let mut reasons: Vec<&str> = Defense::ALL
+            .iter()
+            .filter_map(|defense| defense.toggled(&url.run(), baseline.get()).err())
+            .collect();
         reasons.dedup();
-        reasons.join(" ")
+        if reasons.is_empty() { DEFENSE_DEPENDENCIES.into() } else { reasons.join(" ") }
     };
     view! {
         <div class="defenses" role="group" aria-label="Defenses">
-            {Defense::ALL.map(|defense| view! { <DefenseToggle defense baseline attr:hidden=move || !is_shown(defense) /> })}
+            {Defense::ALL.map(|defense| view! { <DefenseToggle defense baseline /> })}
         </div>
         <p class="map-note" id="unavailable-defenses">{obstacles}</p>
     }

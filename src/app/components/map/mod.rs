@@ -25,24 +25,22 @@ use crate::app::tasks::slices::run_in_slices;
 /// default settings of every service that does not poll.
 const INITIAL_STEP_BUDGET: u64 = 150_000;
 
+const STYLES: &str = include_str!("../../../../style/map.css");
+
 /// The map of the current run, or `None` while it is being computed or would answer a question.
 type VisibleMap = Signal<Option<Arc<FailureMap>>>;
 
 /// The failure map of the current run.
 #[component]
 pub fn Map() -> impl IntoView {
-    let (url, run, quiz) = (use_url(), use_run(), use_quiz());
+    let (url, quiz) = (use_url(), use_quiz());
     // The component stays mounted while the map is hidden.
     let base =
         Memo::new(move |_| url.query().shows_map().then(|| url.run().setup().with_faults([])));
     let computed = compute_map(base);
     let is_asking = Memo::new(move |_| quiz.open_question().is_some());
     let map: VisibleMap = Signal::derive(move || computed.get().filter(|_| !is_asking.get()));
-    let selection = Memo::new(move |_| {
-        let (map, scene) = (map.get()?, run.scene());
-        let is_current = scene.run.setup().with_faults([]) == map.base && !run.is_pending();
-        is_current.then(|| Selection::of(&scene.run.trace, &map))
-    });
+    let selection = locate_run(map);
     let line = move |line: CodeLine| {
         let slider = line.site.map(|site| view! { <StripSlider site map selection /> });
         view! { <ClientLine line /> {slider} }
@@ -55,7 +53,7 @@ pub fn Map() -> impl IntoView {
         None => "Simulating every pause …".into(),
     };
     view! {
-        <style inner_html=include_str!("../../../../style/map.css")></style>
+        <style inner_html=STYLES></style>
         <div class="map" aria-busy=move || computed.get().is_none().then_some("true")>
             <Defenses />
             <div class="listing">
@@ -70,6 +68,27 @@ pub fn Map() -> impl IntoView {
             {move || base.get().map(|base| view! { <StorageCode base /> })}
         </div>
     }
+}
+
+/// One strip of the current run's failure map, with its axis.
+#[component]
+pub fn SingleStrip(site: FaultSite) -> impl IntoView {
+    let url = use_url();
+    let map = compute_map(Memo::new(move |_| Some(url.run().setup().with_faults([])))).into();
+    view! {
+        <style inner_html=STYLES></style>
+        <div class="single-strip"><StripSlider site map selection=locate_run(map) /> <Axis map /></div>
+    }
+}
+
+/// Returns where the current run lies on `map`, once both are computed.
+fn locate_run(map: VisibleMap) -> Memo<Option<Selection>> {
+    let run = use_run();
+    Memo::new(move |_| {
+        let (map, scene) = (map.get()?, run.scene());
+        let is_current = scene.run.setup().with_faults([]) == map.base && !run.is_pending();
+        is_current.then(|| Selection::of(&scene.run.trace, &map))
+    })
 }
 
 /// Computes the map of `base`: immediately if its runs are short, and in time slices otherwise.

@@ -4,8 +4,8 @@ use leptos::prelude::*;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite};
 use locksim_model::{Duration, Fault};
 use locksim_params::schema;
-use locksim_view::diagram::Story;
 use locksim_view::diagram::map::{Segment, Selection, StripLabel, StripLayout};
+use locksim_view::diagram::{Placement, Story};
 use locksim_view::text::map::{describe_point, describe_strip, site_name};
 use web_sys::{KeyboardEvent, PointerEvent};
 
@@ -55,7 +55,7 @@ pub fn outcome_class(outcome: DataOutcome) -> &'static str {
 }
 
 /// The strip of one site. Dragging and the arrow keys show a run, while a click, Enter and Space
-/// play it.
+/// play it. In the lesson, a click only shows the run, because its text is about the outcome.
 #[component]
 pub fn StripSlider(
     site: FaultSite,
@@ -114,6 +114,7 @@ pub fn StripSlider(
     let on_click = move |_| {
         if let Gesture::Released { x } = gesture.get_value()
             && select_at(x)
+            && url.place() != Placement::Lesson
         {
             playback.play(Story::first_fault_ms);
             playback.reveal();

@@ -74,7 +74,7 @@ pub fn Compare() -> impl IntoView {
         <p class="small">{move || divergence.get().map(|(_, text)| text)} " " {fencing_note}</p>
         <p class="row">
             <button class="txt line" on:click=swap>"Swap runs"</button>
-            <button class="txt line" on:click=move |_| navigator.stop_comparing()>"Stop comparing"</button>
+            <button class="txt line" on:click=move |_| navigator.close_panel(Panel::Compare)>"Stop comparing"</button>
         </p>
     }
 }

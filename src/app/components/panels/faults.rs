@@ -91,7 +91,6 @@ pub fn Faults(
         request_animation_frame(|| browser::focus(".faults li:nth-last-child(2) select"));
     };
     view! {
-        <h2>"Injected faults"</h2>
         <ul class="faults">
             <For each=move || 0..count.get() key=|&index| index let:index>
                 <FaultRow editor index />

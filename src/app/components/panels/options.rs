@@ -6,13 +6,14 @@ use locksim_params::{KEYS, Key, ValueKind, changed_options, options, schema};
 use locksim_view::diagram::Placement;
 use locksim_view::text::{renewal_description, service_name, settings};
 
-use crate::app::components::sentence::{FieldError, set_key};
+use crate::app::components::field::{NumberField, set_key};
 use crate::app::context::{use_navigator, use_url};
 use crate::app::controllers::navigator::Navigator;
 use crate::app::state::url::{Change, UrlState};
 
 /// The settings that are not specific to a service, grouped under headings.
-static GROUPS: [(&str, &[&Key]); 4] = [
+static GROUPS: [(&str, &[&Key]); 5] = [
+    ("Storage", &[&schema::STORAGE, &schema::FENCE_READS]),
     (
         "Client behavior",
         &[&schema::RENEW, &schema::CHECK, &schema::ABORT, &schema::RETRY_WORK, &schema::WORK],
@@ -25,7 +26,14 @@ static GROUPS: [(&str, &[&Key]); 4] = [
     ("Network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
-/// Resets the settings in this panel to their defaults.
+/// Returns whether the user may change `key` in this panel. In a figure, `tools` offers every
+/// setting that is not locked.
+fn is_offered(url: UrlState, key: &Key) -> bool {
+    url.offers(key.name)
+        || url.offers("tools") && !url.query_untracked().view.controls.is_locked(key.name)
+}
+
+/// Resets the options to their defaults. The storage check stays, because it is a main setting.
 fn reset(url: UrlState, navigator: Navigator) {
     let keys: Vec<&Key> = changed_options(url.query_untracked().run()).collect();
     navigator.edit(Change::Step, |params| {
@@ -39,8 +47,8 @@ pub fn Options() -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     // Memoized, so that the controls are recreated only when the list of settings changes.
     let shown = Memo::new(move |_| {
-        let params = url.query().params;
-        let is_relevant = |key: &&&Key| (key.is_relevant)(&params);
+        let params = *url.run().params();
+        let is_relevant = |key: &&&Key| (key.is_relevant)(&params) && is_offered(url, key);
         let groups = GROUPS
             .iter()
             .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(is_relevant))));
@@ -54,7 +62,7 @@ pub fn Options() -> impl IntoView {
         let keys = KEYS.iter().copied().filter(move |key| keys.contains(&key.name));
         view! {
             <section>
-                <h2>{name}</h2>
+                <h3>{name}</h3>
                 {keys.map(|key| view! { <Setting key /> }).collect_view()}
             </section>
         }
@@ -62,7 +70,7 @@ pub fn Options() -> impl IntoView {
     view! {
         <div class="opts">{move || shown.get().into_iter().map(group).collect_view()}</div>
         <p class="row">
-            <button class="txt line" hidden=move || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
+            <button class="txt line" hidden=move || url.place() != Placement::Page || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
                 "Reset to defaults"
             </button>
             {(url.place() == Placement::Page).then(|| view! {
@@ -81,9 +89,9 @@ fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> 
 pub fn Setting(key: &'static Key) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let name = key.label.unwrap_or(key.name);
-    let value = move || key.kind.display_text((key.get)(&url.query()));
+    let value = move || key.kind.display_text(url.run().params().get(key));
     let class = move || {
-        if (key.get)(&url.query()) == key.default_value() { "opt" } else { "opt changed" }
+        if url.run().params().get(key) == key.default_value() { "opt" } else { "opt changed" }
     };
     let set = move |keyword: String| set_key(navigator, Change::Step, key, &keyword);
     let is_possible = move |keyword| {
@@ -91,7 +99,6 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
         key.kind.parse(keyword).into_iter().for_each(|value| params.set(key, value));
         params.resolve().params().get(key) == params.get(key)
     };
-    let error = FieldError::new();
     let control = match key.kind {
         ValueKind::Switch => EitherOf3::A(view! {
             <input
@@ -112,28 +119,18 @@ pub fn Setting(key: &'static Key) -> impl IntoView {
                 </select>
             })
         }
-        _ => EitherOf3::C(view! {
-            <input
-                type="text"
-                inputmode=if matches!(key.kind, ValueKind::SecondsOr(..) | ValueKind::IntegerOr(..)) { "text" } else { "decimal" }
-                autocomplete="off"
-                size="5"
-                prop:value=value
-                on:change:target=move |event| error.apply_input(key, &event.target())
-            />
-        }),
+        _ => EitherOf3::C(view! { <NumberField key /> }),
     };
-    let unit = move || key.kind.unit_suffix((key.get)(&url.query()));
     // A checkbox precedes its label, while other controls follow it.
     let content = if matches!(key.kind, ValueKind::Switch) {
         Either::Left(view! { {control} <span>{name}</span> })
     } else {
-        Either::Right(view! { <span>{name}</span> <span class="value">{control} {unit}</span> })
+        Either::Right(view! { <span>{name}</span> <span class="value">{control}</span> })
     };
     // The timeline does not show how the service's client library renews, so explain it here.
     let description = (key.name == schema::RENEW.name).then_some(move || {
         let description = renewal_description(&url.run());
         view! { <p class="small">{description}</p> }
     });
-    view! { <label class=class>{content}</label> {error.view()} {description} }
+    view! { <label class=class>{content}</label> {description} }
 }

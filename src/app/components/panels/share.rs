@@ -1,14 +1,15 @@
-//! The panel that exports a run as a URL, an image or data, and imports saved runs.
+//! The dialog that exports a run as a URL, an image or data, and imports saved runs.
 
-mod embed;
+pub mod embed;
 mod gif;
 
-use embed::Embed;
+use embed::{Embed, SingleFile};
 use gif::GifExport;
 use leptos::prelude::*;
 use leptos::task::spawn_local;
 use locksim_model::{Duration, Time};
 use locksim_params::{Query, ResolvedQuery, ViewOptions};
+use locksim_view::diagram::embed::{EmbedOptions, Host};
 use locksim_view::diagram::{self, Placement, Scene, Theme, export};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::Blob;
@@ -17,9 +18,8 @@ use crate::app::browser;
 use crate::app::browser::clipboard::copy;
 use crate::app::browser::download::{blob, download, encode_png};
 use crate::app::context::{
-    use_navigator, use_panels, use_playback, use_player, use_run, use_timeline, use_url,
+    use_navigator, use_panels, use_playback, use_run, use_timeline, use_url,
 };
-use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
 
 /// An export format.
@@ -33,14 +33,18 @@ enum Format {
 }
 
 impl Format {
-    /// Each format with its button label and file extension.
-    const ALL: [(Format, &str, &str); 5] = [
-        (Format::Png, "Diagram (PNG)", "png"),
-        (Format::Svg, "Diagram (SVG)", "svg"),
-        (Format::Poster, "Diagram with steps (SVG)", "steps.svg"),
-        (Format::Json, "All events (JSON)", "json"),
-        (Format::Log, "Steps (text)", "txt"),
-    ];
+    const ALL: [Format; 5] = [Format::Png, Format::Svg, Format::Poster, Format::Json, Format::Log];
+
+    /// Returns the label of the format's button, its full name, and the file extension.
+    fn names(self) -> [&'static str; 3] {
+        match self {
+            Format::Png => ["PNG", "Diagram (PNG)", "png"],
+            Format::Svg => ["SVG", "Diagram (SVG)", "svg"],
+            Format::Poster => ["Poster", "Poster with diagram and steps (SVG)", "steps.svg"],
+            Format::Json => ["JSON", "All events (JSON)", "json"],
+            Format::Log => ["Text", "Steps (text)", "txt"],
+        }
+    }
 
     /// Creates a file in this format. On failure, returns a message for the user.
     async fn export(
@@ -65,20 +69,28 @@ impl Format {
     }
 }
 
-/// The share panel, with a link to the current run and buttons to export or import a run.
+/// The content of the Share dialog. It exists only while the dialog is open, because generating the
+/// embed code simulates the run.
 #[component]
 pub fn Share() -> impl IntoView {
-    let (url, run, player) = (use_url(), use_run(), use_player());
-    let (panels, timeline) = (use_panels(), use_timeline());
+    let (panels, choices) = (use_panels(), RwSignal::new(EmbedOptions::new(Host::Html)));
+    move || panels.is_sharing().then(|| view! { <Exports choices /> })
+}
+
+/// A link to the current run, its embed code, and buttons to export or import a run.
+#[component]
+fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
+    let (url, run, timeline) = (use_url(), use_run(), use_timeline());
     let status = RwSignal::new(String::new());
-    let shown = Signal::derive(move || {
+    let shown = Memo::new(move |_| {
         let playhead = timeline.frame().playhead.as_ref().map(|playhead| playhead.now);
         url.query().edit(|query| {
             query.view.time = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO))
         })
     });
     let run_url = move || export::page_url(&browser::url(), &shown.get());
-    let button = |(format, name, extension): (Format, &'static str, &'static str)| {
+    let button = |format: Format| {
+        let [label, name, extension] = format.names();
         let save = move |_| {
             let run_url = run_url();
             spawn_local(async move {
@@ -90,25 +102,25 @@ pub fn Share() -> impl IntoView {
                 });
             });
         };
-        view! { <button class="btn" on:click=save>{name}</button> }
+        view! { <button class="btn" aria-label=name title=name on:click=save>{label}</button> }
     };
 
-    let is_changing =
-        Signal::derive(move || player.progress().is_playing || !panels.is_open(Panel::Share));
+    // Offer embedding only on the main page, because a figure may be unable to reach the site.
+    let is_page = url.place() == Placement::Page;
     view! {
         <p class="share on-site">
             <input type="text" readonly prop:value=run_url aria-label="Link to this run" />
             <button class="btn" on:click=move |_| copy(run_url(), status)>"Copy link"</button>
         </p>
-        // Offer embedding only on the main page, because an embedded figure may be unable to reach
-        // the site.
-        {(url.place() == Placement::Page).then(|| view! { <Embed shown is_changing status /> })}
-        <div class="share" role="group" aria-label="Download" inert=move || run.is_pending()>
-            <div><GifExport /></div>
+        {is_page.then(|| view! { <Embed shown choices status /> })}
+        <h3>"Download"</h3>
+        <div class="downloads" role="group" aria-label="Download" inert=move || run.is_pending()>
+            <GifExport status />
             {Format::ALL.map(button).collect_view()}
+            {is_page.then(|| view! { <SingleFile shown choices status /> })}
         </div>
-        <ImportRun status />
-        <p role="status">{status}</p>
+        <details><summary>"Open a saved run"</summary><ImportRun status /></details>
+        <p class="status" role="status">{status}</p>
     }
 }
 
@@ -127,7 +139,6 @@ fn ImportRun(status: RwSignal<String>) -> impl IntoView {
                 if !at.is_zero() {
                     playback.seek(Time::ZERO + at);
                 }
-                browser::scroll_into_view(".diagram");
                 "Loaded the saved run.".into()
             }
             Err(error) => error,

@@ -6,16 +6,24 @@ use locksim_view::diagram::Placement;
 
 use super::steps::Steps;
 use crate::app::browser;
+use crate::app::components::field::Switch;
 use crate::app::components::sentence::WorkloadSelect;
-use crate::app::context::{use_lesson, use_navigator, use_panels, use_presenter, use_run, use_url};
+use crate::app::components::slides::PresentButton;
+use crate::app::context::{
+    use_navigator, use_panels, use_playback, use_player, use_quiz, use_run, use_url,
+};
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
 use crate::app::state::url::UrlState;
 
 /// Returns whether at least one toolbar button is enabled for an embedded figure.
 pub fn has_toolbar(url: UrlState) -> bool {
-    let names = ["steps", "tools", schema::FAULTS.name];
-    names.into_iter().chain(options().map(|key| key.name)).any(|name| url.offers(name))
+    url.offers("steps") || url.offers(schema::FAULTS.name) || has_options(url)
+}
+
+fn has_options(url: UrlState) -> bool {
+    let mut keys = options().chain([&schema::STORAGE, &schema::FENCE_READS]);
+    url.offers("tools") || keys.any(|key| url.offers(key.name))
 }
 
 /// The toolbar and its panels. In an embedded figure, the author chooses which buttons appear.
@@ -24,34 +32,15 @@ pub fn Toolbar() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
     let is_page = url.place() == Placement::Page;
     // An embedded figure has little space, so its steps start collapsed.
-    let wants_steps = RwSignal::new(is_page);
-    let is_open = Memo::new(move |_| panels.current().is_some() && !url.is_client_view());
-    let shows_steps = Memo::new(move |_| wants_steps.get() && !is_open.get());
-    let toggle_steps = move || {
-        wants_steps.set(!shows_steps.get_untracked());
+    let shows_steps = RwSignal::new(is_page);
+    let toggle_steps = move || shows_steps.update(|shows| *shows = !*shows);
+    let player = use_player();
+    let on_enter = move || {
         panels.close_all();
+        player.seek(0.0);
     };
-    // The lesson does not need the editor's tools, so it keeps them behind one button.
-    let (lesson, presenter, wants_editor) = (use_lesson(), use_presenter(), RwSignal::new(false));
-    let shows_editor = Memo::new(move |_| {
-        let has_editor_panel = panels.current().is_some_and(|panel| panel != Panel::Share);
-        lesson.step().is_none() || wants_editor.get() || has_editor_panel
-    });
-    let toggle_editor = move || {
-        wants_editor.set(!shows_editor.get_untracked());
-        panels.close_all();
-    };
-    // A second run makes the sticky diagram taller, which could cover the button that added it.
-    let is_comparing = Memo::new(move |_| url.query().compared().is_some());
-    let uncover = move |is_comparing: &bool, _: Option<&bool>, _: Option<()>| {
-        if *is_comparing && is_page {
-            request_animation_frame(|| browser::scroll_into_view("[data-id=Compare]"));
-        }
-    };
-    Effect::watch(move || is_comparing.get(), uncover, false);
     let (steps, tools) = (url.offers("steps"), url.offers("tools"));
     let faults = tools || url.offers(schema::FAULTS.name);
-    let options = tools || options().any(|key| url.offers(key.name));
     view! {
         <div class="toolbar">
             {(steps && !is_page).then(|| view! { <Toggle id="Steps" is_open=shows_steps on_click=toggle_steps>"Steps"</Toggle> })}
@@ -59,30 +48,18 @@ pub fn Toolbar() -> impl IntoView {
             // Hide these tools in the client view, because they would reveal what client A cannot
             // know.
             <span class="tools" hidden=move || url.is_client_view()>
-                {tools.then(|| view! { <MapToggle /> })}
-                {is_page.then(|| view! {
-                    <span class="tools" hidden=move || lesson.step().is_none()>
-                        <Toggle id="Tools" is_open=shows_editor on_click=toggle_editor>"Tools"</Toggle>
-                    </span>
-                })}
-                <span class="tools" hidden=move || !shows_editor.get()>
-                    {tools.then(|| view! { <PanelToggle panel=Panel::Compare>"Compare"</PanelToggle> })}
-                    {faults.then(|| view! { <PanelToggle panel=Panel::Faults>"Faults"</PanelToggle> })}
-                    {options.then(|| view! { <PanelToggle panel=Panel::Options>"Options"</PanelToggle> })}
-                    {is_page.then(|| view! { <WorkloadSelect /> <QuizButton /> })}
-                    <UndoRedo />
-                </span>
-                {tools.then(|| view! { <PanelToggle panel=Panel::Share>"Share"</PanelToggle> })}
-                {is_page.then(|| view! { <button class="txt present" data-id="present" on:click=move |_| presenter.enter()>"Present"</button> })}
+                {tools.then(|| view! { <ShareDialog /> <MapToggle /> })}
+                {has_options(url).then(|| view! { <PanelToggle panel=Panel::Options /> })}
+                {faults.then(|| view! { <PanelToggle panel=Panel::Faults /> })}
+                {tools.then(|| view! { <PanelToggle panel=Panel::Compare /> })}
+                {is_page.then(|| view! { <WorkloadSelect /> <QuizButton /> })}
+                {is_page.then(|| view! { <PresentButton on_enter /> <UndoRedo /> })}
             </span>
         </div>
-        <div hidden=move || url.is_client_view()>
-            <LazyPanel panel=Panel::Compare chunk=Chunk::Compare name="Compare" />
-            <LazyPanel panel=Panel::Faults chunk=Chunk::Faults name="Faults" />
-            <LazyPanel panel=Panel::Options chunk=Chunk::Options name="Options" />
-            <LazyPanel panel=Panel::Share chunk=Chunk::Share name="Share" />
-        </div>
-        <section class="panel steps" aria-label="Steps" hidden=move || !shows_steps.get() || run.is_pending()>
+        <LazyPanel panel=Panel::Options chunk=Chunk::Options />
+        <LazyPanel panel=Panel::Faults chunk=Chunk::Faults />
+        <LazyPanel panel=Panel::Compare chunk=Chunk::Compare />
+        <section class="steps" aria-label="Steps" hidden=move || !shows_steps.get() || run.is_pending()>
             {steps.then(|| view! { <Steps /> })}
         </section>
     }
@@ -92,16 +69,11 @@ pub fn Toolbar() -> impl IntoView {
 #[component]
 fn ClientViewSwitch() -> impl IntoView {
     let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
-    let switch = move |is_on| {
+    let on_change = Callback::new(move |is_on| {
         panels.close_all();
         navigator.edit_view(|view| view.client_view = is_on);
-    };
-    view! {
-        <label class="txt">
-            <input type="checkbox" role="switch" data-id="client-view" prop:checked=move || url.is_client_view() on:change:target=move |event| switch(event.target().checked()) />
-            "See it as A"
-        </label>
-    }
+    });
+    view! { <Switch label="See it as A" is_on=Signal::derive(move || url.is_client_view()) on_change /> }
 }
 
 /// A button that expands or collapses a section.
@@ -126,20 +98,47 @@ fn Toggle(
 
 /// The button that opens or closes a panel.
 #[component]
-fn PanelToggle(panel: Panel, children: Children) -> impl IntoView {
-    let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
-    let is_open = move || panels.is_open(panel);
-    let toggle = move || match untrack(is_open) {
-        true if panel == Panel::Compare => navigator.stop_comparing(),
-        true => panels.close_all(),
-        false => {
-            panels.open(panel);
-            if url.place() == Placement::Page {
-                request_animation_frame(browser::reveal_panel);
-            }
+fn PanelToggle(panel: Panel) -> impl IntoView {
+    let (panels, navigator) = (use_panels(), use_navigator());
+    let is_open = Signal::derive(move || panels.is_open(panel));
+    let toggle = move || {
+        if is_open.get_untracked() {
+            return navigator.close_panel(panel);
         }
+        panels.open(panel);
+        request_animation_frame(|| browser::focus(".panel:not([hidden]) > header h2"));
     };
-    view! { <Toggle id=format!("{panel:?}") is_open=Signal::derive(is_open) on_click=toggle>{children()}</Toggle> }
+    view! { <Toggle id=format!("{panel:?}") is_open on_click=toggle>{format!("{panel:?}")}</Toggle> }
+}
+
+/// The Share button and its dialog.
+#[component]
+fn ShareDialog() -> impl IntoView {
+    let (player, panels, dialog) =
+        (use_player(), use_panels(), NodeRef::<leptos::html::Dialog>::new());
+    let open = move |_| {
+        // The link includes the playback position, which must not move while it is displayed.
+        player.pause();
+        panels.set_sharing(dialog.get().is_some_and(|dialog| dialog.show_modal().is_ok()));
+    };
+    view! {
+        <button class="txt" data-id="Share" aria-haspopup="dialog" on:click=open>"Share"</button>
+        <dialog node_ref=dialog aria-label="Share" on:close=move |_| panels.set_sharing(false)>
+            <Header title="Share".into() on_close=move || drop(dialog.get().inspect(|dialog| dialog.close())) />
+            <Lazy chunk=Chunk::Share is_wanted=Memo::new(move |_| panels.is_sharing()) />
+        </dialog>
+    }
+}
+
+/// The title and the close button of a panel or dialog.
+#[component]
+fn Header(title: String, #[prop(into)] on_close: Callback<()>) -> impl IntoView {
+    view! {
+        <header>
+            <h2 tabindex="-1">{title}</h2>
+            <button class="remove" aria-label="Close" on:click=move |_| on_close.run(())>"×"</button>
+        </header>
+    }
 }
 
 /// The button that shows or hides the failure map.
@@ -149,10 +148,7 @@ fn MapToggle() -> impl IntoView {
     let toggle = move || {
         url.update_view(|view| view.map = !view.map);
         if url.place() == Placement::Page {
-            request_animation_frame(|| {
-                browser::focus(".map-slot:not([hidden])");
-                browser::scroll_to_chapter();
-            });
+            request_animation_frame(|| browser::focus(".map-slot:not([hidden])"));
         }
     };
     view! {
@@ -165,13 +161,11 @@ fn MapToggle() -> impl IntoView {
 /// The button that starts a quiz.
 #[component]
 fn QuizButton() -> impl IntoView {
-    let navigator = use_navigator();
+    let (navigator, playback) = (use_navigator(), use_playback());
     let guess = move |_| {
         navigator.start_quiz();
-        browser::scroll_to_run();
-        // On a small screen, make sure that the question is visible, even if that hides the top of
-        // the timeline.
-        request_animation_frame(|| browser::scroll_into_view("#simulator .strip"));
+        browser::focus("#simulator .play");
+        playback.reveal();
     };
     view! {
         <button class="txt" data-id="guess" on:click=guess>"Guess first"</button>
@@ -195,11 +189,19 @@ fn UndoRedo() -> impl IntoView {
 
 /// A panel whose code is fetched when it is first opened.
 #[component]
-fn LazyPanel(panel: Panel, chunk: Chunk, name: &'static str) -> impl IntoView {
-    let panels = use_panels();
-    let is_open = Memo::new(move |_| panels.is_open(panel));
+fn LazyPanel(panel: Panel, chunk: Chunk) -> impl IntoView {
+    let (url, quiz, panels, navigator) = (use_url(), use_quiz(), use_panels(), use_navigator());
+    // A panel would reveal an outcome that is still hidden.
+    let is_open = Memo::new(move |_| {
+        panels.is_open(panel) && !url.is_client_view() && quiz.open_question().is_none()
+    });
+    let on_close = move || {
+        navigator.close_panel(panel);
+        browser::focus(&format!("[data-id={panel:?}]"));
+    };
     view! {
-        <section class="panel" aria-label=name hidden=move || !is_open.get()>
+        <section class="panel" aria-label=format!("{panel:?}") hidden=move || !is_open.get() || url.is_presenting()>
+            <Header title=format!("{panel:?}") on_close />
             <Lazy chunk is_wanted=is_open />
         </section>
     }

@@ -14,7 +14,7 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     let (timeline, resizer) = (use_timeline(), use_resizer());
     let label = match kind {
         HandleKind::Lease => "Lease duration",
-        HandleKind::Pause => "Duration of A’s fault",
+        HandleKind::Pause => "Duration of the fault",
     };
     let (min, max, step) = slider_range(kind);
     let duration = move || duration_of(&url.query().params, kind);
@@ -36,11 +36,12 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     let handle_x = move || Some(pointer.try_get_value()? - offset.try_get_value()?);
     let is_dragged = move || drag.handle_untracked().is_some_and(|it| it.handle.kind == kind);
     let on_down = move |event: web_sys::PointerEvent| {
-        if let Some(position) = position() {
+        if let Some(grabbed) = position() {
             browser::capture_pointer(&event);
             track_pointer(&event);
-            offset.set_value(pointer.get_value() - position.x);
-            resizer.grab(position);
+            resizer.grab(grabbed);
+            // Grabbing a handle at the edge zooms out, which moves the handle.
+            offset.set_value(pointer.get_value() - position().unwrap_or(grabbed).x);
         }
     };
     let on_move = move |event: web_sys::PointerEvent| {
@@ -79,6 +80,7 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
     view! {
         <button
             class="drag-handle"
+            data-handle=kind.key().name
             role="slider"
             aria-label=label
             aria-valuemin=min.to_string()

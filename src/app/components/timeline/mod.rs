@@ -11,7 +11,7 @@ use leptos::prelude::*;
 use locksim_view::diagram::{HandleKind, KeyframeKind};
 
 use crate::app::browser;
-use crate::app::context::{use_lesson, use_run, use_timeline};
+use crate::app::context::{use_run, use_timeline, use_url};
 
 /// The layout width of a slide in pixels, before it is scaled to the screen.
 const SLIDE_WIDTH: f64 = 760.0;
@@ -31,17 +31,17 @@ const INLINE_WIDTHS: &[(f64, &str)] = &[(480.0, "sidebar")];
 /// The timeline of the run, with its drag handles.
 #[component]
 pub fn Timeline() -> impl IntoView {
-    let (run, lesson, timeline) = (use_run(), use_lesson(), use_timeline());
+    let (run, url, timeline) = (use_run(), use_url(), use_timeline());
     let stage = NodeRef::<leptos::html::Div>::new();
     let available = RwSignal::new(untrack(|| timeline.width()));
     browser::track_width(stage, available);
     Effect::new(move || {
         let width =
-            if lesson.is_presenting() { available.get().min(SLIDE_WIDTH) } else { available.get() };
+            if url.is_presenting() { available.get().min(SLIDE_WIDTH) } else { available.get() };
         timeline.set_width(width);
     });
     let zoom = Signal::derive(move || {
-        if lesson.is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
+        if url.is_presenting() { (available.get() / SLIDE_WIDTH).max(1.0) } else { 1.0 }
     });
     let style = move || format!("--height: {}", timeline.frame().diagram.height as i32);
     let class = move || match &timeline.frame().playhead {
@@ -60,8 +60,7 @@ pub fn Timeline() -> impl IntoView {
             } else {
                 Either::Right(prerendered())
             }}
-            <Handle stage kind=HandleKind::Lease />
-            <Handle stage kind=HandleKind::Pause />
+            {HandleKind::ALL.map(|kind| view! { <Handle stage kind /> })}
         </div>
     }
 }
@@ -73,13 +72,13 @@ fn prerendered() -> impl IntoView {
 
     use crate::app::context;
 
-    let (url, run, quiz) = (context::use_url(), context::use_run(), context::use_quiz());
+    let (url, run, quiz) = (use_url(), use_run(), context::use_quiz());
     let (scene, question) = (run.scene_untracked(), quiz.open_question());
     let label = canvas::text_alternative(run, quiz);
     let render = |&(width, class): &(f64, &'static str)| {
         let diagram = match &question {
             Some(question) => scene.quiz_diagram(question, width, &scene.axis(width)),
-            None => scene.static_diagram(width),
+            None => scene.diagram_with_handles(&url.handles(), width),
         };
         // A fixed height prevents a layout shift when the canvas replaces the SVG.
         let height =
@@ -88,7 +87,7 @@ fn prerendered() -> impl IntoView {
         view! { <div class=format!("prerendered {class}") style=height inner_html=diagram></div> }
     };
     let widths = match url.place() {
-        Placement::Page => PAGE_WIDTHS,
+        Placement::Page | Placement::Lesson => PAGE_WIDTHS,
         Placement::Embedded => EMBEDDED_WIDTHS,
         Placement::Sidebar => INLINE_WIDTHS,
     };

@@ -130,7 +130,7 @@ mod tests {
             query_for(EditScope::Sentence),
             "controls=service,scenario,storage,fence-reads,lease,pause"
         );
-        assert!(query_for(EditScope::Everything).ends_with("pause,steps,tools"));
+        assert!(query_for(EditScope::Everything).ends_with("pause,steps,tools,next"));
     }
 
     #[test]

@@ -140,9 +140,11 @@ pub fn figure_height(query: &ResolvedQuery) -> u32 {
         (scene.static_diagram(width).height + chrome_height) as u32
             + 24 * characters.div_ceil(line_length) as u32
     });
-    let sentence = if controls.has(schema::SERVICE.name) { 60 } else { 0 };
-    let tools = if controls.has("tools") { 90 } else { 0 };
+    let rows =
+        [(schema::SERVICE.name, 60), (schema::STORAGE.name, 100), ("tools", 90), ("next", 60)];
+    let rows: u32 =
+        rows.iter().filter(|(name, _)| controls.has(name)).map(|(_, height)| height).sum();
 
     let map = if query.shows_map() { map_height(query.run().setup()) } else { 0 };
-    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + sentence + tools + map).next_multiple_of(10)
+    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + rows + map).next_multiple_of(10)
 }

@@ -1,13 +1,11 @@
 //! The geometry of a strip. Positions are fractions of its width, from 0 to 1.
 
-use std::ops::Range;
-
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite, Strip};
 use locksim_model::{Duration, Fault};
 
 use crate::diagram::metrics::text_width;
 use crate::text::format_duration;
-use crate::text::map::{BoundaryLabel, outcome_name};
+use crate::text::map::band_labels;
 
 /// The font size of the labels within a strip, in pixels.
 pub const LABEL_FONT_SIZE: i32 = 12;
@@ -114,86 +112,22 @@ impl StripLayout {
         stop.copied()
     }
 
-    /// Returns the labels that fit into a strip of `width` pixels without covering each other or
-    /// the `marker`, which is the duration of the selected fault.
-    ///
-    /// A boundary is named right beside it, and an outcome wherever its band has room left.
+    /// Names the outcome of each band that has room for it in a strip of `width` pixels. No label
+    /// covers the `marker`, which is the duration of the selected fault.
     pub fn labels(&self, width: f64, marker: Option<Duration>) -> Vec<StripLabel> {
-        let marker = marker.map(|duration| self.position(duration));
-        let radius = MARKER_RADIUS / width;
-        let mut space = FreeSpace::new(&self.segments, width);
-        space.reserve(marker.map(|at| at - radius..at + radius));
-        for (index, band) in self.strip.bands.iter().enumerate().skip(1) {
-            if let Some(label) = band.crossing.map(BoundaryLabel::of) {
-                space.place_beside(index, &label, radius * 2.0);
+        let (marker, radius) = (marker.map(|at| self.position(at)), MARKER_RADIUS / width);
+        let label = |&Segment { mut left, mut right, outcome }| {
+            match marker {
+                Some(at) if at < f64::midpoint(left, right) => left = left.max(at + radius),
+                Some(at) => right = right.min(at - radius),
+                None => {}
             }
-        }
-        for (index, segment) in self.segments.iter().enumerate() {
-            if segment.outcome != DataOutcome::Safe {
-                space.place_within(index, outcome_name(segment.outcome));
-            }
-        }
-        space.labels
-    }
-}
-
-/// The parts of a strip that no label covers yet.
-struct FreeSpace<'a> {
-    segments: &'a [Segment],
-    width: f64,
-    taken: Vec<Range<f64>>,
-    labels: Vec<StripLabel>,
-}
-
-impl FreeSpace<'_> {
-    fn new(segments: &[Segment], width: f64) -> FreeSpace<'_> {
-        FreeSpace { segments, width, taken: Vec::new(), labels: Vec::new() }
-    }
-
-    fn reserve(&mut self, range: Option<Range<f64>>) {
-        self.taken.extend(range);
-    }
-
-    fn size_of(&self, text: &str) -> f64 {
-        (text_width(text, LABEL_FONT_SIZE, false) + LABEL_PADDING) / self.width
-    }
-
-    /// Names the left edge of segment `index`, from within that segment or else from the previous
-    /// one. The label is at most `slack` away from the edge. Returns whether it fits.
-    fn place_beside(&mut self, index: usize, label: &BoundaryLabel, slack: f64) -> bool {
-        let (edge, size) = (self.segments[index].left, self.size_of(&label.before));
-        [0.0, slack / 2.0, slack].into_iter().any(|gap| {
-            self.try_place(index, &label.after, edge + gap)
-                || self.try_place(index - 1, &label.before, edge - gap - size)
-        })
-    }
-
-    /// Places a label in segment `index`: at its right end, or else to the left of an obstacle.
-    fn place_within(&mut self, index: usize, text: &str) -> bool {
-        let size = self.size_of(text);
-        let ends: Vec<f64> = self.taken.iter().map(|it| it.start).collect();
-        let mut ends = [self.segments[index].right].into_iter().chain(ends);
-        ends.any(|end| self.try_place(index, text, end - size))
-    }
-
-    fn try_place(&mut self, index: usize, text: &str, left: f64) -> bool {
-        /// Absorbs the rounding error of a label that touches an edge.
-        const EPSILON: f64 = 1e-9;
-        let (segment, right) = (&self.segments[index], left + self.size_of(text));
-        let (from, to) = (left + EPSILON, right - EPSILON);
-        let fits = segment.left <= from
-            && to <= segment.right
-            && self.taken.iter().all(|it| it.end <= from || to <= it.start);
-        if fits {
-            self.taken.push(left..right);
-            self.labels.push(StripLabel {
-                text: text.into(),
-                left,
-                right,
-                background: segment.outcome,
-            });
-        }
-        fits
+            let room = (right - left) * width - LABEL_PADDING;
+            let fits = |text: &&str| text_width(text, LABEL_FONT_SIZE, false) <= room;
+            let text = band_labels(outcome).into_iter().find(fits)?;
+            Some(StripLabel { text: text.into(), left, right, background: outcome })
+        };
+        self.segments.iter().filter_map(label).collect()
     }
 }
 

@@ -257,7 +257,7 @@ impl DiagramBuilder<'_> {
     /// Marks a failed renewal with a cross on the lane's top edge. Its label goes above the lane
     /// or, if another label is in the way, inside the client's bar.
     fn draw_failed_renewal(&mut self, lane: Lane, client: &ClientAttempt) {
-        let Some(due) = self.run.failed_renewal(client) else { return };
+        let Some((due, cause)) = self.run.failed_renewal(client) else { return };
         let (x, y) = (self.x(due).clamp(self.left + 7.0, self.right - 7.0), lane.top);
         self.space.reserve((x - 7.0, y - 6.0, x + 7.0, y + 5.0), ObstacleKind::Solid);
         if self.has_reached(due) {
@@ -265,7 +265,7 @@ impl DiagramBuilder<'_> {
             self.draw_cross((x, y), 4.5, Stroke::new(ColorRole::Danger, 2.5));
         }
         let label = |anchor, y, color| {
-            let label = self.floating_label(labels::failed_renewal(), anchor, y, due, color);
+            let label = self.floating_label(labels::failed_renewal(cause), anchor, y, due, color);
             let constraints =
                 LabelConstraints { max_offset: 12.0, font_size: 13, ..label.constraints };
             Label { constraints, ..label }

@@ -1,9 +1,9 @@
-//! Drag handles for the end of the first lease and the end of client A's fault.
+//! Drag handles for the end of the first lease and the end of the scenario's fault.
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
 use locksim_model::{ClientId, Duration, LockEndReason, Time};
-use locksim_params::{PauseMeaning, Scenario};
+use locksim_params::{Key, PauseMeaning, Scenario, schema};
 
 use super::{DiagramBuilder, Layer};
 use crate::diagram::collision::ObstacleKind;
@@ -17,8 +17,21 @@ use crate::text::format_duration;
 pub enum HandleKind {
     /// The lease duration.
     Lease,
-    /// The duration of client A's fault.
+    /// The duration of the scenario's fault.
     Pause,
+}
+
+impl HandleKind {
+    /// Both kinds of handle.
+    pub const ALL: [HandleKind; 2] = [HandleKind::Lease, HandleKind::Pause];
+
+    /// Returns the URL parameter that the handle changes.
+    pub fn key(self) -> &'static Key {
+        match self {
+            HandleKind::Lease => &schema::LEASE,
+            HandleKind::Pause => &schema::PAUSE,
+        }
+    }
 }
 
 /// A handle that the user can drag to change the duration of a lease or fault.
@@ -33,7 +46,7 @@ pub struct Handle {
 }
 
 impl Handle {
-    /// Returns whether this is the handle for client A's fault.
+    /// Returns whether this is the handle for the scenario's fault.
     pub fn is_fault(&self) -> bool {
         self.kind == HandleKind::Pause
     }
@@ -52,32 +65,30 @@ pub struct HandlePosition {
     pub height: f64,
 }
 
-/// Returns a run's drag handles.
-///
-/// There is a handle at the end of client A's fault, and another at the end of the first lease if
-/// that lease expired on its own.
+/// Returns a run's drag handles: one for each of the two durations whose end the diagram shows.
 pub fn handles(run: &Run) -> Vec<Handle> {
-    // In a repeating workload, dragging would add more jobs and writes, and the whole diagram would
-    // shift under the pointer.
-    if run.is_recurring() {
-        return Vec::new();
-    }
-    let a = run.first_attempt(ClientId::A);
-    let params = run.params();
-    let lease = run.tenures.first().filter(|tenure| {
-        tenure.client == ClientId::A
-            && tenure.end_reason == Some(LockEndReason::Expired)
-            && a.renewals.is_empty()
-            && params.scenario != Scenario::ClockJump
-    });
-    let expired_at = a.lease_expired_at.filter(|_| lease.is_some());
-    let lease = expired_at.map(|at| Handle { kind: HandleKind::Lease, from: Time::ZERO, at });
+    lease_handle(run).into_iter().chain(fault_handle(run)).collect()
+}
+
+/// Returns the handle at the time when the first lease expired, or would have expired.
+fn lease_handle(run: &Run) -> Option<Handle> {
+    let (tenure, lease) = (run.tenures.first()?, run.setup().granted_lease().finite()?);
+    // A clock jump ends a lease at a time that does not depend on its duration.
+    let has_expired = tenure.end_reason == Some(LockEndReason::Expired)
+        && run.params().scenario != Scenario::ClockJump;
+    let at = if has_expired { tenure.lease_expired_at } else { run.unused_lease()?.1 };
+    let from = Time::ZERO + at.since(Time::ZERO).saturating_sub(lease);
+    Some(Handle { kind: HandleKind::Lease, from, at })
+}
+
+fn fault_handle(run: &Run) -> Option<Handle> {
+    let (a, params) = (run.first_attempt(ClientId::A), run.params());
     let fault = |from: Option<Time>, at: Option<Time>| {
         from.zip(at).map(|(from, at)| Handle { kind: HandleKind::Pause, from, at })
     };
     let first_pause = a.pauses.first();
     // Custom scenarios use the fault editor's handles instead.
-    let pause = match params.pause_meaning().filter(|_| params.scenario != Scenario::Custom) {
+    match params.pause_meaning().filter(|_| params.scenario != Scenario::Custom) {
         Some(PauseMeaning::Pause) => {
             fault(first_pause.map(|pause| pause.from), first_pause.map(|pause| pause.to))
         }
@@ -93,17 +104,22 @@ pub fn handles(run: &Run) -> Vec<Handle> {
             a.write_sent_at,
         ),
         Some(PauseMeaning::Delay) => fault(a.write_sent_at, a.write_reply_at),
-        Some(PauseMeaning::Outage | PauseMeaning::Skew) | None => None,
-    };
-    lease.into_iter().chain(pause).collect()
+        Some(PauseMeaning::Outage) => {
+            let outage = run.service_faults.first()?.span;
+            fault(Some(outage.from), Some(outage.to))
+        }
+        Some(PauseMeaning::Skew) => fault(Some(a.started_at), Some(a.started_at + params.pause)),
+        None => None,
+    }
 }
 
 impl DiagramBuilder<'_> {
     pub fn draw_handles(&mut self) -> Vec<HandlePosition> {
-        if !self.options.has_handles || self.now().is_some() {
+        if self.now().is_some() {
             return Vec::new();
         }
         let mut handles = handles(self.run);
+        handles.retain(|handle| self.options.handles.contains(&handle.kind) && handle.at != NEVER);
         // Keep the dragged handle even if the run no longer has a corresponding event.
         if let Some((dragged, duration)) = self.options.drag {
             handles.retain(|handle| handle.kind != dragged.kind);
@@ -112,14 +128,13 @@ impl DiagramBuilder<'_> {
         let mut positions = Vec::new();
         for handle in handles {
             let dragged = self.options.drag.filter(|(dragged, _)| dragged.kind == handle.kind);
-            let lane = match handle.kind {
-                HandleKind::Lease => self.lanes.lock,
-                HandleKind::Pause => self.lanes.client(ClientId::A),
+            let lane = match (handle.kind, self.run.params().pause_meaning()) {
+                (HandleKind::Lease, _) | (_, Some(PauseMeaning::Outage)) => self.lanes.lock,
+                (_, Some(PauseMeaning::Skew)) => self.lanes.client(ClientId::B),
+                (HandleKind::Pause, _) => self.lanes.client(ClientId::A),
             };
-            let x = self.x(handle.at);
-            if x >= self.right && dragged.is_none() {
-                continue;
-            }
+            // A duration that ends beyond the axis has its handle at the edge.
+            let x = self.x(handle.at).min(self.right - 5.0);
             positions.push(HandlePosition { handle, x, top: lane.top, height: lane.height });
             let (top, bottom) = (lane.top - 6.0, lane.bottom() + 6.0);
             self.space.reserve((x - 7.0, top, x + 7.0, bottom), ObstacleKind::Solid);
@@ -139,10 +154,7 @@ impl DiagramBuilder<'_> {
             let middle = lane.middle();
             self.line(Layer::Top, (x, middle - 6.0), (x, middle + 6.0), Stroke::new(mark, 2.0));
             if let Some((_, duration)) = dragged {
-                let y = match handle.kind {
-                    HandleKind::Lease => lane.bottom() + 8.0,
-                    HandleKind::Pause => lane.top - 30.0,
-                };
+                let y = if lane == self.lanes.lock { lane.bottom() + 8.0 } else { lane.top - 30.0 };
                 self.draw_duration_tooltip(x, y, duration);
             }
         }

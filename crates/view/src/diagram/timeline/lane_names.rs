@@ -1,11 +1,14 @@
 //! Draws the lane names in the gutter to the left of the time axis, where nothing can overlap them.
 
+use locksim_model::StorageCheckKind;
+
 use super::lanes::Lane;
 use super::{DiagramBuilder, Layer, Layout};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::text::{
-    capitalize, labels, receiver_name, service_name, storage_check_clause, storage_check_short_name,
+    capitalize, labels, receiver_name, service_name, storage_check_clause, storage_check_name,
+    storage_check_short_name,
 };
 
 impl DiagramBuilder<'_> {
@@ -36,11 +39,12 @@ impl DiagramBuilder<'_> {
             }
             None => {
                 let name = capitalize(receiver_name(self.run.workload()));
-                self.draw_lane_name(
-                    lane,
-                    &name,
-                    &[storage_check_clause(policy), storage_check_short_name(policy)],
-                );
+                let check = if policy == StorageCheckKind::Conditional {
+                    storage_check_name(policy)
+                } else {
+                    storage_check_clause(policy)
+                };
+                self.draw_lane_name(lane, &name, &[check, storage_check_short_name(policy)]);
             }
         }
     }
@@ -71,6 +75,7 @@ impl DiagramBuilder<'_> {
             ColorRole::Foreground,
         );
         if let Some(subtitle) = subtitle {
+            let small = if text_width(subtitle, small, false) < max_width { small } else { 12 };
             self.text(
                 Layer::Text,
                 (0.0, lane.middle() + half),

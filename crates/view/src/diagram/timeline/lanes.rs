@@ -152,8 +152,9 @@ impl Lanes {
             None if run.failover().is_some() => sizes.servers.max(2.0 * server + 6.0),
             None => sizes.bar,
         };
-        // Flags appear only during a drag, so without handles a tall lock lane can use their space.
-        if options.drag.is_none() && handles(run).is_empty() {
+        // Flags appear only during a drag in a single update. Otherwise, a tall lock lane can use
+        // their space.
+        if run.is_recurring() || options.drag.is_none() && handles(run).is_empty() {
             sizes.flag = (sizes.flag - (height - sizes.bar).max(0.0)).max(0.0);
         }
         let lock = lane(height, sizes.gap);

@@ -110,13 +110,13 @@ impl DiagramBuilder<'_> {
             );
         }
         let (expiry_x, to) = (self.x(tenure.lease_expired_at), self.x(tenure.span.to));
-        let has_room_below = lane == self.lanes.lock && self.options.layout == Layout::Wide;
-        if to - expiry_x > 64.0 && has_room_below {
+        let has_room_below = lane == self.lanes.lock && self.options.layout != Layout::Sidebar;
+        if to - expiry_x > 3.0 && has_room_below {
             let candidates = labels::expiry_lag(self.run.setup().service.kind());
             let label = self.floating_label(
                 candidates,
                 LabelAnchor::Beside(to - 4.0, expiry_x),
-                lane.bottom() + 14.0,
+                lane.bottom() + self.lanes.sizes.gap / 2.0,
                 tenure.lease_expired_at,
                 ColorRole::Muted,
             );
@@ -124,7 +124,7 @@ impl DiagramBuilder<'_> {
                 Priority::Optional,
                 Label {
                     constraints: LabelConstraints {
-                        max_offset: 8.0,
+                        max_offset: 32.0,
                         font_size: 13,
                         is_bold: false,
                         ..label.constraints

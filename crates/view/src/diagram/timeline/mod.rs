@@ -92,8 +92,8 @@ pub struct DrawOptions<'a> {
     pub axis: Option<&'a TimeAxis>,
     /// The playback position, or `None` to show the whole run.
     pub playhead: Option<&'a Playhead>,
-    /// Whether to draw drag handles at the ends of the lease and the fault.
-    pub has_handles: bool,
+    /// The durations that the user may drag, and which therefore get a handle.
+    pub handles: &'a [HandleKind],
     /// The handle being dragged and the duration that it represents.
     pub drag: Option<(Handle, Duration)>,
     /// The time ranges in which the end of the fault leads to a lost update.
@@ -114,7 +114,7 @@ impl DrawOptions<'_> {
             is_upper_diagram: false,
             axis: None,
             playhead: None,
-            has_handles: false,
+            handles: &[],
             drag: None,
             loss_intervals: &[],
             protects: None,

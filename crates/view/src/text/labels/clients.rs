@@ -1,7 +1,8 @@
 //! Labels for the client lanes.
 
 use locksim_analysis::run::{
-    ClientAttempt, ClockChange, DelayedMessage, HolderActivity, Interval, NEVER, StaleHolderReason,
+    ClientAttempt, ClockChange, DelayedMessage, HolderActivity, Interval, NEVER, RenewalFailure,
+    StaleHolderReason,
 };
 use locksim_model::{ClientId, Duration, ServiceKind, Setup};
 use locksim_params::Keyword;
@@ -94,9 +95,12 @@ pub fn delayed_message(client: ClientId, delayed: &DelayedMessage, setup: &Setup
     }
 }
 
-/// Labels a renewal that fails because the lock service is unavailable.
-pub fn failed_renewal() -> LabelVariants {
-    label_variants(["renewal fails"])
+/// Labels a renewal that does not extend the lease.
+pub fn failed_renewal(cause: RenewalFailure) -> LabelVariants {
+    match cause {
+        RenewalFailure::ServiceUnavailable => label_variants(["renewal fails"]),
+        RenewalFailure::ClientPaused => label_variants(["missed renewal", "no renewal"]),
+    }
 }
 
 /// Labels a change to a client's clock.

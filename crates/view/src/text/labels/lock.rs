@@ -179,7 +179,11 @@ pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
 
 /// Labels the delay between the expiration of a lease and the service's removal of the lock.
 pub fn expiry_lag(service: ServiceKind) -> LabelVariants {
-    vec![format!("{} expiry lag", service_name(service))]
+    vec![
+        format!("{} notices the expiry late", service_name(service)),
+        "expiry noticed late".into(),
+        "expiry lag".into(),
+    ]
 }
 
 /// Returns the lease part of a holder's label, such as "5 s lease". Returns `None` if the diagram

@@ -114,7 +114,7 @@ pub fn conflicting_writes() -> LabelVariants {
 }
 
 /// Labels the line of text that a client added to the shared file. `is_only_line` means that the
-/// file contains nothing else. `version` is the file's version, if storage checks versions.
+/// file contains nothing else. `version` is the file's version, with compare-and-set.
 pub fn file_line(author: ClientId, is_only_line: bool, version: Option<Version>) -> LabelVariants {
     match version {
         Some(version) => vec![

@@ -16,6 +16,8 @@ use serde::{Deserialize, Serialize};
 
 use super::library::child_process_caveat;
 use super::names::join_clients;
+use super::names::{format_exact, nowrap_duration};
+use super::phrases::threshold_below;
 use super::phrases::{format_approx, format_duration, join_possessives, spell_number};
 
 /// A short explanation of the outcome of a run.
@@ -193,10 +195,7 @@ fn violation_verdict(
 /// that loses data.
 pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict {
     Verdict {
-        title: format!(
-            "Less than {}.",
-            format_duration(duration.round_up(Duration::from_millis(100)))
-        ),
+        title: format!("Less than {}.", nowrap_duration(&format_exact(threshold_below(duration)))),
         reason:
             "This applies to a pause that starts at this point. At a different time, a shorter \
                  pause may be enough to lose data."

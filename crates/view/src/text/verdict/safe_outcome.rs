@@ -13,7 +13,7 @@ use locksim_model::{
 use super::downtime::{describe_faults, describe_protocol_delays, explain_downtime};
 use super::violations::describe_lease_age;
 use super::{VerdictText, clients_subject, writes_subject};
-use crate::text::names::{backend_name, capitalize_article, service_name, storage_check_name};
+use crate::text::names::{backend_name, capitalize_article, service_name, storage_check_predicate};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
 
 const NOTHING_LOST: &str = "Nothing is lost.";
@@ -53,8 +53,8 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
         SafeOutcome::NothingToReject { late_writer } => {
             let late = late_writer
                 .map(|it| format!("Client {it} wrote late, but had read the latest data. "));
-            let check = storage_check_name(run.setup().check.kind());
-            format!("{}Checking {check} protects the data.", late.unwrap_or_default())
+            let check = storage_check_predicate(run.setup().check.kind());
+            format!("{}Storage {check}, which protects the data.", late.unwrap_or_default())
         }
         SafeOutcome::WaitedAfterCrash { waiter, duration } => {
             let details =
@@ -74,7 +74,7 @@ pub fn verdict_text(run: &Run, outcome: SafeOutcome, downtime: Option<&Downtime>
             format!("Client {client} {} and wrote nothing.", termination_verb(it))
         }
         SafeOutcome::Completed { all_written, reason } => {
-            describe_safe_run(run.setup(), all_written, reason)
+            describe_safe_run(run, all_written, reason)
         }
     };
     // Waiting for a client that is merely paused is not worth reporting.
@@ -191,10 +191,11 @@ fn describe_abort(
     format!("Client {client} {event} and {}.", retry_clause(retry))
 }
 
-fn describe_safe_run(setup: &Setup, all_written: bool, reason: SafetyReason) -> String {
+fn describe_safe_run(run: &Run, all_written: bool, reason: SafetyReason) -> String {
     const RESUMED_IN_TIME: &str = "Client A resumed while it still held the lock.";
     const SLOW_WRITE_IN_TIME: &str =
         "The delayed write arrived while its sender still held the lock.";
+    let setup = run.setup();
     let (clients, service): (Vec<ClientId>, _) =
         (setup.client_ids().collect(), service_name(setup.service.kind()));
     let written = match clients.len() {
@@ -220,6 +221,11 @@ fn describe_safe_run(setup: &Setup, all_written: bool, reason: SafetyReason) -> 
         ),
         SafetyReason::ResumedInTime { has_slow_write: true } => {
             format!("{RESUMED_IN_TIME} {SLOW_WRITE_IN_TIME}")
+        }
+        SafetyReason::ResumedInTime { .. }
+            if !run.first_attempt(ClientId::A).renewals.is_empty() =>
+        {
+            format!("{RESUMED_IN_TIME} Its library renewed the lease in the background.")
         }
         SafetyReason::ResumedInTime { has_slow_write: false } => RESUMED_IN_TIME.into(),
         SafetyReason::SlowWrite => SLOW_WRITE_IN_TIME.into(),

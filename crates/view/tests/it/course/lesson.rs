@@ -1,16 +1,18 @@
 //! Tests of the lesson and of what its diagrams show.
 
 use locksim_analysis::Run;
-use locksim_analysis::failure_map::FailureMap;
-use locksim_model::limits::Limits;
-use locksim_params::{Query, Quiz, QuizSubject};
+use locksim_analysis::failure_map::{DataOutcome, FailureMap};
+use locksim_analysis::quiz::{Answer, QuizQuestion};
+use locksim_model::{ClientId, Duration};
+use locksim_params::{Query, Quiz, QuizSubject, Resolved, ThemeChoice};
 use locksim_test_support::{any_setups, query_string, run_query, sample, sweep};
-use locksim_view::course::{CHAPTERS, Chapter, LessonPosition, NUMBERED_CHAPTERS};
-use locksim_view::diagram::map::Selection;
+use locksim_view::course::{Activity, Control, LessonPosition, LessonQuery};
+use locksim_view::diagram::map::Defense;
 use locksim_view::diagram::{
-    DrawOptions, Layout, Placement, Question, Scene, SceneOptions, Shape, Story, axis, draw,
+    DrawOptions, HandleKind, Layout, Placement, Question, Scene, SceneOptions, Shape, Story, axis,
+    draw,
 };
-use locksim_view::text::map::headline;
+use locksim_view::text::map::legend;
 
 use crate::support::Analyze as _;
 use crate::support::layout::find_layout_defect;
@@ -24,123 +26,218 @@ fn labels(query: &str, width: f64, layout: Layout) -> Vec<String> {
         .collect()
 }
 
-/// Returns the lesson steps that a user visits by starting at `first` and clicking Next until the
-/// summary.
-fn path_from(first: LessonPosition) -> Vec<LessonPosition> {
-    std::iter::successors(Some(first), |it| it.next()).collect()
+fn activity(id: &str) -> &'static Activity {
+    let mut steps = LessonPosition::all().map(LessonPosition::step);
+    &steps.find(|step| step.id == id).expect("the step exists").activity
 }
 
-#[test]
-fn next_button_visits_each_step_once_and_previous_button_goes_back() {
-    let starts = [LessonPosition::default()]
-        .into_iter()
-        .chain(LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS));
-    let paths: Vec<Vec<LessonPosition>> = starts.map(path_from).collect();
-    assert_eq!(paths.concat(), LessonPosition::all().collect::<Vec<_>>());
-    for pair in paths.iter().flat_map(|path| path.windows(2)) {
-        assert_eq!(pair[1].previous(), Some(pair[0]));
+/// Returns every run that the control of an activity can reach.
+fn reachable_runs(activity: &Activity) -> Vec<Resolved> {
+    let Activity::Experiment { control, start, goal } = activity else {
+        return Vec::from_iter(activity.conclusion().map(|example| *example.query().run()));
+    };
+    let start = *start.query().run();
+    match control {
+        Control::Switch(_) => vec![start, *goal.query().run()],
+        Control::PauseSlider(range) => (0..)
+            .map(|steps| *range.start() + Control::SLIDER_STEP * steps)
+            .take_while(|pause| range.contains(pause))
+            .map(|pause| start.edit(|params| params.pause = pause))
+            .collect(),
+        Control::Strip(site) => {
+            let map = FailureMap::of(start.setup());
+            let stops = map.strip(*site).expect("the map has the strip").stops();
+            stops.map(|stop| start.with_only_fault(*stop)).collect()
+        }
+        Control::Map { .. } => Defense::ALL.iter().fold(vec![start], |runs, defense| {
+            let toggled =
+                |run| defense.toggled(&run, start.params().lease).expect("it is available");
+            runs.into_iter().flat_map(|run| [run, toggled(run)]).collect()
+        }),
     }
 }
 
 #[test]
-fn each_step_has_unique_canonical_query() {
+fn next_counts_through_20_steps_to_summary_and_back_undoes_it() {
+    let path: Vec<_> =
+        std::iter::successors(Some(LessonPosition::default()), |at| at.next()).collect();
+    assert!(path.iter().map(|position| position.number()).eq(1..=20));
+    assert!(path.array_windows().all(|[one, next]| next.previous() == Some(*one)));
+    assert!(matches!(path[19].step().activity, Activity::Summary));
+    let side: Vec<_> = LessonPosition::all().skip(20).collect();
+    assert_eq!(
+        [side[0].previous(), side[0].next(), side[1].next()],
+        [path[19], side[1], path[19]].map(Some)
+    );
+}
+
+#[test]
+fn url_names_step_and_unknown_step_is_reported() {
     for position in LessonPosition::all() {
-        let (query, notices) = Query::parse(position.step().query_string);
-        assert_eq!((query.print().as_str(), notices), (position.step().query_string, vec![]));
-        assert_eq!(LessonPosition::of(&query), Some(position));
+        let query = LessonQuery { position, theme: ThemeChoice::Dark, present: true };
+        assert_eq!(LessonQuery::parse(&query.print()), (query, vec![]));
     }
+    let (query, messages) = LessonQuery::parse("?step=nine");
+    assert_eq!(query.print(), "step=lock");
+    assert!(messages[0].starts_with("Invalid value for step: nine. Expected one of lock, crash,"));
 }
 
 #[test]
-fn step_verdicts_match_lesson_text() {
-    let verdicts = |chapter: &Chapter| {
-        let titles =
-            chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page).verdict.title);
-        titles.collect::<Vec<String>>().join(" ").replace('\u{a0}', " ")
+fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
+    let describe = |position: LessonPosition| {
+        let activity = &position.step().activity;
+        let start =
+            if let Activity::Experiment { start, .. } = activity { Some(start) } else { None };
+        let titles = start.into_iter().chain(activity.conclusion()).map(|example| {
+            let (query, notices) = Query::parse(example.query_string);
+            assert_eq!((query.print().as_str(), notices), (example.query_string, vec![]));
+            let scene = Scene::of(&query, Placement::Lesson);
+            assert_eq!(activity.takeaway(&scene.run), Some(example.takeaway));
+            format!(" {}", scene.verdict.title.replace('\u{a0}', " "))
+        });
+        format!("{}:{}", position.step().id, titles.collect::<String>())
     };
     let expected = [
-        "B’s write is lost.",
-        "Client B never acquires the lock.",
-        "A’s write is lost.",
-        "B’s write is lost. B’s write is lost.",
-        "B’s write is lost.",
-        "B’s write is safe. A’s write is lost. A’s and B’s writes are safe.",
-        "A’s and B’s writes are safe.",
-        "A’s write is lost. Nothing is lost.",
-        "The email is sent twice.",
-        "Each email arrives once.",
-        "Nothing is lost. Nothing is lost. A’s write is lost.",
-        "Client A stepped down while healthy. Client A remains leader. No leader for 13.5 s.",
+        "lock: Nothing is lost.",
+        "crash: Client B never acquires the lock.",
+        "lease: Client B never acquires the lock. Nothing is lost.",
+        "pause: Nothing is lost. B’s write is lost.",
+        "renewal: B’s write is lost. Nothing is lost.",
+        "missed-renewal: A’s write is lost.",
+        "check: B’s write is lost.",
+        "delay: B’s write is lost.",
+        "fencing: B’s write is lost. B’s write is safe.",
+        "gap: A’s write is lost.",
+        "read-tokens: A’s write is lost. B’s write is safe.",
+        "compare-and-set: A’s write is lost. A’s write is safe. Client B must retry.",
+        "strip: B’s write is safe. A’s write is lost.",
+        "map: B’s write is lost. B’s write is safe.",
+        "redis-failover: A’s write is lost.",
+        "etcd-failover: Nothing is lost.",
+        "redlock: Nothing is lost. A’s write is lost.",
+        "job: The email is sent twice.",
+        "idempotency: The email is sent twice. Each email arrives once.",
+        "summary:",
+        "leader: Client A stepped down while healthy. Client A remains leader.",
+        "failover-time: No leader for 13.5 s.",
     ];
-    assert_eq!(CHAPTERS.iter().map(verdicts).collect::<Vec<String>>(), expected);
+    assert_eq!(LessonPosition::all().map(describe).collect::<Vec<_>>(), expected);
 }
 
 #[test]
-fn main_path_has_14_steps_and_every_title_after_the_first_is_a_question() {
-    assert_eq!(path_from(LessonPosition::default()).len(), 14);
-    assert!(CHAPTERS.iter().skip(1).all(|chapter| chapter.title.ends_with('?')));
+fn questions_have_varied_answers_and_come_before_any_write() {
+    let answers = LessonPosition::all().filter_map(|position| {
+        let Activity::Prediction(quiz, example) = &position.step().activity else { return None };
+        let run = Run::of(example.query().run());
+        let question = QuizQuestion::new(&run, *quiz);
+        assert!(run.accepted_writes.iter().all(|write| write.at > question.now));
+        Some(question.correct_answer)
+    });
+    let [a, b] = [ClientId::A, ClientId::B].map(Answer::Client);
+    let expected = [Answer::Nobody, Answer::Yes, a, b, Answer::No, Answer::Repeatedly];
+    assert_eq!(answers.collect::<Vec<_>>(), expected);
 }
 
 #[test]
-fn opening_of_step_belongs_to_that_step() {
-    for position in LessonPosition::all() {
-        assert_eq!(LessonPosition::of(&position.step().opening_query()), Some(position));
-    }
-    assert_eq!(LessonPosition::of(&Query::parse("renew=off&work=2").0), None);
-}
-
-#[test]
-fn maps_of_lesson_add_one_defense_at_a_time() {
-    let steps = LessonPosition::all().map(LessonPosition::step).filter(|it| it.query().shows_map());
-    assert_eq!(steps.map(|it| it.defenses().len()).collect::<Vec<_>>(), [2, 3, 3, 4, 4, 5, 6]);
-}
-
-#[test]
-fn renewal_chapter_states_tolerance_of_its_run() {
-    let step = &CHAPTERS[2].steps[0];
-    let tolerance = Limits::of(step.query().run().setup()).pause.duration;
-    assert_eq!(tolerance.map(|it| it.as_millis() / 100), Ok(66));
-    assert!(step.takeaway.contains("6.6\u{a0}s"));
-}
-
-#[test]
-fn maps_of_lesson_show_what_their_steps_say() {
-    let steps = LessonPosition::all().map(|it| it.step().query()).filter(|it| it.shows_map());
-    let headlines: Vec<String> = steps
-        .map(|query| {
-            let (map, run) = (FailureMap::of(query.run().setup()), Run::of(query.run()));
-            assert!(matches!(Selection::of(&run.trace, &map), Selection::Point { .. }));
-            headline(&map).replace('\u{a0}', " ")
-        })
-        .collect();
-    let after_check =
-        "A pause of 3.481 s or more after the check can lose data, and so can a delay that long.";
-    let band =
-        "A pause of 3.481 s to 5.52 s after the check can lose data, and so can a delay that long.";
-    let safe = "No single pause or delayed write loses data.";
-    let any = "A pause of 3.481 s or more can lose data, and so can a delay that long.";
-    assert_eq!(headlines, [any, after_check, after_check, band, band, safe, safe]);
-}
-
-#[test]
-fn diagrams_in_chapter_share_axis_and_have_no_layout_defects() {
-    for chapter in CHAPTERS {
-        let scenes = chapter.steps.iter().map(|it| Scene::of(&it.query(), Placement::Page));
-        let scenes: Vec<Scene> = scenes.filter(|it| !it.run.is_client_view).collect();
-        for width in [288.0, 358.0, 592.0, 1_080.0] {
-            let axes: Vec<_> =
-                scenes.iter().map(|it| it.shared_axis(&chapter.runs(), width)).collect();
-            for (scene, axis) in scenes.iter().zip(&axes) {
-                assert_eq!(*axis, axes[0], "{}", chapter.id);
-                let options = SceneOptions { has_handles: true, ..SceneOptions::new(width, axis) };
-                assert_eq!(
-                    find_layout_defect(&scene.diagram(options), true),
-                    None,
-                    "{}, {width} px",
-                    chapter.id
-                );
+fn takeaways_of_slider_and_strip_hold_for_every_pause() {
+    for id in ["pause", "strip"] {
+        for run in reachable_runs(activity(id)).iter().map(Run::of) {
+            let writers: Vec<_> =
+                run.accepted_writes.iter().map(|accepted| accepted.write.client).collect();
+            let both_read_empty_file = run.reads.iter().all(|read| read.authors.is_empty());
+            let (is_a_first, link) = (writers == [ClientId::A, ClientId::B], run.resolved.print());
+            if activity(id).is_short_of_goal(&run) {
+                let is_a_rejected = id == "strip" && writers == [ClientId::B];
+                assert!(is_a_first && !both_read_empty_file || is_a_rejected, "{link}");
+            } else {
+                assert!(run.accepted_writes.iter().any(|write| write.is_late), "{link}");
+                assert!(both_read_empty_file && (is_a_first || id == "pause"), "{link}");
             }
         }
+    }
+}
+
+#[test]
+fn puzzle_is_solved_exactly_if_one_defense_removes_all_red() {
+    let puzzle = activity("map");
+    for run in reachable_runs(puzzle) {
+        let has_red = legend(&FailureMap::of(run.setup())).contains(&DataOutcome::Lost);
+        let defenses =
+            Defense::ALL.iter().filter(|defense| defense.is_on(&run, Duration::from_secs(5)));
+        let expected = match (has_red, defenses.count()) {
+            (true, _) => "still has red",
+            (false, 1) => "Solved",
+            (false, _) => "fewer defenses",
+        };
+        let takeaway = puzzle.takeaway(&Run::of(&run)).expect("the run has a takeaway");
+        assert!(takeaway.contains(expected), "{}: {takeaway}", run.print());
+    }
+}
+
+#[test]
+fn remarks_about_other_runs_are_true() {
+    for (service, has_tokens) in [
+        ("etcd", true),
+        ("zookeeper", true),
+        ("consul", true),
+        ("chubby", true),
+        ("redis", false),
+        ("redlock", false),
+    ] {
+        let run = run_query(&format!("service={service}")).resolved;
+        assert_eq!(run.setup().profile().has_tokens, has_tokens, "{service}");
+    }
+    for (query, is_failure) in [
+        ("service=redlock&scenario=clock-jump&storage=conditional", false),
+        ("workload=cron&scenario=late&storage=fencing&lease=30&pause=2", true),
+    ] {
+        assert_eq!(Scene::new(run_query(query).resolved).verdict.is_failure, is_failure, "{query}");
+    }
+}
+
+#[test]
+fn reachable_diagrams_have_no_layout_defects() {
+    for position in LessonPosition::all() {
+        let activity = &position.step().activity;
+        let runs = reachable_runs(activity);
+        let has_slider =
+            matches!(activity, Activity::Experiment { control: Control::PauseSlider(_), .. });
+        let longest = runs.last().filter(|_| has_slider).map(Run::of);
+        for scene in runs.into_iter().map(Scene::new) {
+            assert!(longest.iter().all(|longest| scene.should_keep_scale_of(longest)));
+            for width in [288.0, 358.0, 592.0, 1_080.0] {
+                let axis = scene.shared_axis(longest.as_ref(), width);
+                let defect =
+                    find_layout_defect(&scene.diagram(SceneOptions::new(width, &axis)), true);
+                assert_eq!(defect, None, "{}, {width} px", scene.run.resolved.print());
+            }
+        }
+    }
+}
+
+#[test]
+fn expiry_lag_and_missed_renewal_are_labeled() {
+    let missed = activity("missed-renewal").conclusion().expect("the step has a run").query_string;
+    for (width, layout) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone)] {
+        for (query, expected) in [("", "expiry"), (missed, "missed renewal")] {
+            let labels = labels(query, width, layout);
+            assert!(labels.iter().any(|label| label.contains(expected)), "{layout:?}: {labels:?}");
+        }
+    }
+}
+
+#[test]
+fn offered_durations_have_handles_for_short_pauses_jobs_and_leaders() {
+    for (query, kind) in [
+        ("pause=3", HandleKind::Lease),
+        ("pause=3&lease=1h", HandleKind::Lease),
+        ("workload=leader&scenario=crash", HandleKind::Lease),
+        ("workload=leader&scenario=outage", HandleKind::Pause),
+        ("workload=cron&scenario=late&lease=30&pause=2", HandleKind::Pause),
+    ] {
+        let scene = Scene::of(&Query::parse(query).0, Placement::Embedded);
+        let positions = scene.diagram_with_handles(&[kind], 336.0).handle_positions;
+        assert!(positions.iter().map(|position| position.handle.kind).eq([kind]), "{query}");
     }
 }
 

@@ -5,7 +5,7 @@ use locksim_model::StorageCheckKind;
 use locksim_params::Params;
 use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_query, sample, sweep};
 use locksim_view::diagram;
-use locksim_view::diagram::{DrawOptions, Layout, Scene, Story};
+use locksim_view::diagram::{DrawOptions, HandleKind, Layout, Scene, Story};
 use locksim_view::text::{step_log, verdict};
 use proptest::prelude::Strategy;
 use proptest::strategy::ValueTree as _;
@@ -45,7 +45,7 @@ fn check_story(run: &Run, story: &Story) -> Result<(), String> {
 fn check_layout(run: &Run, story: &Story) -> Result<(), String> {
     for (width, layout) in SIZES {
         let options = DrawOptions {
-            has_handles: matches!(layout, Layout::Wide | Layout::Phone),
+            handles: if layout == Layout::Sidebar { &[] } else { &HandleKind::ALL },
             ..DrawOptions::new(width, layout)
         };
         let axis = diagram::axis(&[run], width, layout);

@@ -3,7 +3,7 @@
 use locksim_model::Time;
 use locksim_params::Query;
 use locksim_view::diagram::{
-    ColorRole, Diagram, Placement, Point, Scene, SceneOptions, Shape, Text,
+    ColorRole, Diagram, HandleKind, Placement, Point, Scene, SceneOptions, Shape, Text,
 };
 
 use crate::support::layout::find_layout_defect;
@@ -15,8 +15,8 @@ const WIDTHS: [f64; 4] = [1_080.0, 600.0, 358.0, 288.0];
 fn draw(query: &str, width: f64) -> Diagram {
     let scene = Scene::of(&Query::parse(query).0, Placement::Page);
     let axis = scene.axis(width);
-    let diagram =
-        scene.diagram(SceneOptions { has_handles: true, ..SceneOptions::new(width, &axis) });
+    let diagram = scene
+        .diagram(SceneOptions { handles: &HandleKind::ALL, ..SceneOptions::new(width, &axis) });
     assert_eq!(find_layout_defect(&diagram, true), None, "{query} at {width} px");
     diagram
 }

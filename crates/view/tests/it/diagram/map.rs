@@ -182,15 +182,15 @@ fn strip_and_map_are_described_in_words() {
     let map = |query| FailureMap::of(resolve_query(query).setup());
     assert_eq!(
         describe_strip(&map("storage=fencing").strips[2]).replace('\u{a0}', " "),
-        "From 0 s: nothing lost. From 4.981 s (B reads): lost update. From 5.521 s (B writes): write rejected."
+        "From 0 s: nothing lost. From 4.9 s: lost update. From 5.6 s: write rejected."
     );
     for (query, expected) in [
         ("service=redis&scenario=overrun", "This code loses data even without a pause."),
         ("service=postgres", "No single pause or delayed write loses data."),
-        (AWKWARD_QUERIES[0], "A pause of 2 h 0.499 s to 2 h 0.501 s can lose data."),
+        (AWKWARD_QUERIES[0], "A pause of 2 h 0.4 s to 2 h 0.6 s can lose data."),
         (
             "unlock=early",
-            "A pause of 4.981 s or more can lose data, and so can a delay of 0.081 s or more.",
+            "A pause of 4.9 s or more can lose data, and so can a delay of 0.081 s or more.",
         ),
     ] {
         assert_eq!(headline(&map(query)).replace('\u{a0}', " "), expected);

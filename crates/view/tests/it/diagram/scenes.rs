@@ -2,8 +2,9 @@
 
 use locksim_params::Query;
 use locksim_test_support::{any_setups, query_string, sample, sweep};
-use locksim_view::course::LessonPosition;
 use locksim_view::diagram::{PendingScene, Placement, Scene, SceneSpec};
+
+use crate::support::lesson_queries;
 
 const LONG_QUERY: &str =
     "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
@@ -41,6 +42,6 @@ fn scene_is_same_whether_built_incrementally_or_directly() {
 fn try_quick_succeeds_for_lesson_runs_but_not_for_two_day_run() {
     let is_quick =
         |query: Query| Scene::try_quick(SceneSpec::of(&query.resolve()), Placement::Page).is_some();
-    assert!(LessonPosition::all().all(|it| is_quick(*it.step().query())));
+    assert!(lesson_queries().all(|query| is_quick(*query)));
     assert!(!is_quick(*Query::parse(LONG_QUERY).0));
 }

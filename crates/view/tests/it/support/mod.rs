@@ -3,7 +3,9 @@
 pub mod layout;
 
 use locksim_analysis::{Run, explain};
+use locksim_params::ResolvedQuery;
 use locksim_test_support::SimulatedRun;
+use locksim_view::course::{Example, LessonPosition};
 use locksim_view::text::{Verdict, verdict};
 
 /// An extension trait for analyzing a simulated run in tests.
@@ -27,4 +29,12 @@ pub fn verdict_text(trace: &SimulatedRun) -> String {
 /// Returns the verdict on a run.
 pub fn verdict_of(run: &Run) -> Verdict {
     verdict(run, &explain(run))
+}
+
+/// Returns the query with which each step of the lesson begins, and the one with which it ends.
+pub fn lesson_queries() -> impl Iterator<Item = ResolvedQuery> {
+    let activities = LessonPosition::all().map(|position| &position.step().activity);
+    activities
+        .flat_map(|activity| [activity.opening_query(), activity.conclusion().map(Example::query)])
+        .flatten()
 }

@@ -7,11 +7,12 @@ use locksim_params::library::LibraryId;
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{KEYS, Key, Params, Query, Scenario, schema};
 use locksim_test_support::{any_setups, query_string, run, run_query, sample, sweep};
-use locksim_view::course::LessonPosition;
 use locksim_view::text::run_summary;
 use proptest::prelude::*;
 
 use crate::support::Analyze as _;
+
+use crate::support::lesson_queries;
 
 /// Values that a user can enter.
 static USER_VALUES: [(&Key, &str); 8] = [
@@ -39,7 +40,7 @@ fn is_in_summary(params: Params, key: &Key) -> bool {
 #[test]
 fn summary_mentions_every_changed_setting_that_user_did_not_enter() {
     let steps = prop::collection::vec((0..4_usize, any::<prop::sample::Index>()), 1..8);
-    let lesson_steps = LessonPosition::all().map(|it| it.step().query().params);
+    let lesson_steps = lesson_queries().map(|query| query.params);
     let starts: Vec<Params> =
         lesson_steps.chain(LibraryId::ALL.iter().map(|it| it.default_params())).collect();
     for (mut params, steps) in

@@ -71,7 +71,10 @@ fn conditional_write_is_not_reported_as_luck() {
     // Both clients hold the lock at the same time, but B reads only after A has written.
     let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
     let reason = Scene::new(run_query(both).resolved).verdict.reason;
-    assert!(reason.starts_with("Checking versions protects the data. "), "{reason}");
+    assert!(
+        reason.starts_with("Storage uses compare-and-set, which protects the data. "),
+        "{reason}"
+    );
 }
 
 #[test]

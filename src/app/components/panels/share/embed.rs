@@ -2,12 +2,14 @@
 
 use leptos::prelude::*;
 use leptos::task::spawn_local;
-use locksim_params::{Keyword, QuizSubject, ResolvedQuery, ThemeChoice};
+use locksim_analysis::Run;
+use locksim_params::{Keyword, Query, QuizSubject, ResolvedQuery, ThemeChoice};
 use locksim_view::diagram::embed::{
     EditScope, EmbedOptions, Host, figure_height, figure_url, single_file, site_url, snippet,
     support_file,
 };
 use locksim_view::diagram::export::file_name;
+use locksim_view::text::run_summary;
 use wasm_bindgen::JsCast as _;
 use wasm_bindgen_futures::JsFuture;
 
@@ -30,77 +32,75 @@ const QUESTIONS: [(Option<QuizSubject>, &str); 4] = [
     (Some(QuizSubject::Loss), "whether an update is lost"),
 ];
 
-/// The "Embed in your own page" section, with a code snippet for the current run and a preview.
+/// The embed code for a run, with a menu for the type of site, further options and a preview.
 #[component]
 pub fn Embed(
-    shown: Signal<ResolvedQuery>,
-    /// Whether to postpone updating the snippet, because the panel is closed or the run is playing.
-    is_changing: Signal<bool>,
+    shown: Memo<ResolvedQuery>,
+    choices: RwSignal<EmbedOptions>,
     status: RwSignal<String>,
 ) -> impl IntoView {
-    let choices = RwSignal::new(EmbedOptions::new(Host::Html));
     let is_open = RwSignal::new(false);
-    // Generating a snippet is expensive, because the run must be simulated to find the figure's
-    // height. Keep the previous snippet during playback and while the panel is closed.
-    let debounced = Memo::new(move |before: Option<&ResolvedQuery>| match before {
-        Some(before) if is_changing.get() => *before,
-        Some(_) | None => shown.get(),
-    });
-    let text = move || {
-        if is_open.get() {
-            snippet(&current_site_url(), &debounced.get(), &choices.get())
-        } else {
-            String::new()
-        }
-    };
+    let text = move || snippet(&current_site_url(), &shown.get(), &choices.get());
     // Changing an iframe's URL would add a history entry, so each URL gets a new iframe.
     let preview = move || {
-        let query = choices.get().query(&debounced.get());
+        let query = choices.get().query(&shown.get());
         is_open.get().then(|| (figure_url("", &query), figure_height(&query)))
     };
     let support_file = move || support_file(&current_site_url(), &choices.get());
     view! {
-        <details class="embedding" on:toggle=move |_| is_open.update(|open| *open = !*open)>
-            <summary>"Embed in your own page"</summary>
-            <div class="opts">
-                <OptionSelect choices label="Platform " names=Host::KEYWORDS.into() set=|it, index| it.host = Host::ALL[index] />
-                <OptionSelect choices label="Readers can change " names=names(&EditScope::ALL) set=|it, index| it.editable = EditScope::ALL[index].0 />
-                <OptionSelect choices label="Quiz question " names=names(&QUESTIONS) set=|it, index| it.question = QUESTIONS[index].0 />
-                <OptionSelect choices label="Theme " names=names(&THEMES) set=|it, index| it.theme = THEMES[index].0 />
-                {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
-                    <OptionSelect choices label="Script from " names=vec!["this site", "npm, via jsDelivr"] set=|it, index| it.package = PACKAGE.filter(|_| index > 0) />
-                })}
-                <label class="opt">
-                    "Title "
-                    <input type="text" autocomplete="off" on:input:target=move |event| {
-                        let title = event.target().value();
-                        choices.update(|choices| choices.title = title);
-                    } />
-                </label>
-            </div>
+        <div class="embedding">
+            <OptionSelect choices label="Embed in " names=Host::KEYWORDS.into() set=|options, index| options.host = Host::ALL[index] />
             <p class="share">
-                <textarea readonly rows="5" spellcheck="false" aria-label="Snippet" prop:value=text></textarea>
-                <button class="btn" on:click=move |_| copy(text(), status)>"Copy"</button>
+                <textarea readonly rows="6" spellcheck="false" aria-label="Embed code" prop:value=text></textarea>
+                <button class="btn" on:click=move |_| copy(text(), status)>"Copy code"</button>
             </p>
-            <p class="small">{move || choices.get().host.hint()} " " <a href="embedding.html">"Embedding guide"</a></p>
+            <p class="small">{move || choices.get().host.hint()}</p>
             {move || support_file().map(|file| view! {
                 <label class="small">
                     {file.name}
-                    <textarea readonly rows="8" spellcheck="false" prop:value=file.text></textarea>
+                    <textarea readonly rows="3" spellcheck="false" prop:value=file.text></textarea>
                 </label>
             })}
-            <For each=preview key=Clone::clone let((url, height))>
-                <div class="preview"><iframe src=url title="Preview" height=height></iframe></div>
-            </For>
-        </details>
-        <SingleFile shown choices status />
+            <details on:toggle=move |_| is_open.update(|open| *open = !*open)>
+                <summary>"Customize and preview"</summary>
+                <OptionSelect choices label="Readers can change " names=names(&EditScope::ALL) set=|options, index| options.editable = EditScope::ALL[index].0 />
+                <OptionSelect choices label="Quiz question " names=names(&QUESTIONS) set=|options, index| options.question = QUESTIONS[index].0 />
+                <OptionSelect choices label="Theme " names=names(&THEMES) set=|options, index| options.theme = THEMES[index].0 />
+                {PACKAGE.filter(|name| !name.is_empty()).map(|_| view! {
+                    <OptionSelect choices label="Script from " names=vec!["this site", "npm, via jsDelivr"] set=|options, index| options.package = PACKAGE.filter(|_| index > 0) />
+                })}
+                <label class="opt">
+                    "Title "
+                    <input type="text" autocomplete="off" value=choices.get_untracked().title on:input:target=move |event| choices.write().title = event.target().value() />
+                </label>
+                <For each=preview key=Clone::clone let((url, height))>
+                    <div class="preview"><iframe src=url title="Preview" height=height></iframe></div>
+                </For>
+            </details>
+        </div>
+    }
+}
+
+/// The embed code in the embedding guide, for the run in the guide's URL.
+#[component]
+pub fn GuideEmbed() -> impl IntoView {
+    let (query, notices) = Query::parse(&browser::query_string());
+    let (choices, status) = (RwSignal::new(EmbedOptions::new(Host::Html)), RwSignal::default());
+    view! {
+        {notices.iter().map(|notice| view! { <p class="notice">{notice.to_string()}</p> }).collect_view()}
+        <p>
+            <b>{run_summary(&Run::of(query.run()))}</b> " "
+            <a href=["./?", &query.print()].concat()>"Change this run"</a>
+        </p>
+        <Embed shown=Memo::new(move |_| query) choices status />
+        <p class="status" role="status">{status}</p>
     }
 }
 
 /// The button that saves the figure as a self-contained HTML file.
 #[component]
-fn SingleFile(
-    shown: Signal<ResolvedQuery>,
+pub fn SingleFile(
+    shown: Memo<ResolvedQuery>,
     choices: RwSignal<EmbedOptions>,
     status: RwSignal<String>,
 ) -> impl IntoView {
@@ -118,10 +118,7 @@ fn SingleFile(
         });
     };
     view! {
-        <p class="share">
-            <button class="btn" on:click=save>"Standalone figure (HTML)"</button>
-            <span class="small">"The file works offline, so you can upload it to a course site or email it."</span>
-        </p>
+        <button class="btn" aria-label="Standalone figure (HTML)" title="Standalone figure (HTML), which works offline" on:click=save>"HTML"</button>
     }
 }
 
@@ -141,7 +138,7 @@ fn names<T>(list: &[(T, &'static str)]) -> Vec<&'static str> {
     list.iter().map(|(_, name)| *name).collect()
 }
 
-/// A `<select>` that passes the selected index to `set`. The first option is the default.
+/// A `<select>` that passes the selected index to `set`.
 #[component]
 fn OptionSelect(
     choices: RwSignal<EmbedOptions>,
@@ -150,12 +147,16 @@ fn OptionSelect(
     set: fn(&mut EmbedOptions, usize),
 ) -> impl IntoView {
     let pick = move |index: i32| choices.update(|choices| set(choices, index.max(0) as usize));
-    let option = |name: &'static str| view! { <option>{name}</option> };
+    let option = |(index, name): (usize, &'static str)| {
+        let mut chosen = choices.get_untracked();
+        set(&mut chosen, index);
+        view! { <option selected=chosen == choices.get_untracked()>{name}</option> }
+    };
     view! {
         <label class="opt">
             {label}
             <select on:change:target=move |event| pick(event.target().selected_index())>
-                {names.into_iter().map(option).collect_view()}
+                {names.into_iter().enumerate().map(option).collect_view()}
             </select>
         </label>
     }

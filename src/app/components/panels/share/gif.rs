@@ -10,11 +10,11 @@ use web_sys::Blob;
 use crate::app::browser::download::{EXPORT_FAILED_TEXT, blob, download, rasterize};
 use crate::app::context::{use_run, use_url};
 
-/// The export button and its status.
+/// The export button, which reports its progress in `status`.
 #[component]
-pub fn GifExport() -> impl IntoView {
+pub fn GifExport(status: RwSignal<String>) -> impl IntoView {
     let (url, run) = (use_url(), use_run());
-    let (status, is_busy) = (RwSignal::new(String::new()), StoredValue::new(false));
+    let is_busy = StoredValue::new(false);
     let save = move || {
         if is_busy.get_value() {
             return;
@@ -28,8 +28,7 @@ pub fn GifExport() -> impl IntoView {
         });
     };
     view! {
-        <button class="btn" data-id="gif" on:click=move |_| save()>"Animation (GIF)"</button>
-        " " <span class="small" role="status">{status}</span>
+        <button class="btn" data-id="gif" aria-label="Animation (GIF)" title="Animation (GIF)" on:click=move |_| save()>"GIF"</button>
     }
 }
 

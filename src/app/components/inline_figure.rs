@@ -1,4 +1,4 @@
-//! A small figure that plays a run next to the article text.
+//! A small figure that plays a run in the article or in the table of services.
 
 use leptos::prelude::*;
 use locksim_params::ResolvedQuery;
@@ -31,7 +31,7 @@ pub fn InlineFigure(
             playback.play(Story::decisive_keyframe_ms);
         }
     });
-    let href = move || ["?", &url.query().print()].concat();
+    let href = move || ["./?", &url.query().print()].concat();
 
     view! {
         <p class="run-summary">{move || run.sentence()} " " <a href=href>"Open in the simulator"</a></p>

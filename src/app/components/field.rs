@@ -1,0 +1,158 @@
+//! The inputs that edit one setting of the run.
+
+use leptos::prelude::*;
+use locksim_model::Duration;
+use locksim_params::presets::UserChoice;
+use locksim_params::{Key, Keyword, Notice, Params, Query, Value, ValueKind};
+use web_sys::{HtmlInputElement, KeyboardEvent};
+
+use crate::app::browser;
+use crate::app::context::{use_navigator, use_quiz, use_url};
+use crate::app::controllers::navigator::Navigator;
+use crate::app::state::url::Change;
+
+/// The amount by which an arrow key changes a duration in seconds.
+const ARROW_STEP: Duration = Duration::from_millis(500);
+
+/// A labeled switch.
+#[component]
+pub fn Switch(
+    label: &'static str,
+    is_on: Signal<bool>,
+    on_change: Callback<bool>,
+    #[prop(optional)] is_disabled: Signal<bool>,
+    /// The `id` of the element that describes the switch.
+    #[prop(optional)]
+    described_by: Option<&'static str>,
+) -> impl IntoView {
+    view! {
+        <label class="switch">
+            <input type="checkbox" role="switch" data-id=label aria-describedby=described_by prop:checked=is_on disabled=is_disabled on:change:target=move |event| on_change.run(event.target().checked()) />
+            {label}
+        </label>
+    }
+}
+
+/// An edit of a [`NumberField`] that the user has not confirmed yet.
+#[derive(Clone, Copy)]
+struct Draft {
+    /// The parameters before the first keystroke.
+    before: Params,
+    /// Whether the typed text has its own unit, such as "5m".
+    has_unit: bool,
+}
+
+/// A text field for a number or a duration, with its unit. Each valid value takes effect as it is
+/// typed. If the final text is invalid, the field says why and restores the earlier run.
+#[component]
+pub fn NumberField(
+    key: &'static Key,
+    /// The accessible name, unless the field is inside a `<label>`.
+    #[prop(optional)]
+    label: Option<&'static str>,
+) -> impl IntoView {
+    let (url, quiz, navigator) = (use_url(), use_quiz(), use_navigator());
+    let value = move || (key.get)(&url.query());
+    let text = move || key.kind.display_text(value());
+    let (draft, error) = (RwSignal::new(None::<Draft>), RwSignal::new(None));
+    let (input, own_params) = (NodeRef::<leptos::html::Input>::new(), StoredValue::new(None));
+    // Only a change from elsewhere, such as a drag, may replace what the user has typed.
+    Effect::new(move || {
+        if Some(url.query().params) != own_params.get_value() {
+            own_params.set_value(None);
+            draft.set(None);
+            error.set(None);
+            input.get().inspect(|input| input.set_value(&text()));
+        }
+    });
+    let change = Change::Adjustment(key.name);
+    let on_input = move |typed: String| {
+        let before = draft.get().map_or(url.query().params, |draft| draft.before);
+        draft.set(Some(Draft {
+            before,
+            has_unit: typed.contains(|c: char| c.is_ascii_alphabetic()),
+        }));
+        error.set(None);
+        if let Ok(value) = parse_input(&before, key, &typed) {
+            // Start from the same run each time, because a prefix such as the 1 of 15 may have
+            // displaced another setting.
+            navigator.edit(change, |params| {
+                *params = before;
+                url.apply_choice(params, UserChoice::Value(key, value));
+            });
+        }
+        own_params.set_value(Some(url.query().params));
+    };
+    let confirm = move |input: HtmlInputElement| {
+        let Some(Draft { before, .. }) = draft.try_update(Option::take).flatten() else { return };
+        if let Err(message) = parse_input(&before, key, &input.value()) {
+            navigator.edit(change, |params| *params = before);
+            own_params.set_value(Some(url.query().params));
+            error.set(Some(format!("{message} Using {}.", text())));
+        }
+        url.end_adjustment();
+        input.set_value(&text());
+    };
+    let is_seconds = matches!(key.kind, ValueKind::Seconds(_) | ValueKind::SecondsOr(..));
+    let on_key = move |event: KeyboardEvent| {
+        let next = match (event.key().as_str(), value().duration().filter(|_| is_seconds)) {
+            ("ArrowUp", Some(duration)) => duration + ARROW_STEP,
+            ("ArrowDown", Some(duration)) => duration.saturating_sub(ARROW_STEP),
+            _ => return,
+        };
+        event.prevent_default();
+        set_key(navigator, change, key, &next.to_string());
+    };
+    let unit = move || match draft.get() {
+        Some(Draft { has_unit: true, .. }) => "",
+        Some(_) if is_seconds => " s",
+        Some(_) | None => key.kind.unit_suffix(value()),
+    };
+    // The sentence has mostly plain numbers, while an option often needs a keyword such as "auto".
+    let has_keyword = matches!(key.kind, ValueKind::SecondsOr(..) | ValueKind::IntegerOr(..));
+    view! {
+        <input
+            type="text"
+            node_ref=input
+            data-id=label
+            aria-label=label
+            inputmode=move || if has_keyword && label.is_none() || is_seconds && unit().is_empty() { "text" } else { "decimal" }
+            disabled=move || quiz.open_question().is_some()
+            autocomplete="off"
+            size="1"
+            value=untrack(text)
+            on:input:target=move |event| on_input(event.target().value())
+            on:change:target=move |event| confirm(event.target())
+            on:click:target=move |event| browser::select_input_text(&event.target())
+            on:keydown=on_key
+        />
+        {unit}
+        {move || error.get().map(|text| view! { <span class="field-error" role="alert">{text}</span> })}
+    }
+}
+
+/// Parses what the user has typed for `key`, or returns a message that says what is allowed.
+fn parse_input(params: &Params, key: &Key, text: &str) -> Result<Value, String> {
+    let value =
+        key.kind.parse_user_input(text).map_err(|error| format!("{}: {error}", key.name))?;
+    conflict_message(params, key, value).map_or(Ok(value), Err)
+}
+
+/// Returns an error message if the value conflicts with the other parameters.
+fn conflict_message(params: &Params, key: &Key, value: Value) -> Option<String> {
+    let query_string =
+        [&Query::from(*params).print(), "&", key.name, "=", &key.kind.print(value)].concat();
+    Query::parse(&query_string).1.into_iter().find_map(|notice| match notice {
+        Notice::ConflictingValue { conflict, .. } if conflict.keyword() == key.name => {
+            Some(notice.message())
+        }
+        _ => None,
+    })
+}
+
+/// Parses `text` as the value of a URL parameter and applies it. Invalid values are ignored.
+pub fn set_key(navigator: Navigator, change: Change, key: &'static Key, text: &str) {
+    if let Some(value) = key.kind.parse(text) {
+        navigator.pick(change, UserChoice::Value(key, value));
+    }
+}

@@ -1,0 +1,75 @@
+//! Presentation mode, which turns the keyframes of a run into slides. The style sheet lays them out.
+
+use leptos::prelude::*;
+use wasm_bindgen::JsCast as _;
+use web_sys::KeyboardEvent;
+
+use super::shortcuts::CONTROLS;
+use crate::app::browser;
+use crate::app::context::use_url;
+
+/// The button that enters full screen and presentation mode.
+#[component]
+pub fn PresentButton(
+    /// Displays the first slide.
+    #[prop(into)]
+    on_enter: Callback<()>,
+) -> impl IntoView {
+    let url = use_url();
+    let enter = move |_| {
+        url.update_view(|view| view.present = true);
+        on_enter.run(());
+        // If the browser denies full screen, the slides fill the window instead.
+        let root = document().document_element();
+        if let Some(root) = root.filter(|_| document().fullscreen_enabled()) {
+            let _ = root.request_fullscreen();
+        }
+    };
+    view! { <button class="txt present" data-id="present" on:click=enter>"Present"</button> }
+}
+
+/// The buttons and keys that move through the slides. Mount it only while presenting.
+#[component]
+pub fn SlideControls(
+    #[prop(into)] forward: Callback<()>,
+    #[prop(into)] back: Callback<()>,
+) -> impl IntoView {
+    let url = use_url();
+    let leave = move || {
+        url.update_view(|view| view.present = false);
+        request_animation_frame(|| browser::focus("[data-id=present]"));
+        if document().fullscreen_element().is_some() {
+            document().exit_fullscreen();
+        }
+    };
+    // In full screen, the browser handles Escape itself and sends no key event.
+    browser::listen(&document(), "fullscreenchange", move |_| {
+        if document().fullscreen_element().is_none() {
+            leave();
+        }
+    });
+    browser::listen(&window(), "keydown", move |event| {
+        let event: &KeyboardEvent = event.unchecked_ref();
+        let is_in = |selector| browser::is_within(event, selector);
+        let needs_arrows = is_in("input:not([role=switch]), select, [role=slider]");
+        match event.key().as_str() {
+            _ if event.ctrl_key() || event.meta_key() || event.alt_key() => return,
+            "Escape" => leave(),
+            "PageDown" => forward.run(()),
+            "PageUp" => back.run(()),
+            "ArrowRight" | "ArrowDown" if !needs_arrows => forward.run(()),
+            "ArrowLeft" | "ArrowUp" if !needs_arrows => back.run(()),
+            " " if !is_in(CONTROLS) || is_in(".play, .present, [aria-disabled]") => forward.run(()),
+            _ => return,
+        }
+        event.prevent_default();
+        event.stop_propagation();
+    });
+    view! {
+        <nav class="slides" aria-label="Slides">
+            <button class="txt" aria-label="Previous slide" title="Left arrow, PageUp" on:click=move |_| back.run(())>"←"</button>
+            <button class="txt" aria-label="Next slide" title="Right arrow, PageDown, Space" on:click=move |_| forward.run(())>"→"</button>
+            <button class="txt" aria-label="Stop presenting" title="Escape" on:click=move |_| leave()>"×"</button>
+        </nav>
+    }
+}

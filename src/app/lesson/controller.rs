@@ -1,0 +1,155 @@
+//! Moves through the steps of the lesson, and keeps the current one in the URL.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use locksim_view::course::{Activity, Control, LessonPosition, LessonQuery};
+use locksim_view::diagram::Scene;
+
+use crate::app::browser;
+use crate::app::controllers::navigator::Navigator;
+use crate::app::controllers::playback::Playback;
+use crate::app::state::player::PlayerState;
+use crate::app::state::quiz::QuizState;
+use crate::app::state::run::RunState;
+use crate::app::state::timeline::TimelineState;
+use crate::app::state::url::UrlState;
+
+/// The current step, and the actions that change it.
+#[derive(Clone, Copy)]
+pub struct Lesson {
+    position: RwSignal<LessonPosition>,
+    url: UrlState,
+    run: RunState,
+    player: PlayerState,
+    quiz: QuizState,
+    timeline: TimelineState,
+    playback: Playback,
+    navigator: Navigator,
+}
+
+impl Lesson {
+    /// Opens the step that a query string names, and starts following the browser's history.
+    pub fn start(query_string: &str) -> Lesson {
+        let lesson = Lesson {
+            position: RwSignal::default(),
+            url: expect_context(),
+            run: expect_context(),
+            player: expect_context(),
+            quiz: expect_context(),
+            timeline: expect_context(),
+            playback: expect_context(),
+            navigator: expect_context(),
+        };
+        lesson.load(query_string);
+        let in_address = || LessonQuery::parse(&browser::query_string()).0;
+        Effect::new(move || {
+            let (query, before) = (lesson.query(), in_address());
+            browser::set_theme(query.theme);
+            if query != before {
+                browser::set_query_string(&query.print(), query.position != before.position);
+            }
+        });
+        Effect::new(move || {
+            // A jump to a section of the article also fires this event.
+            browser::listen(&window(), "popstate", move |_| {
+                if in_address() != lesson.query() {
+                    lesson.load(&browser::query_string());
+                }
+            });
+            browser::intercept_links("a[href^='?step=']", move |_, query| {
+                lesson.open(LessonQuery::parse(query).0.position);
+                request_animation_frame(|| browser::focus(".chapter h1"));
+            });
+        });
+        lesson
+    }
+
+    pub fn position(self) -> LessonPosition {
+        self.position.get()
+    }
+
+    pub fn activity(self) -> &'static Activity {
+        &self.position().step().activity
+    }
+
+    /// Returns whether the reader has yet to do what the step asks for.
+    pub fn is_unfinished(self) -> bool {
+        self.quiz.open_question().is_some()
+            || self.url.is_client_view()
+            || self.activity().is_short_of_goal(&self.run.scene().run)
+    }
+
+    fn query(self) -> LessonQuery {
+        let view = self.url.query().view;
+        LessonQuery { position: self.position(), theme: view.theme, present: view.present }
+    }
+
+    fn load(self, query_string: &str) {
+        let (LessonQuery { position, theme, present }, messages) = LessonQuery::parse(query_string);
+        self.url.update_view(|view| (view.theme, view.present) = (theme, present));
+        self.show(position);
+        self.url.update_notices(|notices| *notices = messages);
+    }
+
+    /// Goes to a step, which starts at the top like any new page.
+    pub fn open(self, position: LessonPosition) {
+        self.show(position);
+        window().scroll_to_with_x_and_y(0.0, 0.0);
+    }
+
+    fn show(self, position: LessonPosition) {
+        self.position.set(position);
+        let query = self.activity().opening_query().unwrap_or_default();
+        self.navigator.open(*query);
+        if let Activity::Experiment { control: Control::PauseSlider(range), .. } = self.activity() {
+            let longest = query.run().edit(|params| params.pause = *range.end());
+            self.timeline.keep_scale_of(Arc::new(Scene::new(longest)));
+        }
+        self.rewind_slides();
+    }
+
+    /// Returns whether each keyframe is a slide. An experiment has two slides: its start and its goal.
+    fn has_keyframe_slides(self) -> bool {
+        !matches!(self.activity(), Activity::Experiment { .. } | Activity::Summary)
+    }
+
+    /// Goes to the first keyframe of the step, if it is presented by keyframes.
+    pub fn rewind_slides(self) {
+        if self.url.is_presenting() && self.has_keyframe_slides() {
+            self.player.seek(0.0);
+        }
+    }
+
+    /// Shows the end of the step, as if the reader had done what it asks for.
+    fn conclude(self) {
+        if let Some(example) = self.activity().conclusion() {
+            self.navigator.open(*example.query());
+        }
+    }
+
+    /// Advances to the next keyframe, then to the conclusion, and then to the next step.
+    pub fn next_slide(self) {
+        if self.player.progress().elapsed.is_some() {
+            self.playback.step(1);
+        } else if self.is_unfinished() {
+            self.conclude();
+        } else if let Some(next) = self.position().next() {
+            self.open(next);
+        }
+    }
+
+    /// Goes back by a keyframe, to the start of an experiment, or to the end of the previous step.
+    pub fn previous_slide(self) {
+        let keyframe = self.timeline.frame().playhead.as_ref().map(|playhead| playhead.keyframe);
+        let is_at_start = self.player.progress().elapsed.is_some() && keyframe == Some(0);
+        if self.has_keyframe_slides() && !is_at_start {
+            self.playback.step(-1);
+        } else if matches!(self.activity(), Activity::Experiment { .. }) && !self.is_unfinished() {
+            self.show(self.position());
+        } else if let Some(previous) = self.position().previous() {
+            self.open(previous);
+            self.conclude();
+        }
+    }
+}

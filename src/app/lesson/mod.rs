@@ -1,0 +1,164 @@
+//! The lesson's page: one step at a time, above the article.
+
+mod article;
+mod controller;
+
+use controller::Lesson;
+use leptos::prelude::*;
+use locksim_params::schema;
+use locksim_view::course::{Activity, Control, LessonPosition, NUMBERED_CHAPTERS, TAKEAWAYS};
+use locksim_view::diagram::Placement;
+use locksim_view::text::format_duration;
+use web_sys::HtmlElement;
+
+use crate::app::browser;
+use crate::app::components::caption::Caption;
+use crate::app::components::field::{Switch, set_key};
+use crate::app::components::map::SingleStrip;
+use crate::app::components::run_view::{Notices, RunView, init_page};
+use crate::app::components::site_frame;
+use crate::app::components::slides::{PresentButton, SlideControls};
+use crate::app::context::{use_navigator, use_run, use_url};
+use crate::app::state::url::Change;
+
+/// Replaces the content of `root` with the lesson.
+pub fn mount_lesson(root: HtmlElement) {
+    root.set_text_content(None);
+    mount_to(root, || view! { <LessonPage query=browser::query_string() /> }).forget();
+}
+
+/// The step that a query string names.
+#[component]
+pub fn LessonPage(query: String) -> impl IntoView {
+    init_page("", Placement::Lesson);
+    site_frame::init();
+    Effect::new(article::connect_links);
+    let (url, run, lesson) = (use_url(), use_run(), Lesson::start(&query));
+    let text = move || lesson.activity().takeaway(&run.scene().run);
+    // The map's takeaway is about all runs, so it goes above the map instead of into the verdict.
+    let shows_map = move || url.query().shows_map();
+    let takeaway = Signal::derive(move || text().filter(|_| !shows_map()));
+    let is_summary = move || matches!(lesson.activity(), Activity::Summary);
+    let controls = (move || control(lesson.activity())).into_any();
+    view! {
+        <Notices />
+        <div class="lesson">
+            <Heading lesson />
+            <p class="premise" aria-live="polite">{move || lesson.position().step().premise}</p>
+            <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(text)}</p>
+            <div class="tools" hidden=is_summary><RunView controls><Caption takeaway /></RunView></div>
+            {move || is_summary().then(Summary)}
+            <StepNavigation lesson />
+        </div>
+        {move || url.is_presenting().then(|| view! {
+            <SlideControls forward=move || lesson.next_slide() back=move || lesson.previous_slide() />
+        })}
+    }
+}
+
+fn step_url(position: LessonPosition) -> String {
+    ["?step=", position.step().id].concat()
+}
+
+/// The step's title and number. The number opens the list of chapters.
+#[component]
+fn Heading(lesson: Lesson) -> impl IntoView {
+    let progress =
+        move || format!("{} of {}", lesson.position().number(), lesson.position().path().count());
+    let chapter = move |first: LessonPosition| {
+        let is_current = move || lesson.position().chapter().id == first.chapter().id;
+        view! {
+            <li class:extra-chapter=first.chapter_number().is_none()>
+                <a href=step_url(first) aria-current=move || is_current().then_some("step")>{first.chapter().title}</a>
+            </li>
+        }
+    };
+    let list = NodeRef::<leptos::html::Nav>::new();
+    view! {
+        <div class="chapter">
+            <button data-id="chapters" popovertarget="chapters" title="All chapters">{progress}</button>
+            <h1 tabindex="-1">{move || lesson.position().step().title}</h1>
+        </div>
+        <nav id="chapters" popover aria-label="Chapters" node_ref=list on:click=move |_| drop(list.get().map(|list| list.hide_popover()))>
+            <ol class="contents">{LessonPosition::chapter_starts().map(chapter).collect_view()}</ol>
+        </nav>
+    }
+}
+
+/// Renders the control of an experiment. The whole map is part of the run's view instead.
+fn control(activity: &'static Activity) -> Option<impl IntoView> {
+    let Activity::Experiment { control, start, goal } = activity else { return None };
+    let (url, navigator) = (use_url(), use_navigator());
+    let control = match control {
+        Control::Switch(label) => {
+            let is_on = Signal::derive(move || url.run() == *goal.query().run());
+            let on_change = Callback::new(move |is_on| {
+                navigator.open(*if is_on { goal } else { start }.query())
+            });
+            view! { <Switch label is_on on_change /> }.into_any()
+        }
+        Control::PauseSlider(range) => {
+            let (key, pause) = (&schema::PAUSE, move || url.query().params.pause);
+            view! {
+                <label for="pause-slider">"Pause"</label>
+                <input
+                    id="pause-slider"
+                    type="range"
+                    min=range.start().to_string()
+                    max=range.end().to_string()
+                    step=Control::SLIDER_STEP.to_string()
+                    prop:value=move || pause().to_string()
+                    aria-valuetext=move || format!("{} seconds", pause())
+                    on:input:target=move |event| set_key(navigator, Change::Adjustment(key.name), key, &event.target().value())
+                />
+                <span class="reading">{move || format_duration(pause())}</span>
+            }
+            .into_any()
+        }
+        &Control::Strip(site) => view! { "Pause" <SingleStrip site /> }.into_any(),
+        Control::Map { .. } => return None,
+    };
+    Some(view! { <div class="step-control">{control}</div> })
+}
+
+/// The bar with Back and Next. Next is emphasized once the reader has done what the step asks for.
+#[component]
+fn StepNavigation(lesson: Lesson) -> impl IntoView {
+    let url = use_url();
+    let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {
+        let Some(position) = neighbor(lesson.position()) else { return };
+        lesson.open(position);
+        // The button is disabled at either end, so it cannot keep the focus.
+        if neighbor(position).is_none() {
+            browser::focus(".chapter h1");
+        }
+    };
+    view! {
+        <nav class="step-navigation" aria-label="Steps">
+            <button class="btn" data-id="back" disabled=move || lesson.position().previous().is_none() on:click=move |_| go(LessonPosition::previous)>"Back"</button>
+            <a data-id="open" href=move || ["./?", &url.query().print()].concat()>"Open in the simulator"</a>
+            <PresentButton on_enter=move || lesson.rewind_slides() />
+            <button class="btn forward" class:primary=move || !lesson.is_unfinished() data-id="forward" disabled=move || lesson.position().next().is_none() on:click=move |_| go(LessonPosition::next)>"Next"</button>
+        </nav>
+    }
+}
+
+/// The main points of the lesson, with links to further material.
+#[component]
+fn Summary() -> impl IntoView {
+    let takeaways =
+        TAKEAWAYS.map(|(claim, explanation)| view! { <li><b>{claim}</b> " " {explanation}</li> });
+    let chapter_link = |first: LessonPosition| {
+        view! { <a href=step_url(first)>"Side chapter: " {first.chapter().title}</a> }
+    };
+    view! {
+        <div class="summary">
+            <ol>{takeaways}</ol>
+            <p class="row">
+                {LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS).map(chapter_link).collect_view()}
+                <a href="exercises.html">"Try the exercises"</a>
+                <a href="check.html">"Check your own lock"</a>
+            </p>
+        </div>
+    }
+}

@@ -1,0 +1,276 @@
+// The first page as a whole: the four experiments, its panels, quizzes and presentation mode.
+
+import { expect, test, type Page } from "@playwright/test";
+import { seededRandom } from "../seeded-random";
+import { axeViolations, collectErrors, blockRequests, open, diagram, caption, pixels, SCREENS } from "../simulator";
+
+const controls = (page: Page) => ({
+  service: page.getByRole("combobox", { name: "Lock service" }),
+  scenario: page.getByRole("combobox", { name: "Scenario" }),
+  fencing: page.getByRole("switch", { name: "Fencing" }),
+  lease: page.getByRole("textbox", { name: "Lease duration" }),
+  pause: page.getByRole("textbox", { name: "Fault duration" }),
+});
+
+for (const size of SCREENS) {
+  test(`the four experiments work in order through the controls, within the first screen at ${size.width} px`, { tag: ["@layout", "@smoke"] }, async ({ page }) => {
+    await page.setViewportSize(size);
+    await open(page);
+    const { service, scenario, fencing, lease, pause } = controls(page);
+    const result = [diagram(page), page.locator("#simulator .caption-text")];
+    const top = (await diagram(page).boundingBox())!.y;
+    async function expectScreen(verdict: string) {
+      await expect(caption(page)).toHaveText(verdict);
+      for (const part of [service, scenario, fencing, lease, pause, ...result]) await expect(part).toBeInViewport({ ratio: 1 });
+      expect((await diagram(page).boundingBox())!.y).toBe(top);
+    }
+    await expectScreen("B’s write is lost.");
+    await fencing.click();
+    await expectScreen("B’s write is safe.");
+    await pause.click();
+    await page.keyboard.type("3");
+    await expectScreen("Nothing is lost.");
+    await expect(page.getByRole("slider", { name: "Lease duration" })).toBeVisible();
+    await service.selectOption("redlock");
+    await expectScreen("Nothing is lost.");
+    await expect(fencing).toBeDisabled();
+    await expect(fencing).not.toBeChecked();
+    await expect(fencing).toHaveAccessibleDescription(/Redlock has no fencing token/);
+    await scenario.selectOption("clock-jump");
+    await expect(caption(page)).toHaveText("A’s write is lost.");
+    for (const part of result) await expect(part).toBeInViewport({ ratio: 1 });
+    expect(await page.evaluate(() => scrollY)).toBe(0);
+  });
+
+  test(`Share shows the link and the embed code without scrolling at ${size.width} px`, { tag: "@layout" }, async ({ page, context }) => {
+    await context.grantPermissions(["clipboard-read", "clipboard-write"]);
+    await page.setViewportSize(size);
+    await open(page, "service=redlock&scenario=clock-jump");
+    const [share, dialog] = [page.getByRole("button", { name: "Share" }), page.getByRole("dialog")];
+    await share.press("Enter");
+    for (const [name, text] of [["Copy link", "?service=redlock"], ["Copy code", '<lock-simulator service="redlock"']]) {
+      await dialog.getByRole("button", { name }).click();
+      expect(await page.evaluate(() => navigator.clipboard.readText())).toContain(text);
+    }
+    expect(await dialog.evaluate((box) => [box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth])).toEqual([0, 0]);
+    expect(await axeViolations(page)).toEqual([]);
+    await page.keyboard.press("Escape");
+    await expect(share).toBeFocused();
+  });
+}
+
+test("each of the four links, and Back, draws what its URL draws", async ({ page, context }) => {
+  const fresh = await context.newPage();
+  const expectPictureOfUrl = async () => {
+    await fresh.goto(page.url());
+    expect(await pixels(page) === await pixels(fresh), page.url()).toBe(true);
+  };
+  await open(page, "pause=20");
+  for (const [name, verdict] of [["A long pause", "B’s write is lost."], ["With fencing", "B’s write is safe."], ["Redlock’s clock jump", "A’s write is lost."], ["A short pause", "Nothing is lost."]]) {
+    await page.getByRole("link", { name }).click();
+    await expect(caption(page)).toHaveText(verdict);
+    await expect(page.locator(".experiments [aria-current]")).toHaveText(name);
+    await expectPictureOfUrl();
+  }
+  await controls(page).pause.fill("12");
+  await page.goBack();
+  await expect(controls(page).pause).toHaveValue("3");
+  await expectPictureOfUrl();
+});
+
+test("after random changes of service and scenario, the diagram equals that of a reload", async ({ page, context }) => {
+  test.slow();
+  const [random, fresh, { service, scenario, pause }] = [seededRandom(1), await context.newPage(), controls(page)];
+  await open(page);
+  for (let change = 0; change < 24; change++) {
+    if (change % 4 === 0 && (await pause.isVisible())) await pause.fill(`${2 + random(12)}`);
+    const menu = random(2) ? service : scenario;
+    await menu.selectOption({ index: random(await menu.locator("option").count()) });
+    await fresh.goto(page.url());
+    for (const tab of [page, fresh]) await expect(caption(tab)).not.toContainText("…");
+    expect(await pixels(page) === await pixels(fresh), page.url()).toBe(true);
+  }
+});
+
+test("compare-and-set is an option that the sentence names, and Fencing replaces it", async ({ page }) => {
+  await open(page);
+  await page.getByRole("button", { name: "Options" }).click();
+  await page.getByRole("combobox", { name: "Storage check", exact: true }).selectOption("compare-and-set");
+  await expect(page.locator(".run .sentence")).toContainText("The storage uses compare-and-set.");
+  await controls(page).fencing.press("Space");
+  await expect(page).toHaveURL(/\?storage=fencing$/);
+});
+
+test("typing takes effect without rewriting the field, and an invalid end restores the earlier value", async ({ page }) => {
+  await open(page);
+  const { pause } = controls(page);
+  await pause.click();
+  await page.keyboard.type("2.05");
+  await expect(page).toHaveURL(/\?pause=2\.05$/);
+  await page.keyboard.type("x\n");
+  await expect(page.getByRole("alert")).toContainText("Using 8.");
+  await expect(page).toHaveURL(/\/locks\/$/);
+});
+
+test("Embed in the navigation carries the run to the guide's menu of sites", async ({ page }) => {
+  await open(page);
+  await controls(page).fencing.click();
+  await page.getByRole("link", { name: "Embed", exact: true }).click();
+  await page.getByRole("combobox", { name: "Embed in" }).selectOption("an iframe");
+  await expect(page.getByRole("textbox", { name: "Embed code" })).toHaveValue(/^<iframe src=".*v1\/\?storage=fencing"/);
+});
+
+test("a panel is beside the diagram on a laptop, and a phone pins at most half of its screen", { tag: "@layout" }, async ({ page }) => {
+  await open(page, "service=redlock&scenario=clock-jump&clients=5");
+  await page.getByRole("button", { name: "Options" }).click();
+  const panel = page.getByRole("region", { name: "Options" });
+  const [left, right] = [(await diagram(page).boundingBox())!, (await panel.boundingBox())!];
+  expect(right.x).toBeGreaterThan(left.x + left.width);
+  expect(right.height).toBeGreaterThan(500);
+  await page.setViewportSize(SCREENS[0]);
+  await panel.getByRole("textbox").last().focus();
+  await expect.poll(() => page.locator(".player").evaluate((player) => Math.floor(player.getBoundingClientRect().bottom))).toBeLessThanOrEqual(SCREENS[0].height / 2);
+});
+
+test("leaving the client view continues at the pause instead of replaying the run", async ({ page }) => {
+  await page.emulateMedia({ reducedMotion: "reduce" });
+  await open(page, "scenario=check-pause&client-view=on");
+  await page.getByRole("button", { name: "Show what really happened" }).click();
+  await expect(caption(page)).toContainText("pauses", { timeout: 1_500 });
+});
+
+test("a safe run and a failing run look identical in the client view", async ({ page }) => {
+  const snapshot = async (query: string) => {
+    await open(page, query);
+    await page.getByRole("switch", { name: "See it as A" }).check();
+    await expect(caption(page)).toHaveText("To A, everything looks fine.");
+    return {
+      text: await page.locator("body").innerText(),
+      aria: await page.locator("#simulator").ariaSnapshot(),
+      diagram: await pixels(page),
+    };
+  };
+  expect(await snapshot("service=redis&pause=3")).toEqual(await snapshot("service=redis&pause=9"));
+  expect(await axeViolations(page)).toEqual([]);
+  await page.getByRole("button", { name: "Show what really happened" }).click();
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  await expect(caption(page)).toHaveText("B’s write is lost.");
+  await expect(page.getByRole("switch", { name: "See it as A" })).not.toBeChecked();
+});
+
+test("a panel never covers the verdict or Play, however far it is scrolled", { tag: "@layout" }, async ({ page }) => {
+  for (const size of SCREENS) {
+    await page.setViewportSize(size);
+    for (const name of ["Compare", "Faults", "Options"]) {
+      await open(page, "pause=9");
+      await page.getByRole("button", { name, exact: true }).click();
+      const last = page.getByRole("region", { name }).locator(":is(select, input, button):enabled:visible").last();
+      await last.focus();
+      for (const part of [caption(page), page.locator("[data-id=play]"), last]) {
+        const isOnTop = await part.evaluate((it) => {
+          const { x, y, width, height } = it.getBoundingClientRect();
+          return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+        });
+        expect(isOnTop, `${name} at ${size.width} px`).toBe(true);
+      }
+    }
+  }
+});
+
+test("each panel is visible together with the diagram on a phone", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 390, height: 844 });
+  for (const name of ["Compare", "Faults", "Options"]) {
+    await open(page);
+    await page.getByRole("button", { name, exact: true }).click();
+    const controls = page.getByRole("region", { name }).locator(":is(select, input):visible");
+    await expect(controls.first()).toBeInViewport();
+    await expect(diagram(page)).toBeInViewport({ ratio: 0.99 });
+    await controls.last().focus();
+    await expect(diagram(page)).toBeInViewport({ ratio: 0.99 });
+  }
+});
+
+test("the diagram stays in view at the last step", { tag: "@layout" }, async ({ page }) => {
+  for (const size of SCREENS) {
+    await page.setViewportSize(size);
+    await open(page);
+    const last = page.locator(".log button").last();
+    await last.click();
+    await expect(last).toBeInViewport();
+    await expect(diagram(page)).toBeInViewport({ ratio: 0.99 });
+  }
+});
+
+test("a quiz hides spoilers, locks the controls and grades the answer", async ({ page }) => {
+  await open(page, "work=1");
+  await page.getByRole("button", { name: "Guess first" }).click();
+  await expect(page).toHaveURL(/quiz=stored$/);
+  await expect(caption(page)).toHaveText("What will be stored?");
+  await expect(page.locator(".log")).toBeHidden();
+  await expect(page.locator("main :is(select, input, [role=slider]):enabled:visible")).toHaveCount(0);
+  for (const media of ["print", "screen"] as const) {
+    await page.emulateMedia({ media });
+    expect(await page.locator("body").innerText()).not.toMatch(/lost|lose|stale copy/);
+  }
+  expect(await axeViolations(page)).toEqual([]);
+  await page.getByRole("button", { name: "Both" }).click();
+  await expect(page.locator(".explanation")).toHaveText("“Both” is incorrect. The answer is “A’s data”. Client A wrote last, without having read B’s data.");
+  await open(page, "quiz=stored");
+  await page.getByRole("button", { name: "A’s data" }).click();
+  await expect(page.locator(".explanation")).toContainText("Correct.");
+  await expect(page.locator(".toolbar")).toBeVisible();
+});
+
+test("the prerendered run does not reveal the answer while a quiz loads", async ({ page }) => {
+  await blockRequests(page, "**/*_bg.wasm");
+  await page.goto("./?quiz=stored", { waitUntil: "domcontentloaded" });
+  await expect(caption(page)).toContainText("Loading");
+  await expect(page.locator(":is(.prerendered, .log, #services):visible")).toHaveCount(0);
+});
+
+test("keys step through the slides of the page's own run", async ({ page }) => {
+  const errors = collectErrors(page);
+  await open(page);
+  await page.getByRole("button", { name: "Present" }).click();
+  await expect(caption(page)).toContainText("Each client reads");
+  const keys = ["Space", "PageDown", "ArrowRight", "ArrowDown"];
+  for (const key of [...keys, ...keys, "PageDown"]) await page.keyboard.press(key);
+  await expect(caption(page)).toHaveText("B’s write is lost.");
+  expect(await axeViolations(page)).toEqual([]);
+  await page.keyboard.press("PageDown");
+  await expect(page).toHaveURL(/\?present=on$/);
+  await page.keyboard.press("PageUp");
+  await expect(caption(page)).toContainText("Client A writes back");
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("button", { name: "Present" })).toBeFocused();
+  await expect(page.locator(".toolbar")).toBeVisible();
+
+  await open(page, "work=1&quiz=stored&present=on");
+  for (const key of [...keys, ...keys, ...keys]) await page.keyboard.press(key);
+  await expect(caption(page)).toHaveText("What will be stored?");
+  expect(errors).toEqual([]);
+});
+
+test("a slide's caption stays in view below the tallest diagram", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 1920, height: 1080 });
+  await open(page, "present=on&service=redlock&nodes=7&clients=5&scenario=clock-jump");
+  await expect(caption(page)).toBeInViewport({ ratio: 1 });
+});
+
+test("on a 640 x 360 slide, the verdict is below the diagram and both are in view", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await open(page, "present=on");
+  await page.getByRole("button", { name: "Skip to the end" }).click();
+  const [stage, strip] = await Promise.all([".diagram", ".strip"].map((it) => page.locator(it).boundingBox()));
+  expect(strip!.y).toBeGreaterThanOrEqual(stage!.y + stage!.height);
+  for (const part of [diagram(page), caption(page)]) await expect(part).toBeInViewport({ ratio: 0.99 });
+});
+
+test("in a short window, each button scrolls its result into view", async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await open(page);
+  await page.getByRole("button", { name: "Play", exact: true }).first().press("Enter");
+  await expect(diagram(page)).toBeInViewport({ ratio: 0.95 });
+  await page.getByRole("button", { name: "Guess first" }).press("Enter");
+  await expect(caption(page)).toBeInViewport();
+});
