@@ -120,6 +120,7 @@ pub fn NumberField(
             disabled=move || quiz.open_question().is_some()
             autocomplete="off"
             size="1"
+            maxlength="40"
             value=untrack(text)
             on:input:target=move |event| on_input(event.target().value())
             on:change:target=move |event| confirm(event.target())

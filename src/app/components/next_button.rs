@@ -12,10 +12,11 @@ use crate::app::context::{use_next_step, use_player, use_quiz, use_run, use_url}
 pub fn NextButton() -> impl IntoView {
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (quiz, next_step) = (use_quiz(), use_next_step());
+    run.enable_follow_ups(url.offers("next"));
     let shows_whole_run = Memo::new(move |_| player.progress().elapsed.is_none());
     let label = Memo::new(move |_| match run.follow_ups().recent() {
         _ if !shows_whole_run.get() => Some(ButtonLabel::new("Skip to the end", "")),
-        _ if quiz.open_question().is_some() || url.is_read_only() => None,
+        _ if quiz.open_question().is_some() => None,
         _ if url.is_client_view() => Some(ButtonLabel::new("Show what really happened", "")),
         _ if !url.offers("next") => None,
         Some(follow_up) => {

@@ -65,7 +65,7 @@ fn Player(children: Children) -> impl IntoView {
         }
     });
     view! {
-        <div class="player" node_ref=element style=move || format!("--player-height: {}px", height.get())>
+        <div class="player" node_ref=element style=move || format!("--height: {}", height.get())>
             <Timeline />
             <Keyframes />
             {children()}

@@ -111,8 +111,7 @@ fn FullSentence() -> impl IntoView {
     // If the scenario's `<select>` ends the sentence, keep the final "." in the same span.
     // Otherwise, it could wrap onto a line of its own.
     let ends_with_scenario = move || !has_duration() && scenario_suffix(&url.run()).is_empty();
-    let before_lease =
-        move || if ends_with_scenario() { " The lease is " } else { ". The lease is " };
+    let before_lease = move || if ends_with_scenario() { " " } else { ". " };
     let after_lease = move || {
         let setup = *url.run().setup();
         let has_period = ends_with_scenario() && !setup.profile().has_lease();
@@ -140,7 +139,7 @@ fn FullSentence() -> impl IntoView {
             {move || scenario_suffix(&url.run())}
             <span hidden=move || !url.run().setup().profile().has_lease()>
                 {before_lease}
-                <span class="w"><DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
+                <span class="w">"The lease is "<DurationInput key=&schema::LEASE label="Lease duration in seconds" /></span>
             </span>
             {after_lease}
             <OtherSettings />

@@ -32,6 +32,7 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
         match event.key().to_ascii_lowercase().as_str() {
             // Slides and dialogs have their own keys.
             _ if url.is_presenting() || matches("dialog") => return,
+            _ if browser::find("[hidden] > .lk").is_some() => return,
             "z" if url.place() != Placement::Page || quiz.open_question().is_some() => return,
             // Text fields have their own undo.
             "z" if has_ctrl && !event.alt_key() && !browser::is_typing() => {

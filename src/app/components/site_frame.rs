@@ -22,7 +22,7 @@ pub fn init() {
 
 /// Keeps the theme selector in sync with the query.
 fn bind_theme_select(url: UrlState) {
-    let select = document().get_element_by_id("theme").and_then(|it| it.dyn_into().ok());
+    let select = document().get_element_by_id("theme").and_then(|element| element.dyn_into().ok());
     let Some(select): Option<web_sys::HtmlSelectElement> = select else {
         return;
     };

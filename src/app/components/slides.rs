@@ -19,6 +19,7 @@ pub fn PresentButton(
     let enter = move |_| {
         url.update_view(|view| view.present = true);
         on_enter.run(());
+        request_animation_frame(|| browser::focus(".slides [aria-label^=Next]"));
         // If the browser denies full screen, the slides fill the window instead.
         let root = document().document_element();
         if let Some(root) = root.filter(|_| document().fullscreen_enabled()) {
@@ -59,7 +60,7 @@ pub fn SlideControls(
             "PageUp" => back.run(()),
             "ArrowRight" | "ArrowDown" if !needs_arrows => forward.run(()),
             "ArrowLeft" | "ArrowUp" if !needs_arrows => back.run(()),
-            " " if !is_in(CONTROLS) || is_in(".play, .present, [aria-disabled]") => forward.run(()),
+            " " if !is_in(CONTROLS) || is_in(".play, [aria-disabled]") => forward.run(()),
             _ => return,
         }
         event.prevent_default();

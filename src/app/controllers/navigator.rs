@@ -79,6 +79,13 @@ impl Navigator {
         self.seek_to_query();
     }
 
+    /// Discards all that the reader of a figure has done, and shows the author's query string.
+    pub fn reset(self, query_string: &str) {
+        self.panels.close_all();
+        self.load(query_string);
+        self.url.replace(*self.url.query_untracked());
+    }
+
     /// Seeks to the time in the query, if any. A presentation starts at the first keyframe.
     fn seek_to_query(self) {
         let at = self.url.query_untracked().view.time;

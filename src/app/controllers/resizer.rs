@@ -66,7 +66,11 @@ impl Resizer {
         self.player.show_whole_run();
         self.url.end_adjustment();
         let axis = self.timeline.frame_untracked().diagram.axis.clone();
-        let duration = duration_of(&self.url.query_untracked().params, handle.kind);
+        let duration = match handle.kind {
+            // The service may have granted another lease than the requested one.
+            HandleKind::Lease => handle.at.since(handle.from),
+            HandleKind::Pause => self.url.query_untracked().params.pause,
+        };
         let is_beyond_axis = handle.at > axis.end();
         self.drag.grab(HandleDrag { handle, duration, axis });
         if is_beyond_axis {

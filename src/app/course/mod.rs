@@ -4,7 +4,7 @@ mod result;
 mod solutions;
 
 use leptos::prelude::*;
-use locksim_params::{Key, Query, ViewOptions};
+use locksim_params::{Query, ViewOptions};
 use locksim_view::course::{EXERCISES, Exercise, Goal};
 use locksim_view::diagram::Placement;
 use result::{Grader, ResultStrip};
@@ -13,7 +13,7 @@ use solutions::{SolutionLinks, Solutions, exercise_numbers};
 
 use crate::app::browser;
 use crate::app::components::panels::faults::Faults;
-use crate::app::components::panels::options::Setting;
+use crate::app::components::panels::options::Settings;
 use crate::app::components::timeline::Timeline;
 use crate::app::context::{use_navigator, use_panels, use_quiz, use_run, use_url};
 use crate::app::controllers::navigator::Navigator;
@@ -148,15 +148,11 @@ fn Task(
 /// The controls for the settings and faults that the student may edit.
 #[component]
 fn Controls(exercise: &'static Exercise) -> impl IntoView {
-    let url = use_url();
-    let setting = move |&key: &&'static Key| {
-        view! { <div hidden=move || !(key.is_relevant)(&url.query().params)><Setting key /></div> }
-    };
     let faults = match exercise.goal {
         Goal::Break(bounds) => Some(view! { <Faults bounds /> }),
         Goal::Defend(_) | Goal::ShortestLease => None,
     };
-    view! { <div class="controls">{exercise.editable_keys.iter().map(setting).collect_view()} {faults}</div> }
+    view! { <div class="controls"><Settings keys=exercise.editable_keys.into() /> {faults}</div> }
 }
 
 /// The hints, which are revealed one at a time, and the "This is impossible" and "Start over"

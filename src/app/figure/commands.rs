@@ -62,7 +62,7 @@ impl Commands {
                 ));
                 self.host_query.set(argument.into());
             }
-            "reset" => self.navigator.load(&self.host_query.get_untracked()),
+            "reset" => self.navigator.reset(&self.host_query.get_untracked()),
             _ => {
                 let (name, argument) = (name.to_string(), argument.to_string());
                 self.run.when_ready(move || self.control_playback(&name, &argument));

@@ -7,6 +7,7 @@ use locksim_analysis::quiz::QuizQuestion;
 use locksim_model::Time;
 use locksim_params::{Keyword, Query, ViewOptions};
 use locksim_view::diagram::Placement;
+use locksim_view::diagram::embed::inline_settings;
 use serde_json::json;
 
 use crate::app::browser;
@@ -15,6 +16,7 @@ use crate::app::components::panels::toolbar::{Toolbar, has_toolbar};
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::sentence::Sentence;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_run, use_timeline, use_url};
+use crate::app::lazy::views::{Chunk, Lazy};
 
 /// The URL of the main page, relative to an embedded figure.
 const SIMULATOR_URL: &str = "../?";
@@ -47,11 +49,24 @@ pub fn Figure(
         <div class="embed" data-shown=move || url.query().print() data-headline=headline data-answer=answer>
             <For each=controls key=Clone::clone let:_controls>
                 <Notices />
-                <RunView controls=Sentence().into_any()>
+                <RunView controls=Controls().into_any()>
                     <Caption><ResetButton host_query /><SimulatorLink /></Caption>
                 </RunView>
                 {has_toolbar(url).then(|| view! { <Toolbar /> })}
             </For>
+        </div>
+    }
+}
+
+/// The sentence, and the other settings that the author offers.
+#[component]
+fn Controls() -> impl IntoView {
+    let (url, quiz) = (use_url(), use_quiz());
+    let is_wanted = Memo::new(move |_| !inline_settings(&url.query()).is_empty());
+    view! {
+        <Sentence />
+        <div class="inline-settings" hidden=move || url.is_client_view() || quiz.open_question().is_some()>
+            <Lazy chunk=Chunk::InlineSettings is_wanted />
         </div>
     }
 }
@@ -62,8 +77,7 @@ fn ResetButton(host_query: ReadSignal<String>) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let original = Memo::new(move |_| Query::parse(&host_query.get()).0.print());
     let reset = move |_| {
-        navigator.load(&host_query.get());
-        url.replace(*url.query());
+        navigator.reset(&host_query.get());
         browser::focus(".play");
     };
     view! {

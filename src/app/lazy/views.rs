@@ -13,7 +13,7 @@ use crate::app::components::map::Map;
 use crate::app::components::panels::compare::Compare;
 use crate::app::components::panels::faults::Faults;
 use crate::app::components::panels::log::Log;
-use crate::app::components::panels::options::Options;
+use crate::app::components::panels::options::{InlineSettings, Options};
 use crate::app::components::panels::share::Share;
 use crate::app::context::ContextBridge;
 use crate::app::course::Course;
@@ -33,6 +33,7 @@ macro_rules! chunk {
 
 chunk!(log from run: view! { <Log /> });
 chunk!(options from run: view! { <Options /> });
+chunk!(settings from run: view! { <InlineSettings /> });
 chunk!(compare from run: view! { <Compare /> });
 chunk!(faults from faults: view! { <Faults /> });
 chunk!(course from faults: view! { <Course /> });
@@ -45,6 +46,7 @@ chunk!(service_table from run: view! { <ServiceTable /> });
 pub enum Chunk {
     Log,
     Options,
+    InlineSettings,
     Compare,
     Faults,
     Map,
@@ -61,6 +63,9 @@ impl Chunk {
         match self {
             Chunk::Log => Box::pin(async move { log(container, contexts).await.is_ok() }),
             Chunk::Options => Box::pin(async move { options(container, contexts).await.is_ok() }),
+            Chunk::InlineSettings => {
+                Box::pin(async move { settings(container, contexts).await.is_ok() })
+            }
             Chunk::Compare => Box::pin(async move { compare(container, contexts).await.is_ok() }),
             Chunk::Faults => Box::pin(async move { faults(container, contexts).await.is_ok() }),
             Chunk::Course => Box::pin(async move { course(container, contexts).await.is_ok() }),

@@ -63,8 +63,11 @@ fn step_url(position: LessonPosition) -> String {
 /// The step's title and number. The number opens the list of chapters.
 #[component]
 fn Heading(lesson: Lesson) -> impl IntoView {
-    let progress =
-        move || format!("{} of {}", lesson.position().number(), lesson.position().path().count());
+    let progress = move || {
+        let position = lesson.position();
+        let path = if position.chapter_number().is_some() { "" } else { "Extra " };
+        format!("{path}{} of {}", position.number(), position.path().count())
+    };
     let chapter = move |first: LessonPosition| {
         let is_current = move || lesson.position().chapter().id == first.chapter().id;
         view! {
@@ -127,11 +130,11 @@ fn StepNavigation(lesson: Lesson) -> impl IntoView {
     let url = use_url();
     let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {
         let Some(position) = neighbor(lesson.position()) else { return };
-        lesson.open(position);
-        // The button is disabled at either end, so it cannot keep the focus.
-        if neighbor(position).is_none() {
+        // The button keeps the focus unless it becomes disabled or may scroll out of view.
+        if neighbor(position).is_none() || window().scroll_y() != Ok(0.0) {
             browser::focus(".chapter h1");
         }
+        lesson.open(position);
     };
     view! {
         <nav class="step-navigation" aria-label="Steps">

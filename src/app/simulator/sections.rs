@@ -40,7 +40,9 @@ fn redirect_legacy_url(url: UrlState) {
     let has_anchor = ["#own", "#which"].contains(&hash.as_str());
     if has_anchor || query.view.analysis.is_some_and(|it| it.kind == AnalysisKind::Lease) {
         let _ = location.replace(&untrack(|| url.checker_url()));
-    } else if query.print().is_empty() && ARTICLE_ANCHORS.split(' ').any(|anchor| anchor == hash) {
+    } else if query.params == Params::default()
+        && ARTICLE_ANCHORS.split(' ').any(|anchor| anchor == hash)
+    {
         let _ = location.replace(&["learn.html", &hash].concat());
     }
 }

@@ -25,6 +25,7 @@ pub struct RunState {
     /// The callbacks that are waiting for a scene, each with the spec of that scene.
     queue: StoredValue<Vec<(SceneSpec, Deferred)>, LocalStorage>,
     counterexample: RwSignal<Option<Resolved>>,
+    needs_follow_up: RwSignal<bool>,
     follow_ups: WorkerResource<FollowUpRequest>,
 }
 
@@ -69,8 +70,19 @@ impl RunState {
                 untrack(|| ready.into_iter().for_each(|(_, callback)| callback()));
             }
         });
-        let follow_ups = WorkerResource::new(Memo::new(move |_| follow_up_request(url)));
-        RunState { scene, is_pending, requested, queue, counterexample, follow_ups }
+        let needs_follow_up = RwSignal::new(false);
+        let follow_ups = WorkerResource::new(Memo::new(move |_| {
+            (needs_follow_up.get() && !url.is_client_view()).then(|| FollowUpRequest(url.run()))
+        }));
+        RunState {
+            scene,
+            is_pending,
+            requested,
+            queue,
+            counterexample,
+            needs_follow_up,
+            follow_ups,
+        }
     }
 
     /// Returns the current scene. While a long run is being simulated, returns the previous scene,
@@ -104,6 +116,11 @@ impl RunState {
         self.follow_ups
     }
 
+    /// Sets whether follow-ups are computed, which takes a worker.
+    pub fn enable_follow_ups(self, is_enabled: bool) {
+        self.needs_follow_up.set(is_enabled);
+    }
+
     /// Sets the counterexample to a student's answer, which is displayed instead of the run in the
     /// URL.
     pub fn set_counterexample(self, counterexample: Option<Resolved>) {
@@ -118,13 +135,6 @@ impl RunState {
             callback();
         }
     }
-}
-
-/// Returns the request for the follow-up, or `None` if there is no next button to offer it.
-fn follow_up_request(url: UrlState) -> Option<FollowUpRequest> {
-    let query = url.query();
-    let is_needed = url.offers("next") && query.view.exercise == 0;
-    (is_needed && !query.view.is_client_view()).then(|| FollowUpRequest(*query.run()))
 }
 
 /// Creates a memo that compares scenes by pointer rather than by content.

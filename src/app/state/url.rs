@@ -125,7 +125,7 @@ impl UrlState {
     }
 
     /// Returns whether this is an embedded figure without any controls.
-    pub fn is_read_only(self) -> bool {
+    fn is_read_only(self) -> bool {
         self.query().view.controls == Controls::NONE && self.place == Placement::Embedded
     }
 

@@ -114,6 +114,17 @@ for (const pointer of ["mouse", "touch"]) {
   });
 }
 
+test("a figure shows exactly the settings that its author offers, and can always leave the client view", async ({ page }) => {
+  const controls = page.locator(":is(input, select, button):not(.play):visible");
+  for (const [query, name] of [["controls=storage", "Fencing"], ["controls=check", /check their lease/], ["client-view=on&controls=none", /^Show what really happened/]] as const) {
+    await page.goto(`v1/?${query}`);
+    await expect(controls).toHaveAccessibleName(name);
+  }
+  await page.goto("v1/?service=redis&controls=storage");
+  await page.getByRole("combobox", { name: "Storage check" }).selectOption("compare-and-set");
+  await expect(caption(page)).toHaveText("B’s write is safe.");
+});
+
 test("the next button is opt-in, and neither starts over nor changes a locked key", async ({ page }) => {
   await page.goto("v1/?controls=next");
   await page.getByRole("button", { name: "Protect B’s write" }).click();

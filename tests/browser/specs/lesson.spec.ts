@@ -43,7 +43,7 @@ async function walk(page: Page, check: () => Promise<void>) {
   expect(await axeViolations(page, "#simulator")).toEqual([]);
   await page.getByRole("link", { name: "Side chapter" }).press("Enter");
   await expect(title(page)).toBeFocused();
-  for (const progress of ["1 of 2", "2 of 2"]) await visit(progress);
+  for (const progress of ["Extra 1 of 2", "Extra 2 of 2"]) await visit(progress);
   await expect(page).toHaveURL(/step=summary$/);
   expect(errors).toEqual([]);
 }

@@ -127,7 +127,9 @@ test("the step log chunk is fetched once, and retried on failure", { tag: "@smok
   let attempts = 0;
   await page.route("**/split_run.wasm", (route) => (++attempts === 1 ? route.abort() : route.continue()));
   await open(page, "pause=3");
-  const steps = await showAllSteps(page);
+  // Scrolling to the button would reveal the table, which requests the same chunk.
+  await page.getByRole("button", { name: "Show all steps" }).dispatchEvent("click");
+  const steps = page.locator(".log:not(.story)");
   await page.getByText("This section failed to load.").click();
   await expect(steps.locator("li")).toHaveCount(21);
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });

@@ -120,7 +120,7 @@ async function showFigures(page: Page, site: string, runs: string[], policy = ""
 
 for (const policy of ["", "sandbox allow-scripts"]) {
   test(`five figures that are not prerendered download the app once${policy && " in a sandbox"}`, async ({ page, baseURL }) => {
-    const responses = await showFigures(page, baseURL!, [1, 2, 3, 4, 5].map((pause) => `pause=${pause}`), policy);
+    const responses = await showFigures(page, baseURL!, [1, 2, 3, 4, 5].map((pause) => `pause=${pause}&controls=next`), policy);
     const expected = [/embed\.js/, APP_PACK, /split_advice\.js/].map((it) => expect.stringMatching(it));
     for (let nth = 0; nth < 5; nth++) await expect(new Figure(page, `lock-simulator >> nth=${nth}`).content.locator(".next-btn")).not.toContainText("computing");
     await expect.poll(() => responses.map((it) => it.url())).toEqual(expected);

@@ -112,6 +112,16 @@ test("typing takes effect without rewriting the field, and an invalid end restor
   await expect(page).toHaveURL(/\/locks\/$/);
 });
 
+test("a field in Options keeps the focus when its value makes another option relevant", async ({ page }) => {
+  await open(page);
+  await page.getByRole("button", { name: "Options" }).click();
+  await page.getByRole("textbox", { name: "Jitter" }).click();
+  await page.keyboard.type("125", { delay: 50 });
+  await expect(page).toHaveURL(/\?jitter=125$/);
+  await page.keyboard.press("Escape");
+  await expect(page.getByRole("button", { name: "Options" })).toBeFocused();
+});
+
 test("Embed in the navigation carries the run to the guide's menu of sites", async ({ page }) => {
   await open(page);
   await controls(page).fencing.click();
@@ -164,9 +174,12 @@ test("a panel never covers the verdict or Play, however far it is scrolled", { t
     for (const name of ["Compare", "Faults", "Options"]) {
       await open(page, "pause=9");
       await page.getByRole("button", { name, exact: true }).click();
+      await expect(page.getByRole("region", { name }).getByRole("combobox").first()).toBeVisible();
       const last = page.getByRole("region", { name }).locator(":is(select, input, button):enabled:visible").last();
       await last.focus();
-      for (const part of [caption(page), page.locator("[data-id=play]"), last]) {
+      // Two runs fill the pinned half of a phone, and their panel has both verdicts.
+      const verdict = name === "Compare" && size === SCREENS[0] ? [page.locator(".comparison")] : [caption(page), page.locator("[data-id=play]")];
+      for (const part of [...verdict, last]) {
         const isOnTop = await part.evaluate((it) => {
           const { x, y, width, height } = it.getBoundingClientRect();
           return it.contains(document.elementFromPoint(x + width / 2, y + height / 2));

@@ -311,7 +311,7 @@ impl Run {
     }
 
     /// Returns a client's most recent local lease deadline as of `at`.
-    pub(crate) fn local_deadline(&self, client: ClientId, at: Time) -> Option<Time> {
+    pub fn local_deadline(&self, client: ClientId, at: Time) -> Option<Time> {
         let events = self.trace.events.iter().rev();
         let mut client_events =
             events.filter(|event| event.at <= at && event.client() == Some(client));

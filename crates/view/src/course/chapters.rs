@@ -146,7 +146,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "missed-renewal",
                 title: "Renewal and a longer lease",
-                premise: "The lease is now 10\u{a0}s, renewed every 3.3\u{a0}s. Client A has read the file. Just before the first renewal, its whole process pauses for 8\u{a0}s. It will then finish its work and write. Client B is waiting.",
+                premise: "The lease is now 10\u{a0}s, renewed every 3.3\u{a0}s. Client A has read the file. Just before the first renewal, its whole process pauses for 8\u{a0}s. It then writes without any check. Client B is waiting.",
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Loss, 3_330),
                     Example {
@@ -167,11 +167,11 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "delay",
                 title: "No pause, but a slow network",
-                premise: "Client A passes its check and sends its write in time, but the network delays it for 8\u{a0}s. The 5\u{a0}s lease is not renewed. Client B needs 2\u{a0}s once it has the lock, and each write replaces the whole file.",
+                premise: "Client A sends its write well within its lease, but the network delays it for 8\u{a0}s. The 5\u{a0}s lease is not renewed. Client B needs 2\u{a0}s once it has the lock, and each write replaces the whole file.",
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 3_000),
                     Example {
-                        query_string: "service=redis&scenario=delay&check=on&work=2",
+                        query_string: "service=redis&scenario=delay&work=2",
                         takeaway: "A’s write arrived last and erased B’s line. No client can recall a write, so storage has to check each one when it arrives.",
                     },
                 ),
@@ -187,12 +187,12 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "fencing",
                 title: "Fencing tokens",
-                premise: "The lock service etcd numbers its grants: A gets 33 and B gets 34. With fencing, each write carries this token, and storage rejects one below the highest it has seen. Client A pauses for 8\u{a0}s. Turn on fencing.",
+                premise: "Another lock service, etcd, numbers its grants: A gets 33 and B gets 34. With fencing, each write carries this token, and storage rejects one below the highest it has seen. Client A pauses for 8\u{a0}s. Turn on fencing.",
                 activity: Activity::Experiment {
                     control: Control::Switch("Fencing"),
                     start: Example {
                         query_string: "pause-at=write&renew=off&work=2",
-                        takeaway: "Without fencing, etcd loses the same update as Redis did.",
+                        takeaway: "Without fencing, etcd loses an update too.",
                     },
                     goal: Example {
                         query_string: "storage=fencing&pause-at=write&renew=off&work=2",
@@ -223,15 +223,15 @@ pub static CHAPTERS: &[Chapter] = &[
                         takeaway: "Storage first sees 34 with B’s write, which is too late.",
                     },
                     goal: Example {
-                        query_string: "storage=fencing&fence-reads=on&pause=4.5&pause-at=write&renew=off&work=2",
-                        takeaway: "Storage sees 34 when B reads, so it rejects 33 in time. A rejected write is not a lost one, because A gets an error and can retry.",
+                        query_string: "storage=fencing&fence-reads=on&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
+                        takeaway: "Storage sees 34 when B reads, so it rejects 33 in time. A rejected write is not a lost one: A gets an error and retries, so the file ends with both lines.",
                     },
                 },
             },
             Step {
                 id: "compare-and-set",
                 title: "Close the gap without tokens",
-                premise: "Here is the failed run once more. With compare-and-set, each write names the version that its client read, and storage rejects it if the file has changed since. Turn on compare-and-set.",
+                premise: "Here is the failed run once more. With compare-and-set (CAS), each write names the version that its client read, and storage rejects it if the file has changed since. Turn on compare-and-set.",
                 activity: Activity::Experiment {
                     control: Control::Switch("Compare-and-set instead of tokens"),
                     start: Example {
@@ -239,8 +239,8 @@ pub static CHAPTERS: &[Chapter] = &[
                         takeaway: "With tokens on writes alone, B overwrites a line that it never read.",
                     },
                     goal: Example {
-                        query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&work=2",
-                        takeaway: "The first write wins, whoever holds the lock. This works with any lock service, and the lock only makes retries rare.",
+                        query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
+                        takeaway: "The first write wins, whoever holds the lock, and B retries. This works with any lock service. Tokens are still useful for a holder that writes without reading first.",
                     },
                 },
             },
@@ -277,11 +277,11 @@ pub static CHAPTERS: &[Chapter] = &[
                         redundant: "No red is left, but you can do it with fewer defenses.",
                     },
                     start: Example {
-                        query_string: "renew=off&work=2&map=on",
+                        query_string: "renew=off&work=4&map=on",
                         takeaway: "The map still has red, so some pause loses data.",
                     },
                     goal: Example {
-                        query_string: "storage=conditional&renew=off&work=2&map=on",
+                        query_string: "storage=conditional&renew=off&work=4&map=on",
                         takeaway: "Solved with one defense. Only a check in storage removes all the red.",
                     },
                 },
@@ -318,9 +318,9 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "redlock",
                 title: "Redlock and a clock jump",
-                premise: "Redlock needs no replica: a client holds the lock if it sets a key on three of five independent Redis servers. Here the clock on server 3 jumps ahead, which expires A’s key there. Turn on the partition.",
+                premise: "With Redlock, a client holds the lock if it sets a key on three of five independent Redis servers. Here the clock on server 3 jumps ahead, which expires A’s key there. Turn on the network partition.",
                 activity: Activity::Experiment {
-                    control: Control::Switch("Partition A from servers 4 and 5"),
+                    control: Control::Switch("Partition: A cannot reach servers 4 and 5"),
                     start: Example {
                         query_string: "service=redlock&scenario=custom&faults=jump:redis3:acquired:6",
                         takeaway: "Client A set all five keys, and one jump takes away only one. Four are still a majority, so B waits.",
@@ -342,7 +342,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "job",
                 title: "A scheduled job",
-                premise: "Both clients schedule the same job: acquire the lock, send an email, and release the lock, all within a second. A client skips the job if the lock is taken. Nothing fails, but B’s timer fires 2\u{a0}s late.",
+                premise: "Both clients schedule a job every minute: acquire the lock, send an email, and release the lock, all within a second. A client skips the job if the lock is taken. Nothing fails, but B’s timer fires 2\u{a0}s late.",
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 500),
                     Example {
@@ -363,7 +363,7 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                     goal: Example {
                         query_string: "workload=cron&scenario=late&storage=idempotent&lease=30&pause=2",
-                        takeaway: "The job still runs twice, but the receiver drops the second email, whatever the lock does.",
+                        takeaway: "Each job still runs twice, but the receiver drops the second email, whatever the lock does.",
                     },
                 },
             },

@@ -14,7 +14,8 @@ pub const PAUSE_CAPTION: &str = "Client A, and a pause after each line";
 pub const AXIS_TITLE: &str = "Duration of the pause or delay";
 
 /// The reason why one toggle can switch another.
-pub const DEFENSE_DEPENDENCIES: &str = "A token on reads needs one on writes. Storage runs one check, so compare-and-set replaces both.";
+pub const DEFENSE_DEPENDENCIES: &str =
+    "Storage runs one kind of check at a time, and a token on reads needs one on writes.";
 
 /// The maximum number of bands that a strip's description lists.
 const MAX_DESCRIBED_BANDS: usize = 6;

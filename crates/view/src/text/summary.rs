@@ -33,7 +33,9 @@ pub fn premise(setup: &Setup) -> String {
             format!("Each client acquires {lock}, reads a file, adds a line, and writes it back.")
         }
         WorkloadKind::Cron => {
-            format!("Each client has a timer, but only the holder of {lock} sends an email.")
+            format!(
+                "Each client has a timer, but only one should send an email, so it first acquires {lock}."
+            )
         }
         WorkloadKind::Leader => {
             format!("One client leads and keeps writing, as long as it holds {lock}.")

@@ -2,8 +2,9 @@
 
 use leptos::either::{Either, EitherOf3};
 use leptos::prelude::*;
-use locksim_params::{KEYS, Key, ValueKind, changed_options, options, schema};
+use locksim_params::{Key, ValueKind, changed_options, options, schema};
 use locksim_view::diagram::Placement;
+use locksim_view::diagram::embed::inline_settings;
 use locksim_view::text::{renewal_description, service_name, settings};
 
 use crate::app::components::field::{NumberField, set_key};
@@ -26,13 +27,6 @@ static GROUPS: [(&str, &[&Key]); 5] = [
     ("Network", &[&schema::OUTAGE_MODE, &schema::LATENCY, &schema::JITTER, &schema::SEED]),
 ];
 
-/// Returns whether the user may change `key` in this panel. In a figure, `tools` offers every
-/// setting that is not locked.
-fn is_offered(url: UrlState, key: &Key) -> bool {
-    url.offers(key.name)
-        || url.offers("tools") && !url.query_untracked().view.controls.is_locked(key.name)
-}
-
 /// Resets the options to their defaults. The storage check stays, because it is a main setting.
 fn reset(url: UrlState, navigator: Navigator) {
     let keys: Vec<&Key> = changed_options(url.query_untracked().run()).collect();
@@ -45,30 +39,18 @@ fn reset(url: UrlState, navigator: Navigator) {
 #[component]
 pub fn Options() -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
-    // Memoized, so that the controls are recreated only when the list of settings changes.
-    let shown = Memo::new(move |_| {
-        let params = *url.run().params();
-        let is_relevant = |key: &&&Key| (key.is_relevant)(&params) && is_offered(url, key);
-        let groups = GROUPS
-            .iter()
-            .map(|(name, keys)| (name.to_string(), names(keys.iter().filter(is_relevant))));
-        let is_grouped = |key: &&Key| GROUPS.iter().any(|(_, keys)| keys.contains(key));
-        let specific: Vec<&Key> = options().filter(|key| !is_grouped(key)).collect();
-        let specific = names(specific.iter().filter(is_relevant));
-        let specific = (service_name(params.service).to_string(), specific);
-        groups.chain([specific]).filter(|(_, keys)| !keys.is_empty()).collect::<Vec<_>>()
-    });
-    let group = move |(name, keys): (String, Vec<&'static str>)| {
-        let keys = KEYS.iter().copied().filter(move |key| keys.contains(&key.name));
-        view! {
-            <section>
-                <h3>{name}</h3>
-                {keys.map(|key| view! { <Setting key /> }).collect_view()}
-            </section>
-        }
+    let is_grouped = |key: &&Key| GROUPS.iter().any(|(_, keys)| keys.contains(key));
+    let controls = url.query_untracked().view.controls;
+    let group = move |name: Signal<&'static str>, mut keys: Vec<&'static Key>| {
+        keys.retain(|key| url.offers(key.name) || !controls.is_locked(key.name));
+        view! { <section><h3>{name}</h3><Settings keys /></section> }
     };
+    let service = Signal::derive(move || service_name(url.query().params.service));
     view! {
-        <div class="opts">{move || shown.get().into_iter().map(group).collect_view()}</div>
+        <div class="opts">
+            {GROUPS.map(|(name, keys)| group(Signal::stored(name), keys.into()))}
+            {group(service, options().filter(|key| !is_grouped(key)).collect())}
+        </div>
         <p class="row">
             <button class="txt line" hidden=move || url.place() != Placement::Page || changed_options(&url.run()).next().is_none() on:click=move |_| reset(url, navigator)>
                 "Reset to defaults"
@@ -80,13 +62,27 @@ pub fn Options() -> impl IntoView {
     }
 }
 
-fn names<'a>(keys: impl Iterator<Item = &'a &'static Key>) -> Vec<&'static str> {
-    keys.map(|key| key.name).collect()
+/// The settings that the author of a figure offers, if it has no Options panel.
+#[component]
+pub fn InlineSettings() -> impl IntoView {
+    view! { <Settings keys=inline_settings(&use_url().query_untracked()) /> }
+}
+
+/// A control for each of `keys` that affects the current run. Each appears and disappears on its
+/// own, so that typing in one field never recreates it.
+#[component]
+pub fn Settings(keys: Vec<&'static Key>) -> impl IntoView {
+    let url = use_url();
+    let setting = move |key: &'static Key| {
+        let is_relevant = Memo::new(move |_| (key.is_relevant)(url.run().params()));
+        move || is_relevant.get().then(|| view! { <Setting key /> })
+    };
+    keys.into_iter().map(setting).collect_view()
 }
 
 /// A labeled control for one setting.
 #[component]
-pub fn Setting(key: &'static Key) -> impl IntoView {
+fn Setting(key: &'static Key) -> impl IntoView {
     let (url, navigator) = (use_url(), use_navigator());
     let name = key.label.unwrap_or(key.name);
     let value = move || key.kind.display_text(url.run().params().get(key));

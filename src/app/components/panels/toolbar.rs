@@ -1,7 +1,7 @@
 //! The toolbar below the verdict, and the panels that it opens.
 
 use leptos::prelude::*;
-use locksim_params::{options, schema};
+use locksim_params::schema;
 use locksim_view::diagram::Placement;
 
 use super::steps::Steps;
@@ -18,12 +18,7 @@ use crate::app::state::url::UrlState;
 
 /// Returns whether at least one toolbar button is enabled for an embedded figure.
 pub fn has_toolbar(url: UrlState) -> bool {
-    url.offers("steps") || url.offers(schema::FAULTS.name) || has_options(url)
-}
-
-fn has_options(url: UrlState) -> bool {
-    let mut keys = options().chain([&schema::STORAGE, &schema::FENCE_READS]);
-    url.offers("tools") || keys.any(|key| url.offers(key.name))
+    url.offers("steps") || url.offers(schema::FAULTS.name) || url.offers("tools")
 }
 
 /// The toolbar and its panels. In an embedded figure, the author chooses which buttons appear.
@@ -49,7 +44,7 @@ pub fn Toolbar() -> impl IntoView {
             // know.
             <span class="tools" hidden=move || url.is_client_view()>
                 {tools.then(|| view! { <ShareDialog /> <MapToggle /> })}
-                {has_options(url).then(|| view! { <PanelToggle panel=Panel::Options /> })}
+                {tools.then(|| view! { <PanelToggle panel=Panel::Options /> })}
                 {faults.then(|| view! { <PanelToggle panel=Panel::Faults /> })}
                 {tools.then(|| view! { <PanelToggle panel=Panel::Compare /> })}
                 {is_page.then(|| view! { <WorkloadSelect /> <QuizButton /> })}
@@ -99,14 +94,20 @@ fn Toggle(
 /// The button that opens or closes a panel.
 #[component]
 fn PanelToggle(panel: Panel) -> impl IntoView {
-    let (panels, navigator) = (use_panels(), use_navigator());
+    let (url, panels, navigator) = (use_url(), use_panels(), use_navigator());
     let is_open = Signal::derive(move || panels.is_open(panel));
     let toggle = move || {
         if is_open.get_untracked() {
             return navigator.close_panel(panel);
         }
         panels.open(panel);
-        request_animation_frame(|| browser::focus(".panel:not([hidden]) > header h2"));
+        // An embedded figure must not scroll its host page.
+        if url.place() == Placement::Page {
+            request_animation_frame(|| {
+                browser::focus(".panel:not([hidden]) > header h2");
+                browser::find(".panel:not([hidden])").inspect(|panel| panel.scroll_into_view());
+            });
+        }
     };
     view! { <Toggle id=format!("{panel:?}") is_open on_click=toggle>{format!("{panel:?}")}</Toggle> }
 }
@@ -200,7 +201,7 @@ fn LazyPanel(panel: Panel, chunk: Chunk) -> impl IntoView {
         browser::focus(&format!("[data-id={panel:?}]"));
     };
     view! {
-        <section class="panel" aria-label=format!("{panel:?}") hidden=move || !is_open.get() || url.is_presenting()>
+        <section class="panel" aria-label=format!("{panel:?}") hidden=move || !is_open.get() || url.is_presenting() on:keydown=move |event| if event.key() == "Escape" { on_close() }>
             <Header title=format!("{panel:?}") on_close />
             <Lazy chunk is_wanted=is_open />
         </section>

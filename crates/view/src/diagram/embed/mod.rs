@@ -10,7 +10,7 @@ mod snippet;
 
 pub use host::Host;
 pub use merge::merge_queries;
-pub use options::{EditScope, EmbedOptions};
+pub use options::{EditScope, EmbedOptions, inline_settings};
 pub use snippet::{
     SupportFile, figure_height, figure_url, single_file, site_url, snippet, support_file,
 };

@@ -1,8 +1,9 @@
 //! Options for embedding a run.
 
+use locksim_model::StorageCheckKind;
 use locksim_params::{
-    Controls, EXTRA_CONTROLS, Query, Quiz, QuizSubject, Resolved, ResolvedQuery, ThemeChoice,
-    ViewOptions, control_names,
+    Controls, EXTRA_CONTROLS, Key, Query, Quiz, QuizSubject, Resolved, ResolvedQuery, ThemeChoice,
+    ViewOptions, control_names, options, schema,
 };
 
 use super::host::Host;
@@ -101,6 +102,21 @@ impl EmbedOptions {
             false => custom,
         }
     }
+}
+
+/// Returns the settings that a figure shows below its sentence, because its author offers them and
+/// it has no Options panel. The storage check is among them only if the Fencing switch cannot
+/// express the author's run.
+pub fn inline_settings(query: &ResolvedQuery) -> Vec<&'static Key> {
+    let (controls, setup) = (query.view.controls, query.run().setup());
+    let has_switch = setup.profile().has_tokens
+        && matches!(setup.check.kind(), StorageCheckKind::Unchecked | StorageCheckKind::Fencing);
+    let storage = (!has_switch).then_some(&schema::STORAGE);
+    let keys = storage.into_iter().chain([&schema::FENCE_READS]).chain(options());
+    keys.filter(|key| {
+        controls.has(key.name) && !controls.is_locked(key.name) && !controls.has("tools")
+    })
+    .collect()
 }
 
 #[cfg(test)]

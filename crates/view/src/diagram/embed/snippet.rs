@@ -6,7 +6,7 @@ use locksim_params::{Query, ResolvedQuery, schema};
 
 use super::escape;
 use super::host::Host;
-use super::options::EmbedOptions;
+use super::options::{EmbedOptions, inline_settings};
 use crate::diagram;
 use crate::diagram::export;
 use crate::diagram::map::{client_code, storage_code};
@@ -141,10 +141,12 @@ pub fn figure_height(query: &ResolvedQuery) -> u32 {
             + 24 * characters.div_ceil(line_length) as u32
     });
     let rows =
-        [(schema::SERVICE.name, 60), (schema::STORAGE.name, 100), ("tools", 90), ("next", 60)];
+        [(schema::SERVICE.name, 60), (schema::STORAGE.name, 50), ("tools", 90), ("next", 60)];
     let rows: u32 =
         rows.iter().filter(|(name, _)| controls.has(name)).map(|(_, height)| height).sum();
-
+    let settings =
+        inline_settings(query).iter().filter(|key| (key.is_relevant)(&query.params)).count();
     let map = if query.shows_map() { map_height(query.run().setup()) } else { 0 };
-    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + rows + map).next_multiple_of(10)
+    (heights.into_iter().fold(MIN_HEIGHT, u32::max) + rows + 60 * settings as u32 + map)
+        .next_multiple_of(10)
 }

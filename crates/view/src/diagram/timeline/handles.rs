@@ -73,10 +73,14 @@ pub fn handles(run: &Run) -> Vec<Handle> {
 /// Returns the handle at the time when the first lease expired, or would have expired.
 fn lease_handle(run: &Run) -> Option<Handle> {
     let (tenure, lease) = (run.tenures.first()?, run.setup().granted_lease().finite()?);
-    // A clock jump ends a lease at a time that does not depend on its duration.
-    let has_expired = tenure.end_reason == Some(LockEndReason::Expired)
-        && run.params().scenario != Scenario::ClockJump;
-    let at = if has_expired { tenure.lease_expired_at } else { run.unused_lease()?.1 };
+    let at = match tenure.end_reason? {
+        // A clock jump ends a lease at a time that does not depend on its duration.
+        LockEndReason::Expired if run.params().scenario != Scenario::ClockJump => {
+            tenure.lease_expired_at
+        }
+        LockEndReason::Released => run.local_deadline(tenure.client, tenure.span.to)?,
+        _ => run.unused_lease()?.1,
+    };
     let from = Time::ZERO + at.since(Time::ZERO).saturating_sub(lease);
     Some(Handle { kind: HandleKind::Lease, from, at })
 }
@@ -120,6 +124,14 @@ impl DiagramBuilder<'_> {
         }
         let mut handles = handles(self.run);
         handles.retain(|handle| self.options.handles.contains(&handle.kind) && handle.at != NEVER);
+        // Some diagrams omit the unused lease, but a handle needs a line that leads to it.
+        if let Some(lease) = handles.iter().find(|handle| !handle.is_fault())
+            && let Some(tenure) =
+                self.run.tenures.first().filter(|tenure| tenure.span.to < lease.at)
+            && self.run.unused_lease().is_none()
+        {
+            self.draw_unused_lease(tenure, lease.at);
+        }
         // Keep the dragged handle even if the run no longer has a corresponding event.
         if let Some((dragged, duration)) = self.options.drag {
             handles.retain(|handle| handle.kind != dragged.kind);

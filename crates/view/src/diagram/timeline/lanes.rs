@@ -4,7 +4,7 @@
 use locksim_analysis::Run;
 use locksim_model::{ClientId, StorageCheckKind};
 
-use super::handles::handles;
+use super::handles::{Handle, handles};
 use super::{DrawOptions, Layout};
 
 /// A horizontal band of the diagram.
@@ -152,9 +152,12 @@ impl Lanes {
             None if run.failover().is_some() => sizes.servers.max(2.0 * server + 6.0),
             None => sizes.bar,
         };
-        // Flags appear only during a drag in a single update. Otherwise, a tall lock lane can use
-        // their space.
-        if run.is_recurring() || options.drag.is_none() && handles(run).is_empty() {
+        // Flags appear only for a single update with a fault to drag. Otherwise, a tall lock lane
+        // can use their space.
+        if run.is_recurring()
+            || options.drag.is_none_or(|(handle, _)| !handle.is_fault())
+                && !handles(run).iter().any(Handle::is_fault)
+        {
             sizes.flag = (sizes.flag - (height - sizes.bar).max(0.0)).max(0.0);
         }
         let lock = lane(height, sizes.gap);

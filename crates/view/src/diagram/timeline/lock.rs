@@ -34,7 +34,9 @@ impl DiagramBuilder<'_> {
             for (_, tenure) in self.visible_tenures() {
                 self.draw_tenure(lane, tenure, false);
             }
-            self.draw_unused_lease(lane);
+            if let Some((tenure, until)) = run.unused_lease() {
+                self.draw_unused_lease(tenure, until);
+            }
         }
         for span in &run.lock_delays {
             if !self.has_reached(span.from) {
@@ -112,7 +114,7 @@ impl DiagramBuilder<'_> {
         let (expiry_x, to) = (self.x(tenure.lease_expired_at), self.x(tenure.span.to));
         let has_room_below = lane == self.lanes.lock && self.options.layout != Layout::Sidebar;
         if to - expiry_x > 3.0 && has_room_below {
-            let candidates = labels::expiry_lag(self.run.setup().service.kind());
+            let candidates = labels::expiry_lag();
             let label = self.floating_label(
                 candidates,
                 LabelAnchor::Beside(to - 4.0, expiry_x),
@@ -125,6 +127,7 @@ impl DiagramBuilder<'_> {
                 Label {
                     constraints: LabelConstraints {
                         max_offset: 32.0,
+                        max_x: to.min(self.right),
                         font_size: 13,
                         is_bold: false,
                         ..label.constraints
@@ -167,8 +170,8 @@ impl DiagramBuilder<'_> {
     /// Draws the unused part of the first lease as a dashed line from its holder's bar to the lease
     /// deadline. The line runs above the lane, so that it passes over the bars of later holders
     /// instead of appearing to extend them.
-    fn draw_unused_lease(&mut self, lane: Lane) {
-        let Some((tenure, until)) = self.run.unused_lease() else { return };
+    pub fn draw_unused_lease(&mut self, tenure: &Tenure, until: Time) {
+        let lane = self.lanes.lock;
         let (from, to) = (self.x(tenure.span.to), self.x(until));
         let (y, has_deadline) = ((lane.top - 4.5).max(1.0), to < self.right);
         let color = ColorRole::Client(tenure.client, Shade::Outline);

@@ -4,7 +4,7 @@ use locksim_analysis::Run;
 use locksim_analysis::run::{
     DisplacedHolder, NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure,
 };
-use locksim_model::{ClientId, Duration, ServiceKind, WorkloadKind};
+use locksim_model::{ClientId, Duration, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
 use crate::text::names::{backend_name, join_clients, server_name, service_name};
@@ -178,12 +178,8 @@ pub fn outage(run: &Run, fault: &ServiceFault) -> LabelVariants {
 }
 
 /// Labels the delay between the expiration of a lease and the service's removal of the lock.
-pub fn expiry_lag(service: ServiceKind) -> LabelVariants {
-    vec![
-        format!("{} notices the expiry late", service_name(service)),
-        "expiry noticed late".into(),
-        "expiry lag".into(),
-    ]
+pub fn expiry_lag() -> LabelVariants {
+    label_variants(["expired, not yet removed", "expired"])
 }
 
 /// Returns the lease part of a holder's label, such as "5 s lease". Returns `None` if the diagram

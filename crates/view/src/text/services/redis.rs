@@ -7,7 +7,7 @@ pub static TEXT: ServiceText = ServiceText {
     backend: "Redis",
     server_software: "Redis",
     server_prefix: "redis",
-    no_token_reason: Some("Redis has no fencing token without a counter (see Options)."),
+    no_token_reason: Some("Redis has no fencing token unless you add a counter."),
     no_value_reason: None,
     renewal: "Redis keys are not renewed automatically.",
     describe_expiry: |client| {

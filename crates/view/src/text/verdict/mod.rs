@@ -15,10 +15,10 @@ use locksim_model::{ClientId, Duration, Property, RunEndReason, Time};
 use serde::{Deserialize, Serialize};
 
 use super::library::child_process_caveat;
-use super::names::join_clients;
-use super::names::{format_exact, nowrap_duration};
-use super::phrases::threshold_below;
-use super::phrases::{format_approx, format_duration, join_possessives, spell_number};
+use super::names::{format_exact, join_clients, nowrap_duration};
+use super::phrases::{
+    format_approx, format_duration, join_possessives, spell_number, threshold_below,
+};
 
 /// A short explanation of the outcome of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]

@@ -195,7 +195,9 @@ fn describe_safe_run(run: &Run, all_written: bool, reason: SafetyReason) -> Stri
     const RESUMED_IN_TIME: &str = "Client A resumed while it still held the lock.";
     const SLOW_WRITE_IN_TIME: &str =
         "The delayed write arrived while its sender still held the lock.";
-    let setup = run.setup();
+    let (setup, a) = (run.setup(), run.first_attempt(ClientId::A));
+    let renews_after_pause =
+        a.pauses.last().zip(a.renewals.last()).is_some_and(|(pause, at)| pause.to <= *at);
     let (clients, service): (Vec<ClientId>, _) =
         (setup.client_ids().collect(), service_name(setup.service.kind()));
     let written = match clients.len() {
@@ -222,10 +224,8 @@ fn describe_safe_run(run: &Run, all_written: bool, reason: SafetyReason) -> Stri
         SafetyReason::ResumedInTime { has_slow_write: true } => {
             format!("{RESUMED_IN_TIME} {SLOW_WRITE_IN_TIME}")
         }
-        SafetyReason::ResumedInTime { .. }
-            if !run.first_attempt(ClientId::A).renewals.is_empty() =>
-        {
-            format!("{RESUMED_IN_TIME} Its library renewed the lease in the background.")
+        SafetyReason::ResumedInTime { .. } if renews_after_pause => {
+            format!("{RESUMED_IN_TIME} Its library then renewed the lease.")
         }
         SafetyReason::ResumedInTime { has_slow_write: false } => RESUMED_IN_TIME.into(),
         SafetyReason::SlowWrite => SLOW_WRITE_IN_TIME.into(),

@@ -108,8 +108,8 @@ fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
         "delay: B’s write is lost.",
         "fencing: B’s write is lost. B’s write is safe.",
         "gap: A’s write is lost.",
-        "read-tokens: A’s write is lost. B’s write is safe.",
-        "compare-and-set: A’s write is lost. A’s write is safe. Client B must retry.",
+        "read-tokens: A’s write is lost. A’s and B’s writes are safe.",
+        "compare-and-set: A’s write is lost. A’s and B’s writes are safe.",
         "strip: B’s write is safe. A’s write is lost.",
         "map: B’s write is lost. B’s write is safe.",
         "redis-failover: A’s write is lost.",
@@ -175,6 +175,18 @@ fn puzzle_is_solved_exactly_if_one_defense_removes_all_red() {
 }
 
 #[test]
+fn map_agrees_that_pause_of_8_s_defeats_renewed_10_s_lease() {
+    let runs = reachable_runs(activity("map"));
+    let is_on = |run, defense: Defense| defense.is_on(run, Duration::from_secs(5));
+    let renewed =
+        runs.iter().find(|run| is_on(run, Defense::LongerLease) && is_on(run, Defense::Renewal));
+    let map = FailureMap::of(renewed.expect("both defenses can be on").setup());
+    let mut bands =
+        map.strips.iter().map(|strip| &strip.bands[strip.band_index(Duration::from_secs(8))]);
+    assert!(bands.any(|band| band.outcome == DataOutcome::Lost));
+}
+
+#[test]
 fn remarks_about_other_runs_are_true() {
     for (service, has_tokens) in [
         ("etcd", true),
@@ -219,7 +231,7 @@ fn reachable_diagrams_have_no_layout_defects() {
 fn expiry_lag_and_missed_renewal_are_labeled() {
     let missed = activity("missed-renewal").conclusion().expect("the step has a run").query_string;
     for (width, layout) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone)] {
-        for (query, expected) in [("", "expiry"), (missed, "missed renewal")] {
+        for (query, expected) in [("", "expired"), (missed, "missed renewal")] {
             let labels = labels(query, width, layout);
             assert!(labels.iter().any(|label| label.contains(expected)), "{layout:?}: {labels:?}");
         }
@@ -230,6 +242,8 @@ fn expiry_lag_and_missed_renewal_are_labeled() {
 fn offered_durations_have_handles_for_short_pauses_jobs_and_leaders() {
     for (query, kind) in [
         ("pause=3", HandleKind::Lease),
+        ("service=redlock&pause=3", HandleKind::Lease),
+        ("workload=cron&scenario=late", HandleKind::Lease),
         ("pause=3&lease=1h", HandleKind::Lease),
         ("workload=leader&scenario=crash", HandleKind::Lease),
         ("workload=leader&scenario=outage", HandleKind::Pause),
