@@ -47,8 +47,7 @@ pub fn preset_files() -> impl Iterator<Item = (String, String)> {
             move |question| {
                 let quiz = question.map(|subject| Quiz { subject, at: None });
                 let preset = preset.edit(|query| query.view.quiz = quiz);
-                let html =
-                    Owner::new().with(|| view! { <Figure query=preset.print() /> }.to_html());
+                let html = figure_html(&preset);
                 let question = question.map_or("none", QuizSubject::keyword);
                 [
                     (format!("{name}.{question}.{mode}.html"), html),
@@ -57,6 +56,12 @@ pub fn preset_files() -> impl Iterator<Item = (String, String)> {
             },
         )
     })
+}
+
+/// Renders a figure. As part of the iterator above, its deeply nested view type would be
+/// instantiated in the calling crate, and exceed the default recursion limit there.
+fn figure_html(preset: &ResolvedQuery) -> String {
+    Owner::new().with(|| view! { <Figure query=preset.print() /> }.to_html())
 }
 
 /// Returns the SVG for a figure that fills a slide. `assets/v1/prerendered.js` adds the accessible label.

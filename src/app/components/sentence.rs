@@ -5,8 +5,10 @@ use leptos::prelude::*;
 use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::UserChoice;
 use locksim_params::{Key, Keyword, Resolved, Scenario, schema};
+use locksim_view::diagram::Placement;
+use locksim_view::diagram::embed::inline_settings;
 use locksim_view::text::{
-    describe_non_defaults, describe_non_defaults_beside_code, describe_storage_check,
+    describe_non_defaults_beside_code, describe_options_except, describe_storage_check,
     duration_preposition, duration_suffix, fencing_note, granted_lease_suffix,
     scenario_option_label, scenario_suffix, service_name, short_scenario_suffix, workload_clause,
     workload_name,
@@ -70,9 +72,10 @@ pub fn WorkloadSelect() -> impl IntoView {
 #[component]
 fn OtherSettings() -> impl IntoView {
     let url = use_url();
-    let text = move || match url.query().shows_map() {
-        true => describe_non_defaults_beside_code(&url.run()),
-        false => describe_non_defaults(&url.run()),
+    let text = move || match url.query() {
+        query if query.shows_map() => describe_non_defaults_beside_code(query.run()),
+        query if url.place() == Placement::Page => describe_options_except(query.run(), &[]),
+        query => describe_options_except(query.run(), &inline_settings(&query)),
     };
     view! { <small>{text}</small> }
 }
@@ -84,7 +87,7 @@ fn ShortSentence() -> impl IntoView {
     let has_duration = move || (schema::PAUSE.is_relevant)(&url.query().params);
     let suffix = move || {
         let run = url.run();
-        short_scenario_suffix(run.params().scenario, &run)
+        granted_lease_suffix(run.setup()) + &short_scenario_suffix(run.params().scenario, &run)
     };
     view! {
         <p class="sentence">

@@ -157,12 +157,15 @@ impl Navigator {
         self.edit_view(|view| view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }));
     }
 
-    /// Records the user's answer and plays the rest of the run.
+    /// Records the user's answer and plays the rest of the run. The lesson shows the whole run
+    /// instead, because its text is about the outcome.
     pub fn answer_quiz(self, answer: Answer) {
         self.quiz.answer(answer);
         let mut query = *self.url.query_untracked();
         query.view.quiz = None;
         self.url.replace(query);
-        self.playback.play(Story::decisive_keyframe_ms);
+        if self.url.place() != Placement::Lesson {
+            self.playback.play(Story::decisive_keyframe_ms);
+        }
     }
 }

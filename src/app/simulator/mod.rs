@@ -20,9 +20,9 @@ use crate::app::tasks::worker::Response;
 
 /// The label and the query string of each of the four runs to try first.
 const EXPERIMENTS: [(&str, &str); 4] = [
-    ("A long pause", ""),
+    ("Long pause", ""),
     ("With fencing", "storage=fencing"),
-    ("A short pause", "pause=3"),
+    ("Short pause", "pause=3"),
     ("Redlock’s clock jump", "service=redlock&scenario=clock-jump"),
 ];
 

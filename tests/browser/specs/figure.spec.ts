@@ -125,6 +125,11 @@ test("a figure shows exactly the settings that its author offers, and can always
   await expect(caption(page)).toHaveText("B’s write is safe.");
 });
 
+test("a figure names the granted lease if it differs, and does not repeat a setting that has a control", async ({ page }) => {
+  await page.goto("v1/?lease=2.5&check=on&controls=check");
+  await expect(page.locator(".sentence")).toHaveText("Client A has a lease of 2.5 s (etcd grants 3 s) and pauses for 8 s.");
+});
+
 test("the next button is opt-in, and neither starts over nor changes a locked key", async ({ page }) => {
   await page.goto("v1/?controls=next");
   await page.getByRole("button", { name: "Protect B’s write" }).click();

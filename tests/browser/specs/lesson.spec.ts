@@ -104,6 +104,7 @@ test("a question hides the outcome, and marks the chosen answer on its button", 
   await page.getByRole("button", { name: "Both" }).click();
   await expect(page.getByRole("button", { name: "Wrong: Both" })).toBeFocused();
   await expect(page.getByRole("button", { name: "Right: Nothing" })).toBeVisible();
+  await expect(caption(page)).toHaveText("Client B never acquires the lock.");
   await expect(takeaway(page)).toContainText("Incorrect. A mutex disappears");
 });
 

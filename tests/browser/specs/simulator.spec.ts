@@ -66,7 +66,7 @@ test("each of the four links, and Back, draws what its URL draws", async ({ page
     expect(await pixels(page) === await pixels(fresh), page.url()).toBe(true);
   };
   await open(page, "pause=20");
-  for (const [name, verdict] of [["A long pause", "B’s write is lost."], ["With fencing", "B’s write is safe."], ["Redlock’s clock jump", "A’s write is lost."], ["A short pause", "Nothing is lost."]]) {
+  for (const [name, verdict] of [["Long pause", "B’s write is lost."], ["With fencing", "B’s write is safe."], ["Redlock’s clock jump", "A’s write is lost."], ["Short pause", "Nothing is lost."]]) {
     await page.getByRole("link", { name }).click();
     await expect(caption(page)).toHaveText(verdict);
     await expect(page.locator(".experiments [aria-current]")).toHaveText(name);

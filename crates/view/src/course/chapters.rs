@@ -215,7 +215,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "read-tokens",
                 title: "Close the gap",
-                premise: "This is the run that just failed. Storage would learn of the new holder sooner if clients also sent their token when they read. Turn on the token on reads.",
+                premise: "This is the previous run, in which A’s write is lost. Storage would learn of the new holder sooner if clients also sent their token when they read. Turn on the token on reads.",
                 activity: Activity::Experiment {
                     control: Control::Switch("Token on reads"),
                     start: Example {
@@ -240,7 +240,7 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                     goal: Example {
                         query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
-                        takeaway: "The first write wins, whoever holds the lock, and B retries. This works with any lock service. Tokens are still useful for a holder that writes without reading first.",
+                        takeaway: "The first write wins, and B retries. Any lock will do, because it now only makes retries rare. Tokens remain useful for a holder that writes without reading first.",
                     },
                 },
             },

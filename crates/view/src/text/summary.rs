@@ -255,7 +255,9 @@ pub fn describe_non_defaults_beside_code(run: &Resolved) -> String {
     describe_options_except(run, &[&RENEW, &CHECK, &RETRY_WORK, &WORK])
 }
 
-fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
+/// Describes the non-default settings other than those in `omitted`, which have their own controls.
+/// Each sentence starts with a space.
+pub fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
     // A fixed rate or delay spreads the default start times over the job period.
