@@ -61,7 +61,7 @@ fn Player(children: Children) -> impl IntoView {
     Effect::new(move || {
         if let Some(element) = element.get() {
             let measured = element.clone();
-            browser::on_resize(&element, move || height.set(measured.client_height()));
+            browser::on_resize(&element, move || height.set(measured.offset_height()));
         }
     });
     view! {
