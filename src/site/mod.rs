@@ -44,7 +44,6 @@ use crate::app;
 ///
 /// Returns an error if the recorded results in `crates/conformance` cannot be read.
 pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
-    let results = serde_json::from_slice(&fs::read(root.join("crates/conformance/results.json"))?)?;
     let cases: Vec<_> =
         serde_json::from_slice(&fs::read(root.join("crates/conformance/clients.json"))?)?;
     let campaigns: Vec<_> =
@@ -60,8 +59,8 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         ("check", render(&layout::CheckPage)),
         ("exercises", render(&layout::ExercisesPage)),
         ("404", render(&layout::NotFoundPage)),
-        ("conformance", conformance_page(&results, &cases, &campaigns)),
-        ("conformance-summary", conformance_summary(&results, &cases)),
+        ("conformance", conformance_page(&cases, &campaigns)),
+        ("conformance-summary", conformance_summary(&cases)),
         (
             "incidents",
             render(&symptoms::SymptomsPage { recorded_cases: &cases, figures: &figures }),

@@ -99,8 +99,8 @@ class SqlWriter:
     def setUp(self):
         reset_database(self.recipe)
 
-    def write(self, change, timeout="30s"):
-        parameters = {"id": 7}
+    def write(self, change, timeout="30s", token=33):
+        parameters = {"id": 7, "token": token}
         with connect() as connection, connection.cursor() as sql:
             for statement in statements(self.recipe):
                 sql.execute(statement.replace("30s", timeout), parameters)
@@ -117,6 +117,19 @@ class SqlWriter:
 
 class SqlVersion(SqlWriter, VersionCheck, unittest.TestCase):
     recipe = "version.sql"
+
+
+class SqlFencing(SqlWriter, Writer, unittest.TestCase):
+    recipe = "fencing.sql"
+
+    def test_stale_token_is_rejected_once_the_next_holder_has_read(self):
+        def let_a_write_first(body):
+            self.assertFalse(self.write(lambda body: body + "A", token=33))
+            return body + "B"
+
+        self.assertTrue(self.write(let_a_write_first, token=34))
+        self.assertFalse(self.write(lambda body: body + "A", token=33))
+        self.assertEqual(self.stored(), ">B")
 
 
 class RowLock(SqlWriter, Writer, unittest.TestCase):

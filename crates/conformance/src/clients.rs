@@ -72,6 +72,10 @@ pub struct Case {
     /// An extra condition of the real runs that the query cannot express.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub condition: Option<SpecialCondition>,
+    /// Whether the clients’ reads and writes go to a real PostgreSQL row. Otherwise, a client only
+    /// reports when it would write.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_storage: bool,
     /// How long the clients are observed, in seconds.
     pub seconds: u64,
     /// Why some runs differ from the model. Written by hand after investigating them.
@@ -118,8 +122,14 @@ impl Case {
 
     /// Returns whether the harness would run both cases identically.
     pub fn has_same_inputs(&self, other: &Case) -> bool {
-        (&self.query, &self.variant, self.renewal_phase, self.condition)
-            == (&other.query, &other.variant, other.renewal_phase, other.condition)
+        (&self.query, &self.variant, self.renewal_phase, self.condition, self.has_storage)
+            == (
+                &other.query,
+                &other.variant,
+                other.renewal_phase,
+                other.condition,
+                other.has_storage,
+            )
     }
 }
 
@@ -192,6 +202,12 @@ pub struct Measurement {
     pub messages: Vec<String>,
     /// The longest stall of the test machine during the run, in milliseconds.
     pub max_stall_ms: u64,
+    /// The [stored value](History::stored) at the end, if the case has real storage.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stored: Option<String>,
+    /// The fencing tokens, in the order in which the clients acquired the lock.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tokens: Vec<u64>,
     /// The observed client actions, or the error that prevented the run from completing.
     pub timeline: Result<Timeline, String>,
 }
@@ -329,6 +345,8 @@ impl Timeline {
 pub struct Prediction {
     /// One timeline per seed.
     pub timelines: Vec<Timeline>,
+    /// The stored value at the end of each timeline.
+    stored: Vec<Option<String>>,
     tolerance: Duration,
 }
 
@@ -340,9 +358,22 @@ impl Prediction {
 
     /// Simulates the first `window` of `setup`, or all of it, with up to `seeds` seeds.
     pub(super) fn sample(setup: &Setup, window: Option<Duration>, seeds: u32) -> Prediction {
-        let timelines = (0..if setup.is_random() { seeds } else { PHASES * 2 })
-            .map(|seed| Timeline::of(setup.workload.kind(), &sample_history(setup, seed, window)));
-        Prediction { timelines: timelines.collect(), tolerance: timing_tolerance(setup) }
+        let (timelines, stored) = (0..if setup.is_random() { seeds } else { PHASES * 2 })
+            .map(|seed| sample_history(setup, seed, window))
+            .map(|history| (Timeline::of(setup.workload.kind(), &history), history.stored))
+            .unzip();
+        Prediction { timelines, stored, tolerance: timing_tolerance(setup) }
+    }
+
+    /// Returns whether some simulated run ends with this stored value.
+    pub fn allows_stored_value(&self, value: &str) -> bool {
+        self.stored.iter().flatten().any(|stored| stored == value)
+    }
+
+    /// Describes the stored values that the model predicts, such as `“A” or “AB”`.
+    pub fn format_stored_values(&self) -> String {
+        let values: BTreeSet<_> = self.stored.iter().flatten().collect();
+        values.iter().map(|value| format!("“{value}”")).collect::<Vec<_>>().join(" or ")
     }
 
     /// Returns every client action that occurs in a model run or in one of the `real` timelines.
@@ -381,16 +412,26 @@ impl Prediction {
                 self.format_predicted_times(milestone, |min, max| format!("{min} to {max}"));
             format!("{client} {action}: real {real}, model {model}")
         };
-        self.milestones([real]).into_iter().map(line).collect()
+        let stored = run
+            .stored
+            .iter()
+            .map(|real| format!("stored: real “{real}”, model {}", self.format_stored_values()));
+        self.milestones([real]).into_iter().map(line).chain(stored).collect()
     }
 
     /// Returns whether a real run agrees with the model. At least one model run must contain the
-    /// same client actions. Each measured time must also fall within the range of times in those
-    /// model runs, give or take the tolerance.
+    /// same client actions and, with real storage, the same stored value. Each measured time must
+    /// also fall within the range of times in those model runs, give or take the tolerance.
     pub fn agrees_with(&self, run: &Measurement) -> bool {
         let Ok(real) = &run.timeline else { return false };
-        let matching: Vec<_> =
-            self.timelines.iter().filter(|it| it.milestones().eq(real.milestones())).collect();
+        let matching: Vec<_> = self
+            .timelines
+            .iter()
+            .zip(&self.stored)
+            .filter(|(_, stored)| run.stored.is_none() || run.stored == **stored)
+            .map(|(timeline, _)| timeline)
+            .filter(|timeline| timeline.milestones().eq(real.milestones()))
+            .collect();
         let slack = self.tolerance.as_millis();
         let is_within_tolerance = |milestone| {
             let times = || {

@@ -2,9 +2,11 @@
 //!
 //! Real runs and simulated runs have the same kind of history, so the same code can examine both.
 
+use std::collections::BTreeMap;
+
 use locksim_model::{
-    AbortReason, ClientId, Duration, EventKind, Fault, Setup, SkipReason, Start, Time, Trace,
-    WorkloadKind,
+    AbortReason, ClientId, Duration, Event, EventKind, Fault, Setup, SkipReason, Start, Time,
+    Trace, Version, WorkloadKind,
 };
 use serde::{Deserialize, Serialize};
 
@@ -74,6 +76,10 @@ pub struct History {
     pub duration_ms: u64,
     /// The actions, in chronological order.
     pub entries: Vec<Entry>,
+    /// The stored value at the end, such as `AB`: each client appends its letter to the value that
+    /// it has read. It is `None` for jobs and leaders, and for real runs without storage.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stored: Option<String>,
 }
 
 impl History {
@@ -96,7 +102,8 @@ impl History {
         let duration_ms = window.map_or(elapsed_ms(trace.end) + 1, Duration::as_millis);
         let mut clients = [Activity::Idle; ClientId::MAX];
         let mut entries = Vec::new();
-        for event in trace.events.iter().take_while(|it| elapsed_ms(it.at) < duration_ms) {
+        let events = trace.events.iter().take_while(|event| elapsed_ms(event.at) < duration_ms);
+        for event in events.clone() {
             let client = match event.kind {
                 EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. } => {
                     Some(write.client)
@@ -112,7 +119,8 @@ impl History {
                 action,
             }));
         }
-        History { duration_ms, entries }
+        let stored = (!setup.workload.kind().repeats()).then(|| stored_value(events));
+        History { duration_ms, entries, stored }
     }
 
     /// Returns when a client first performed `action`, in milliseconds.
@@ -125,6 +133,18 @@ impl History {
     pub fn last_holder(&self) -> Option<char> {
         self.entries.iter().rfind(|it| it.action == Action::Acquires).map(|it| it.client)
     }
+}
+
+/// Returns the letters of the clients whose updates the last accepted write contains.
+fn stored_value<'a>(events: impl Iterator<Item = &'a Event>) -> String {
+    let mut values = BTreeMap::<Version, String>::new();
+    for event in events {
+        if let EventKind::WriteAccepted { write, version } = event.kind {
+            let base = values.get(&write.base_version).map_or("", String::as_str);
+            values.insert(version, format!("{base}{}", write.client.letter()));
+        }
+    }
+    values.into_values().next_back().unwrap_or_default()
 }
 
 /// What a simulated client is doing, as far as its application knows.

@@ -1,5 +1,7 @@
 //! Derives each library’s conformance cases from its spec and its limits.
 
+use std::sync::LazyLock;
+
 use locksim_check::adviser::with_proposed_settings;
 use locksim_model::limits::{Limit, Limits, NoLimit, OutageLimit};
 use locksim_model::{
@@ -9,7 +11,9 @@ use locksim_params::library::{LibrarySpec, Remedy, Variant};
 use locksim_params::{Params, Resolved};
 
 use super::clients::{Case, Prediction, RenewalPhase, Timeline};
+use crate::claims::{CLAIMS, Claim};
 use crate::history::{Action, History};
+use crate::storage::{SERVICES, TestedService};
 use crate::trigger::{Breakpoint, renewals};
 
 const A: ClientId = ClientId::A;
@@ -29,7 +33,17 @@ pub fn cases(library: &LibrarySpec) -> Vec<Case> {
     let Some(client) = library.example_client() else { return Vec::new() };
     let variants = client.variants.iter().flat_map(|variant| variant_cases(library, variant));
     let remedies = library.remedies.iter().flat_map(|remedy| remedy_cases(library, remedy));
-    variants.chain(remedies).chain(advice_cases(library).into_iter().flatten()).collect()
+    let advice = advice_cases(library).into_iter().flatten();
+    variants.chain(remedies).chain(advice).chain(storage_and_claim_cases(library)).collect()
+}
+
+fn storage_and_claim_cases(library: &LibrarySpec) -> impl Iterator<Item = Case> {
+    static ALL: LazyLock<Vec<Case>> = LazyLock::new(|| {
+        let pairs = SERVICES.iter().flat_map(TestedService::cases);
+        let (unchecked, checked) = pairs.map(|pair| (pair.unchecked, pair.checked)).unzip();
+        [unchecked, checked, CLAIMS.iter().map(Claim::case).collect::<Vec<_>>()].concat()
+    });
+    ALL.iter().filter(|case| case.resolved().params().library == Some(library.id)).cloned()
 }
 
 fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
@@ -200,6 +214,7 @@ impl Case {
             query: run.print(),
             variant: Some(variant_name.into()),
             condition: None,
+            has_storage: false,
             renewal_phase: None,
             seconds: end.as_millis().div_ceil(1_000) + 3,
             explanation: None,

@@ -4,9 +4,12 @@ use std::collections::BTreeMap;
 use std::path::Path;
 use std::{fs, io};
 
+use locksim_params::Keyword;
 use locksim_params::library::Language;
-use locksim_params::{Keyword, Resolved};
 use sha2::{Digest as _, Sha256};
+
+use crate::clients::Case;
+use crate::storage::Statements;
 
 /// A client’s source files, ready to be built.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -20,13 +23,14 @@ pub struct ClientSources {
 impl ClientSources {
     /// Collects the source files for a run: the library’s example client with the run’s settings
     /// filled in, and the harness adapter for its language. A run without a library uses our own
-    /// script for the service.
+    /// script for the service. With real storage, the SQL counts as a source too.
     ///
     /// # Errors
     ///
     /// Fails if a file under `root`, the project directory, cannot be read, or if the library has
     /// no example client.
-    pub fn of(root: &Path, run: &Resolved) -> io::Result<ClientSources> {
+    pub fn of(root: &Path, case: &Case) -> io::Result<ClientSources> {
+        let run = case.resolved();
         let params = run.params();
         let clients = root.join("crates/conformance/clients");
         let (folder, language, rendered) = match params.library() {
@@ -58,6 +62,8 @@ impl ClientSources {
             }
         }
         files.extend(rendered.map(|(name, text): (String, String)| (name, text.replace('\r', ""))));
+        let sql = Statements::of(run.setup().check).filter(|_| case.has_storage);
+        files.extend(sql.map(|sql| ("storage.sql".into(), [sql.read, sql.write].join(";\n"))));
         Ok(ClientSources { language, files })
     }
 

@@ -19,7 +19,6 @@ use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail};
 use rustix::process::{Pid, Signal, geteuid, getpid, kill_process};
-use tokio::sync::{Mutex, MutexGuard};
 
 /// The hidden subcommand that runs the janitor.
 pub const JANITOR_SUBCOMMAND: &str = "janitor";
@@ -35,8 +34,6 @@ pub struct Sandbox {
     folder: PathBuf,
     /// The counter for allocating ports and directory names, shared with child sandboxes.
     counter: Arc<AtomicU32>,
-    /// A mutex that a run holds while it starts its servers.
-    startup_lock: Mutex<()>,
     janitor: Option<(Child, ChildStdin)>,
 }
 
@@ -69,8 +66,7 @@ impl Sandbox {
         let folder = folder.keep().canonicalize()?;
         let ip = loopback_ip_for(getpid());
         let counter = Arc::default();
-        let startup_lock = Mutex::new(());
-        Ok(Sandbox { ip, folder, counter, startup_lock, janitor: Some((janitor, stdin)) })
+        Ok(Sandbox { ip, folder, counter, janitor: Some((janitor, stdin)) })
     }
 
     /// Creates a nested sandbox that can be [cleaned up](Sandbox::clean_up) independently.
@@ -80,7 +76,7 @@ impl Sandbox {
     /// Fails if its directory cannot be created.
     pub fn create_child(&self) -> Result<Sandbox> {
         let (folder, counter) = (self.create_dir("part")?, self.counter.clone());
-        Ok(Sandbox { ip: self.ip, folder, counter, startup_lock: Mutex::new(()), janitor: None })
+        Ok(Sandbox { ip: self.ip, folder, counter, janitor: None })
     }
 
     /// Kills all processes in the sandbox, and removes its files.
@@ -97,12 +93,6 @@ impl Sandbox {
     /// 127.0.0.0/8, so their ports cannot conflict.
     pub fn ip(&self) -> IpAddr {
         self.ip
-    }
-
-    /// Waits until no other run is starting servers, and returns a guard to hold during startup.
-    /// Starting servers for several runs at once would disturb the timing of the runs in progress.
-    pub async fn lock_startup(&self) -> MutexGuard<'_, ()> {
-        self.startup_lock.lock().await
     }
 
     /// Allocates an unused socket address.

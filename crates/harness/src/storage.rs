@@ -1,257 +1,138 @@
-//! The storage server that clients write to. It holds one versioned value, and accepts or rejects
-//! each write according to the configured check.
+//! A real PostgreSQL row, which the harness reads and writes on behalf of the example clients.
 //!
-//! It shares no code with the model's storage, so a bug in either one shows up as a mismatch.
+//! The harness runs the read when a client reports that it has acquired the lock, and the write when
+//! the client reports that it writes. PostgreSQL alone decides whether to accept a write.
 
-use std::net::{IpAddr, SocketAddr};
-use std::sync::{Arc, Mutex, PoisonError};
+use std::cell::{Cell, RefCell};
+use std::net::SocketAddr;
+use std::time::Duration;
 
-use anyhow::{Context as _, Result, bail};
-use locksim_model::{ClientId, StorageCheckKind};
-use serde::{Deserialize, Serialize};
-use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader};
-use tokio::net::{TcpListener, TcpStream};
-use tokio::task::JoinHandle;
+use anyhow::{Context as _, Result, bail, ensure};
+use locksim_conformance::clients::Case;
+use locksim_conformance::history::Action;
+use locksim_conformance::storage::Statements;
+use locksim_conformance::trigger::{Breakpoint, Trigger};
+use locksim_model::{ClientId, Route, Setup, StorageCheckKind, Target};
+use locksim_params::Keyword;
+use tokio::time::sleep;
 
-use crate::time::Timestamp;
+use crate::backend::{Backend, LOCK_NAME};
+use crate::sandbox::Sandbox;
+use crate::servers::postgres::query;
 
-/// A request to the storage server.
-#[derive(Debug, Serialize, Deserialize)]
-pub enum Request {
-    /// Returns the current version. Storage also remembers the client's fencing token and lock
-    /// value, and checks later writes against them.
-    Read {
-        /// The client's fencing token. If it is present, the fencing check rejects later writes
-        /// that have a lower token.
-        token: Option<u64>,
-        /// The random value that identifies the client as the lock holder.
-        value: String,
-    },
-    /// Writes a new value.
-    Write(WriteRequest),
+/// Returns whether `setup` has a check or a fault that means nothing without real storage.
+pub fn is_required(setup: &Setup) -> bool {
+    let mut targets = setup.faults.iter().map(|fault| fault.target);
+    setup.check.kind() != StorageCheckKind::Unchecked
+        || targets.any(|target| matches!(target, Target::Message(_, Route::ToStorage)))
 }
 
-/// A request to write, including the fields that storage needs to accept or reject it.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-pub struct WriteRequest {
-    /// The client's index (0 for A).
-    pub client: usize,
-    /// The client's fencing token, if any.
-    pub token: Option<u64>,
-    /// The random value that identifies the client as the lock holder.
-    pub value: String,
-    /// The version that the client read.
-    pub base_version: u64,
-    /// The time at which the write was sent.
-    pub sent_at: Timestamp,
+/// The row of one run.
+pub struct Row {
+    database: SocketAddr,
+    id: String,
+    check: StorageCheckKind,
+    statements: Statements,
+    write_delays: [Cell<Duration>; ClientId::MAX],
+    tokens: RefCell<Vec<u64>>,
+    /// The version of PostgreSQL.
+    pub version: String,
 }
 
-/// A response from the storage server.
-#[derive(Debug, Serialize, Deserialize)]
-pub enum Response {
-    /// The version of the stored value.
-    Version(u64),
-    /// Whether the write was accepted.
-    Accepted(bool),
+/// The write that a client will send, with the token and the value that it has read.
+pub struct PendingWrite {
+    client: ClientId,
+    statement: String,
 }
 
-/// A write that storage received, and its result.
-#[derive(Clone, Debug)]
-pub struct ReceivedWrite {
-    /// The arrival time.
-    pub at: Timestamp,
-    /// The request as received.
-    pub write: WriteRequest,
-    /// The client that sent the write.
-    pub client: ClientId,
-    /// The new version, or the reason why the write was rejected.
-    pub result: Result<u64, StorageRejection>,
-}
+impl Row {
+    /// Inserts an empty row. Fails if `case` cannot be run with real storage.
+    pub async fn create(sandbox: &Sandbox, database: SocketAddr, case: &Case) -> Result<Row> {
+        let setup = *case.resolved().setup();
+        let check = setup.check.kind();
+        ensure!(!setup.workload.kind().repeats(), "real storage requires workload=update");
+        // A client waits for the reply to its write at that breakpoint.
+        let is_at_release =
+            |trigger| matches!(trigger, Trigger::Breakpoint { point: Breakpoint::Release, .. });
+        ensure!(
+            !case.triggers().into_iter().any(is_at_release),
+            "with real storage, a fault cannot start at “unlock”"
+        );
+        let statements = Statements::of(setup.check).with_context(|| {
+            format!(
+                "storage={} cannot be run; use any, fencing, conditional or value",
+                check.keyword()
+            )
+        })?;
+        let version = "SELECT split_part(version(), ' ', 2)";
+        Ok(Row {
+            database,
+            id: query(sandbox, database, "INSERT INTO report DEFAULT VALUES RETURNING id").await?,
+            check,
+            statements,
+            write_delays: Default::default(),
+            tokens: RefCell::default(),
+            version: query(sandbox, database, version).await?,
+        })
+    }
 
-/// The reason why storage rejected a write.
-#[derive(Clone, PartialEq, Debug)]
-pub enum StorageRejection {
-    /// The write's fencing token is too old. The field is the highest token that storage has seen.
-    StaleToken(u64),
-    /// The value has changed since the client read it. The field is the current version.
-    VersionConflict(u64),
-    /// Another client has since read the value and registered its own lock value.
-    LockValueMismatch,
-}
+    /// Reads the row for `client`, which has just acquired the lock from `backend`.
+    pub async fn read(
+        &self,
+        sandbox: &Sandbox,
+        backend: &mut Backend,
+        client: ClientId,
+    ) -> Result<PendingWrite> {
+        let mut parameters = vec![(":id", self.id.clone())];
+        if self.check == StorageCheckKind::Fencing {
+            let token = backend.servers()?.holder_token(sandbox, LOCK_NAME).await?;
+            let mut tokens = self.tokens.borrow_mut();
+            ensure!(
+                !tokens.contains(&token),
+                "client {client} lost the lock before its token was read"
+            );
+            tokens.push(token);
+            parameters.push((":token", token.to_string()));
+        } else if self.check == StorageCheckKind::LockValue {
+            parameters.push((":holder", backend.servers()?.lock_value(LOCK_NAME).await?));
+        }
+        let columns =
+            query(sandbox, self.database, &bind(&self.statements.read, &parameters)).await?;
+        let (body, version) = columns.split_once('|').unwrap_or((&columns, ""));
+        parameters.extend([(":body", format!("{body}{client}")), (":version", version.into())]);
+        Ok(PendingWrite { client, statement: bind(&self.statements.write, &parameters) })
+    }
 
-/// The stored version, and the state that the next write is checked against.
-#[derive(Debug)]
-struct State {
-    policy: StorageCheckKind,
-    version: u64,
-    highest_token: u64,
-    lock_value: String,
-    received_writes: Vec<ReceivedWrite>,
-}
+    /// Delays the client's next write.
+    pub fn delay_write(&self, client: ClientId, by: Duration) {
+        self.write_delays[client.index()].set(by);
+    }
 
-impl State {
-    fn handle(&mut self, request: Request) -> Result<Response> {
-        match request {
-            Request::Read { token, value } => {
-                self.highest_token = self.highest_token.max(token.unwrap_or_default());
-                if !value.is_empty() {
-                    self.lock_value = value;
-                }
-                Ok(Response::Version(self.version))
-            }
-            Request::Write(write) => {
-                let Some(client) = ClientId::first(ClientId::MAX).nth(write.client) else {
-                    bail!("write from unknown client index {}", write.client);
-                };
-                let result = self.apply_write(&write);
-                let accepted = result.is_ok();
-                self.received_writes.push(ReceivedWrite {
-                    at: Timestamp::now(),
-                    write,
-                    client,
-                    result,
-                });
-                Ok(Response::Accepted(accepted))
-            }
+    /// Sends a write, and returns [`Action::Writes`] or [`Action::WriteRejected`].
+    pub async fn write(&self, sandbox: &Sandbox, write: PendingWrite) -> Result<Action> {
+        sleep(self.write_delays[write.client.index()].take()).await;
+        match query(sandbox, self.database, &write.statement).await?.as_str() {
+            "UPDATE 1" => Ok(Action::Writes),
+            "UPDATE 0" => Ok(Action::WriteRejected),
+            reply => bail!("unexpected reply to a write: {reply}"),
         }
     }
 
-    fn apply_write(&mut self, write: &WriteRequest) -> Result<u64, StorageRejection> {
-        match self.policy {
-            // Only the `black_box` clients use idempotency keys and transactions.
-            StorageCheckKind::Unchecked
-            | StorageCheckKind::IdempotencyKey
-            | StorageCheckKind::Transaction => {}
-            StorageCheckKind::Fencing => {
-                if write.token.is_none_or(|token| token < self.highest_token) {
-                    return Err(StorageRejection::StaleToken(self.highest_token));
-                }
-            }
-            StorageCheckKind::Conditional => {
-                if write.base_version != self.version {
-                    return Err(StorageRejection::VersionConflict(self.version));
-                }
-            }
-            StorageCheckKind::LockValue => {
-                if write.value != self.lock_value {
-                    return Err(StorageRejection::LockValueMismatch);
-                }
-            }
-        }
-        self.highest_token = self.highest_token.max(write.token.unwrap_or_default());
-        self.version += 1;
-        Ok(self.version)
+    /// Returns the stored value.
+    pub async fn body(&self, sandbox: &Sandbox) -> Result<String> {
+        query(sandbox, self.database, &format!("SELECT body FROM report WHERE id = {}", self.id))
+            .await
+    }
+
+    /// Returns the fencing tokens, in the order in which the clients acquired the lock.
+    pub fn into_tokens(self) -> Vec<u64> {
+        self.tokens.into_inner()
     }
 }
 
-/// A running storage server. Dropping this value stops it.
-pub struct Storage {
-    address: SocketAddr,
-    state: Arc<Mutex<State>>,
-    server_task: JoinHandle<()>,
-}
-
-impl Storage {
-    /// Starts an empty storage server.
-    pub async fn start(ip: IpAddr, policy: StorageCheckKind) -> Result<Storage> {
-        let listener =
-            TcpListener::bind((ip, 0)).await.with_context(|| format!("no port is free on {ip}"))?;
-        let address = listener.local_addr()?;
-        let state = State {
-            policy,
-            version: 0,
-            highest_token: 0,
-            lock_value: String::new(),
-            received_writes: Vec::new(),
-        };
-        let state = Arc::new(Mutex::new(state));
-        let server_task = tokio::spawn(serve(listener, state.clone()));
-        Ok(Storage { address, state, server_task })
-    }
-
-    /// Returns the listening address.
-    pub fn address(&self) -> SocketAddr {
-        self.address
-    }
-
-    /// Returns the writes received so far, in order of arrival.
-    pub fn received_writes(&self) -> Vec<ReceivedWrite> {
-        self.state.lock().unwrap_or_else(PoisonError::into_inner).received_writes.clone()
-    }
-}
-
-impl Drop for Storage {
-    fn drop(&mut self) {
-        self.server_task.abort();
-    }
-}
-
-async fn serve(listener: TcpListener, state: Arc<Mutex<State>>) {
-    while let Ok((client, _)) = listener.accept().await {
-        let state = state.clone();
-        tokio::spawn(async move {
-            // Ignore errors: a connection that closes mid-line belongs to a client that was killed.
-            let _ = handle_connection(client, &state).await;
-        });
-    }
-}
-
-async fn handle_connection(mut client: TcpStream, state: &Mutex<State>) -> Result<()> {
-    client.set_nodelay(true)?;
-    let (read, mut write) = client.split();
-    let mut lines = BufReader::new(read).lines();
-    while let Some(line) = lines.next_line().await? {
-        let request = serde_json::from_str(&line)?;
-        let response = state.lock().unwrap_or_else(PoisonError::into_inner).handle(request)?;
-        let mut response = serde_json::to_vec(&response)?;
-        response.push(b'\n');
-        write.write_all(&response).await?;
-    }
-    Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn state(policy: StorageCheckKind) -> State {
-        State {
-            policy,
-            version: 0,
-            highest_token: 0,
-            lock_value: String::new(),
-            received_writes: Vec::new(),
-        }
-    }
-
-    fn write(client: usize, token: u64, base_version: u64) -> WriteRequest {
-        let value = format!("value {client}");
-        WriteRequest { client, token: Some(token), value, base_version, sent_at: Timestamp::now() }
-    }
-
-    #[test]
-    fn fencing_rejects_lower_token_and_accepts_equal_token() {
-        let mut state = state(StorageCheckKind::Fencing);
-        assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(1));
-        assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(2));
-        assert_eq!(state.apply_write(&write(0, 33, 0)), Err(StorageRejection::StaleToken(34)));
-    }
-
-    #[test]
-    fn conditional_write_rejects_second_writer() {
-        let mut state = state(StorageCheckKind::Conditional);
-        assert_eq!(state.apply_write(&write(0, 33, 0)), Ok(1));
-        assert_eq!(state.apply_write(&write(1, 34, 0)), Err(StorageRejection::VersionConflict(1)));
-    }
-
-    #[test]
-    fn lock_value_check_accepts_only_latest_registered_value() {
-        let mut state = state(StorageCheckKind::LockValue);
-        for client in [0, 1] {
-            let value = format!("value {client}");
-            state.handle(Request::Read { token: None, value }).expect("read should succeed");
-        }
-        assert_eq!(state.apply_write(&write(0, 33, 0)), Err(StorageRejection::LockValueMismatch));
-        assert_eq!(state.apply_write(&write(1, 34, 0)), Ok(1));
-    }
+/// Replaces each named parameter with a literal, whose type PostgreSQL infers.
+fn bind(statement: &str, parameters: &[(&str, String)]) -> String {
+    parameters.iter().fold(statement.into(), |sql, (name, value)| {
+        sql.replace(name, &format!("'{}'", value.replace('\'', "''")))
+    })
 }

@@ -10,11 +10,24 @@
 use std::fs;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
+use std::sync::Once;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use rustix::process::{Pid, Signal, kill_process};
 use tempfile::TempDir;
+
+const SHORT_RUN: &str = "library=node-redlock&tries=200&latency=5&scenario=normal";
+const LONG_RUN: &str = "library=node-redlock&tries=200&latency=5&nodes=5&pause=200";
+
+/// Returns an empty directory. The first call also builds the example client, so that no test has
+/// to wait for a download.
+fn scratch_dir() -> TempDir {
+    static BUILD: Once = Once::new();
+    let dir = TempDir::new().expect("TMPDIR should be writable");
+    BUILD.call_once(|| drop(harness(&dir, SHORT_RUN).output().expect("harness should start")));
+    dir
+}
 
 /// Returns a command that runs the harness with `dir` as its temporary directory. Every process
 /// that the harness starts has its working directory under `dir`.
@@ -23,7 +36,7 @@ use tempfile::TempDir;
 /// signal makes the harness respond to Ctrl-C as it does when started interactively.
 fn harness(dir: &TempDir, query: &str) -> Command {
     let mut command = Command::new("/usr/bin/env");
-    command.args(["--default-signal=INT", env!("CARGO_BIN_EXE_locksim-harness"), "run", query]);
+    command.args(["--default-signal=INT", env!("CARGO_BIN_EXE_locksim-harness"), "replay", query]);
     command.env("TMPDIR", dir.path());
     command.stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
@@ -71,7 +84,7 @@ impl Drop for Harness {
 
 /// Starts a run that outlasts any test, and waits until its servers and clients are running.
 fn start_long_run(dir: &TempDir) -> Harness {
-    let harness = harness(dir, "service=redlock&pause=200").spawn().expect("harness should start");
+    let harness = harness(dir, LONG_RUN).spawn().expect("harness should start");
     let harness = Harness(harness);
     // Five servers and two clients.
     wait_until("all processes are running", || count_processes(dir.path()) == 7);
@@ -79,7 +92,7 @@ fn start_long_run(dir: &TempDir) -> Harness {
 }
 
 fn assert_cleanup_after(signal: Signal) {
-    let dir = TempDir::new().expect("TMPDIR should be writable");
+    let dir = scratch_dir();
     let mut harness = start_long_run(&dir);
     let pid = Pid::from_raw(harness.0.id() as i32).expect("PID should be positive");
     kill_process(pid, signal).expect("harness should be running");
@@ -113,7 +126,7 @@ fn cleans_up_after_sigint() {
 
 #[test]
 fn cleans_up_when_janitor_also_receives_sigterm() {
-    let dir = TempDir::new().expect("TMPDIR should be writable");
+    let dir = scratch_dir();
     let mut harness = start_long_run(&dir);
     let janitor = janitor(dir.path()).expect("janitor should exist");
     kill_process(janitor, Signal::TERM).expect("janitor should be running");
@@ -127,15 +140,15 @@ fn cleans_up_when_janitor_also_receives_sigterm() {
 
 #[test]
 fn concurrent_runs_do_not_interfere() {
-    let dirs = [(); 2].map(|()| TempDir::new().expect("TMPDIR should be writable"));
-    let run = |dir| harness(dir, "service=redis&scenario=normal&latency=5").spawn();
+    let dirs = [(); 2].map(|()| scratch_dir());
+    let run = |dir| harness(dir, SHORT_RUN).spawn();
     let runs: Vec<Child> =
         dirs.iter().map(run).collect::<Result<_, _>>().expect("harness should start");
     for run in runs {
         let output = run.wait_with_output().expect("harness should exit");
         let text = String::from_utf8_lossy(&output.stdout);
         assert!(
-            output.status.success() && text.contains("The run matches the model."),
+            output.status.success() && text.contains("The run agrees with the model."),
             "{output:?}"
         );
     }
@@ -148,8 +161,8 @@ fn concurrent_runs_do_not_interfere() {
 
 #[test]
 fn missing_server_error_includes_install_command() {
-    let dir = TempDir::new().expect("TMPDIR should be writable");
-    let mut harness = harness(&dir, "service=redis");
+    let dir = scratch_dir();
+    let mut harness = harness(&dir, SHORT_RUN);
     let output = harness.env("PATH", dir.path()).output().expect("harness should start");
     let text = String::from_utf8_lossy(&output.stderr);
     assert!(!output.status.success(), "run should fail without a server");
@@ -160,8 +173,8 @@ fn missing_server_error_includes_install_command() {
 
 #[test]
 fn unsupported_query_error_names_offending_value() {
-    let dir = TempDir::new().expect("TMPDIR should be writable");
-    for (query, part) in [("service=chubby", "Chubby"), ("lease=never", "never")] {
+    let dir = scratch_dir();
+    for (query, part) in [("service=chubby", "chubby"), ("lease=never", "never")] {
         let output = harness(&dir, query).output().expect("harness should start");
         let text = String::from_utf8_lossy(&output.stderr);
         assert!(!output.status.success() && text.contains(part), "{query}: {text}");

@@ -206,7 +206,7 @@ impl Outcome {
     }
 
     /// Computes the outcome from the events of a run that ended with `end`.
-    pub fn from_events(events: &[Event], end: RunEnd) -> Outcome {
+    fn from_events(events: &[Event], end: RunEnd) -> Outcome {
         let mut tracker = OutcomeTracker::default();
         for &event in events {
             tracker.observe(event);

@@ -112,7 +112,7 @@ pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> 
             <details>
                 <summary>"Assumptions"</summary>
                 <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
-                <p><a href="conformance.html#clients">"How the model compares with real runs"</a></p>
+                <p><a href="conformance.html">"How the model compares with real runs"</a></p>
             </details>
         })}
     }

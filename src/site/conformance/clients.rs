@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use askama::Template;
 use locksim_conformance::clients::{Case, Milestone, Prediction, SEED_COUNT, Timeline, tolerance};
-use locksim_model::{ServiceKind, WorkloadKind};
+use locksim_model::WorkloadKind;
 use locksim_params::Resolved;
 use locksim_params::library::LibrarySpec;
 use locksim_view::text::service_name;
@@ -18,15 +18,11 @@ pub struct ClientRuns<'a> {
     cases: Vec<ComparedCase<'a>>,
 }
 
-struct ComparedCase<'a> {
-    case: &'a Case,
-    run: Resolved,
+/// A recorded case, and what the model predicts for it.
+pub struct ComparedCase<'a> {
+    pub case: &'a Case,
+    pub run: Resolved,
     model: Prediction,
-}
-
-/// Returns the service of each case that has recorded runs.
-pub fn tested_services(cases: &[Case]) -> impl Iterator<Item = ServiceKind> {
-    cases.iter().filter(|it| !it.runs.is_empty()).map(|it| it.resolved().setup().service.kind())
 }
 
 impl<'a> ClientRuns<'a> {
@@ -36,6 +32,19 @@ impl<'a> ClientRuns<'a> {
             ComparedCase { case, run, model: Prediction::of(run.setup(), case.seconds) }
         };
         ClientRuns { cases: cases.iter().filter(|it| !it.runs.is_empty()).map(compare).collect() }
+    }
+
+    /// Returns the record of a planned case.
+    pub fn find(&self, planned: &Case) -> Option<&ComparedCase<'a>> {
+        self.cases.iter().find(|recorded| recorded.case.has_same_inputs(planned))
+    }
+
+    /// Counts the agreeing runs with or without real storage, as in “5 of 6”.
+    pub fn agreement(&self, has_storage: bool) -> String {
+        let cases =
+            || self.cases.iter().filter(|compared| compared.case.has_storage == has_storage);
+        let all: usize = cases().map(|compared| compared.case.runs.len()).sum();
+        format!("{} of {all}", cases().map(ComparedCase::agreeing_runs).sum::<usize>())
     }
 
     fn by_client(&self) -> impl Iterator<Item = &[ComparedCase<'a>]> {
@@ -65,7 +74,7 @@ fn agreement_counts(cases: &[ComparedCase]) -> (usize, usize) {
 }
 
 impl ComparedCase<'_> {
-    fn client(&self) -> &'static str {
+    pub fn client(&self) -> &'static str {
         self.run
             .params()
             .library()
@@ -79,7 +88,7 @@ impl ComparedCase<'_> {
         all.filter_map(|message| self.case.find_log_line(message)).collect()
     }
 
-    fn agreeing_runs(&self) -> usize {
+    pub fn agreeing_runs(&self) -> usize {
         self.case.runs.iter().filter(|run| self.model.agrees_with(run)).count()
     }
 

@@ -40,7 +40,7 @@ pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
         StorageCheckKind::Fencing => (
             "Send the fencing token with reads too.",
             "Storage remembers the highest token it has seen and rejects writes with a lower one.",
-            None,
+            (store == Some(Store::Sql)).then(|| recipe!("PostgreSQL", "fencing.sql")),
         ),
         StorageCheckKind::Unchecked
         | StorageCheckKind::Conditional
@@ -52,9 +52,9 @@ pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
         ),
     };
     let notes = proposed.lock.notes_on(NoteTopic::Change(&schema::STORAGE));
-    let has_recipes = store.is_none() && proposed.lock.storage != StorageCheckKind::Fencing;
-    let hint = has_recipes.then_some(match proposed.lock.storage {
+    let hint = store.is_none().then_some(match proposed.lock.storage {
         StorageCheckKind::IdempotencyKey => "To get code, choose “Sent to” (store).",
+        StorageCheckKind::Fencing => "To get code for a SQL database, choose “Stored in” (store).",
         _ => "To get code, choose “Stored in” (store). One row of a SQL database needs no distributed lock at all.",
     });
     Recommendation {

@@ -47,7 +47,7 @@ fn every_planned_case_is_recorded() {
 fn client_sources_are_unchanged_since_recorded_runs() {
     let is_stale = |case: &Case| {
         let root = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..");
-        let sources = ClientSources::of(&root, &case.resolved());
+        let sources = ClientSources::of(&root, case);
         case.missing_runs(&sources.expect("the client sources are readable").hash()) > 0
     };
     let stale: Vec<_> = cases().into_iter().filter(is_stale).map(|case| case.query).collect();
@@ -190,7 +190,7 @@ fn real_runs_stay_within_limits_even_if_they_differ_from_model() {
 
 fn timeline(workload: WorkloadKind, entries: &[(u64, char, Action)]) -> Timeline {
     let entries = entries.iter().copied().map(Into::into).collect();
-    Timeline::of(workload, &History { duration_ms: 60_000, entries })
+    Timeline::of(workload, &History { duration_ms: 60_000, entries, stored: None })
 }
 
 #[test]
@@ -243,6 +243,8 @@ fn run_differs_if_action_is_early_late_missing_or_extra() {
             hash: None,
             messages: Vec::new(),
             max_stall_ms: 0,
+            stored: None,
+            tokens: Vec::new(),
             timeline,
         })
     };

@@ -6,7 +6,11 @@ use locksim_conformance::judge::Findings;
 
 /// Returns a history of 10 s.
 pub fn history(entries: &[(u64, char, Action)]) -> History {
-    History { duration_ms: 10_000, entries: entries.iter().copied().map(Into::into).collect() }
+    History {
+        duration_ms: 10_000,
+        entries: entries.iter().copied().map(Into::into).collect(),
+        stored: None,
+    }
 }
 
 fn judge(entries: &[(u64, char, Action)]) -> Findings {

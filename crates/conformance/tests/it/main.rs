@@ -3,3 +3,4 @@
 mod campaign;
 mod clients;
 mod judge;
+mod storage;

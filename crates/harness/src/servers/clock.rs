@@ -20,6 +20,9 @@ use tokio::time::sleep;
 /// The position, in bytes from the start of a patch, at which the clock offset is stored.
 const OFFSET_SLOT: u64 = 32;
 
+const ENDBR64: &[u8] = &[0xf3, 0x0f, 0x1e, 0xfa];
+const JMP_REL32: u8 = 0xe9;
+
 /// A vDSO function and the machine code that replaces it.
 struct VdsoPatch {
     name: &'static str,
@@ -99,7 +102,7 @@ impl ProcessClock {
         pause_outside_range(process, begin..end).await?;
         let written = patch_vdso(&memory, begin, &functions);
         kill_process(process, Signal::CONT)?;
-        let offset_addresses = written.context("this kernel does not allow patching the vDSO")?;
+        let offset_addresses = written.context("clock faults are unavailable on this kernel")?;
         Ok(ProcessClock { memory, offset_addresses, offset_seconds: 0 })
     }
 
@@ -143,14 +146,27 @@ fn patch_vdso(memory: &File, begin: u64, functions: &object::File) -> Result<Vec
     for VdsoPatch { name, code } in VDSO_PATCHES {
         let symbol = functions.dynamic_symbols().find(|symbol| symbol.name() == Ok(name));
         let symbol = symbol.with_context(|| format!("the vDSO has no {name}"))?;
-        let address = begin + symbol.address();
         let mut patch = code.to_vec();
         patch.resize(OFFSET_SLOT as usize + size_of::<u64>(), 0);
-        ensure!(symbol.size() >= patch.len() as u64, "{name} is too short to patch");
+        let mut address = begin + symbol.address();
+        if symbol.size() < patch.len() as u64 {
+            let mut stub = vec![0; symbol.size() as usize];
+            memory.read_exact_at(&mut stub, address)?;
+            address = jump_target(address, &stub)
+                .with_context(|| format!("{name} is too short to patch"))?;
+        }
         memory.write_all_at(&patch, address)?;
         offsets.push(address + OFFSET_SLOT);
     }
     Ok(offsets)
+}
+
+/// Returns where the function at `address` jumps, if its code is a single jump. Some kernels export
+/// only such a stub, and keep the implementation in a function without a symbol.
+fn jump_target(address: u64, code: &[u8]) -> Option<u64> {
+    let displacement = code.strip_prefix(ENDBR64).unwrap_or(code).strip_prefix(&[JMP_REL32])?;
+    let displacement = i32::from_le_bytes(displacement.try_into().ok()?);
+    (address + code.len() as u64).checked_add_signed(displacement.into())
 }
 
 /// Stops a process at a point where none of its threads is executing in the address range.
@@ -184,4 +200,17 @@ fn is_executing_in(process: Pid, addresses: &std::ops::Range<u64>) -> Result<boo
         }
     }
     Ok(false)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn follows_a_stub_only_if_it_is_a_single_jump() {
+        let back = [JMP_REL32, 0xfb, 0xfe, 0xff, 0xff];
+        assert_eq!(jump_target(0x1000, &back), Some(0xf00));
+        assert_eq!(jump_target(0x1000, &[ENDBR64, &back].concat()), Some(0xf04));
+        assert_eq!(jump_target(0x1000, &[&[0x55], &back[..]].concat()), None);
+    }
 }

@@ -4,11 +4,13 @@ use std::net::SocketAddr;
 use std::time::SystemTime;
 
 use anyhow::{Context as _, Result, bail};
-use etcd_client::{Client, GetOptions};
+use serde_json::Value;
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
 
-use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
+use super::{
+    Package, ProcessClock, ServerProcess, read_output, retry_until_ready, wait_until_listening,
+};
 use crate::sandbox::Sandbox;
 
 const PACKAGE: Package = Package::Debian("etcd-server");
@@ -47,7 +49,11 @@ impl Etcd {
             processes.push(ServerProcess::start(command, PACKAGE, &folder.join("log"))?);
             addresses.push(address);
         }
-        let leader = retry_until_ready(&mut processes, || find_leader(&addresses)).await?;
+        // After a refused connection, etcdctl would wait for a second.
+        for (process, &address) in processes.iter_mut().zip(&addresses) {
+            wait_until_listening(process, address).await?;
+        }
+        let leader = retry_until_ready(&mut processes, || find_leader(sandbox, &addresses)).await?;
         let clock = match clock {
             true => Some(ProcessClock::attach(processes[leader].pid()).await?),
             false => None,
@@ -83,13 +89,6 @@ impl Etcd {
         self.members[self.leader].process.kill()
     }
 
-    /// Pauses or resumes all followers. While they are paused, the leader has no quorum.
-    pub fn set_followers_paused(&self, paused: bool) -> Result<()> {
-        let mut followers =
-            self.members.iter().enumerate().filter(|(index, _)| *index != self.leader);
-        followers.try_for_each(|(_, member)| member.process.set_paused(paused))
-    }
-
     pub fn clock(&mut self) -> Option<&mut ProcessClock> {
         self.clock.as_mut()
     }
@@ -107,70 +106,40 @@ impl Etcd {
         Ok(jiff::fmt::rfc2822::parse(&date.replace("GMT", "+0000"))?.timestamp().into())
     }
 
-    /// Revokes the lease of the oldest key that starts with `prefix`, if there is one.
-    pub async fn revoke_holder(&self, prefix: &str) -> Result<()> {
-        let mut client =
-            Client::connect([self.members[self.leader].address.to_string()], None).await?;
-        let found = client.get(prefix, Some(GetOptions::new().with_prefix())).await?;
-        if let Some(holder) = found.kvs().iter().min_by_key(|it| it.create_revision()) {
-            client.lease_revoke(holder.lease()).await?;
-        }
-        Ok(())
+    /// Returns a numeric field of the oldest key that starts with `prefix`, if there is one.
+    pub async fn holder_field(
+        &self,
+        sandbox: &Sandbox,
+        prefix: &str,
+        field: &str,
+    ) -> Result<Option<u64>> {
+        let get = ["get", prefix, "--prefix", "--sort-by=CREATE", "--order=ASCEND"];
+        Ok(etcdctl(sandbox, &self.addresses(), &get).await?["kvs"][0][field].as_u64())
     }
 
-    /// Returns a probe for the lock.
-    pub async fn probe(&self, lock: &str) -> Result<EtcdProbe> {
-        let addresses = self.addresses();
-        let address = addresses.first().context("the cluster has no members")?;
-        let client = Client::connect([address.to_string()], None).await?;
-        Ok(EtcdProbe { client, prefix: format!("{lock}/") })
+    /// Revokes the lease of the oldest key that starts with `prefix`, if there is one.
+    pub async fn revoke_holder(&self, sandbox: &Sandbox, prefix: &str) -> Result<()> {
+        if let Some(lease) = self.holder_field(sandbox, prefix, "lease").await? {
+            etcdctl(sandbox, &self.addresses(), &["lease", "revoke", &format!("{lease:x}")])
+                .await?;
+        }
+        Ok(())
     }
 }
 
 /// Returns the leader's index. Fails if a member does not respond or no leader has been elected
 /// yet.
-async fn find_leader(members: &[SocketAddr]) -> Result<usize> {
-    let (mut leader, mut ids) = (0, Vec::new());
-    for member in members {
-        let mut client = Client::connect([member.to_string()], None).await?;
-        let status = client.status().await?;
-        leader = status.leader();
-        ids.push(status.header().context("etcd's status response has no header")?.member_id());
-    }
-    ids.iter().position(|&id| id == leader).context("there is no leader yet")
+async fn find_leader(sandbox: &Sandbox, members: &[SocketAddr]) -> Result<usize> {
+    let reply = etcdctl(sandbox, members, &["endpoint", "status"]).await?;
+    let mut statuses = reply.as_array().into_iter().flatten().map(|member| &member["Status"]);
+    statuses
+        .position(|status| status["leader"] == status["header"]["member_id"])
+        .context("there is no leader yet")
 }
 
-/// A probe that lists a lock's keys in etcd. It uses serializable reads, which work even when there
-/// is no leader.
-pub struct EtcdProbe {
-    client: Client,
-    prefix: String,
-}
-
-impl EtcdProbe {
-    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
-        let options = GetOptions::new().with_prefix().with_keys_only().with_serializable();
-        let found = self.client.get(self.prefix.as_str(), Some(options)).await.ok()?;
-        let entry = |key: &[u8], position| {
-            // The key ends in the lease ID, whose last hex digit is the client's index.
-            let digit = char::from(*key.last()?).to_digit(16)?;
-            Some(LockEntry { position, client: client_by_index(digit as usize)? })
-        };
-        Some(
-            found
-                .kvs()
-                .iter()
-                .filter_map(|kv| entry(kv.key(), kv.create_revision() as u64))
-                .collect(),
-        )
-    }
-}
-
-/// Returns the installed etcd version.
-pub async fn version(sandbox: &Sandbox) -> Result<String> {
-    let output = sandbox.command("etcd").arg("--version").output().await;
-    let output = output.with_context(|| format!("etcd is not installed ({PACKAGE})"))?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let version = text.lines().find_map(|line| line.strip_prefix("etcd Version: "));
-    Ok(version.context("etcd did not report its version")?.trim().to_owned())
+async fn etcdctl(sandbox: &Sandbox, members: &[SocketAddr], arguments: &[&str]) -> Result<Value> {
+    let endpoints = members.iter().map(|member| format!("--endpoints={member}"));
+    let mut command = sandbox.command("etcdctl");
+    command.args(endpoints).arg("--write-out=json").args(arguments);
+    Ok(serde_json::from_str(&read_output(&mut command).await?)?)
 }

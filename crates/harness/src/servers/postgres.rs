@@ -8,7 +8,9 @@ use anyhow::{Context as _, Result};
 use locksim_model::ClientId;
 use rustix::process::{Pid, Signal, kill_process};
 
-use super::{Package, ServerProcess, retry_until_ready, run_to_completion, wait_until_listening};
+use super::{
+    Package, ServerProcess, read_output, retry_until_ready, run_to_completion, wait_until_listening,
+};
 use crate::sandbox::Sandbox;
 
 const CREATE_TABLE_SQL: &str = "CREATE TABLE writes (client text)";
@@ -140,13 +142,15 @@ fn url(address: SocketAddr) -> String {
 }
 
 async fn execute(sandbox: &Sandbox, address: SocketAddr, statement: &str) -> Result<()> {
-    run_to_completion(sandbox.command(find_binary("psql")?).args([
-        "-X",
-        "-c",
-        statement,
-        &url(address),
-    ]))
-    .await
+    query(sandbox, address, statement).await.map(drop)
+}
+
+/// Runs a statement. Returns its first row, with `|` between the columns, or else its command tag,
+/// such as `UPDATE 1`.
+pub async fn query(sandbox: &Sandbox, address: SocketAddr, statement: &str) -> Result<String> {
+    let mut psql = sandbox.command(find_binary("psql")?);
+    psql.args(["-X", "--no-align", "--tuples-only", "-c", statement, &url(address)]);
+    Ok(read_output(&mut psql).await?.lines().next().unwrap_or_default().into())
 }
 
 /// Locates a PostgreSQL binary. Debian installs them in a per-version directory that is not on the

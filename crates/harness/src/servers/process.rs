@@ -86,12 +86,6 @@ impl ServerProcess {
         kill_process(self.pid, Signal::KILL).context("the server has already exited")
     }
 
-    /// Pauses or resumes the process.
-    pub fn set_paused(&self, paused: bool) -> Result<()> {
-        kill_process(self.pid, if paused { Signal::STOP } else { Signal::CONT })
-            .context("the server has already exited")
-    }
-
     /// Waits until a killed process has exited and released its port.
     pub async fn wait_for_exit(&mut self) -> Result<()> {
         self.child.wait().await.map(drop).context("failed to wait for the server to exit")

@@ -5,9 +5,8 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
 use redis::aio::MultiplexedConnection;
-use tokio::time::timeout;
 
-use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
+use super::{Package, ProcessClock, ServerProcess, retry_until_ready};
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 
@@ -69,12 +68,10 @@ impl Redis {
         Ok(Redis { servers, replica: None })
     }
 
-    /// Starts a primary and a replica that lags by `lag`. If `lag` is `None`, replication stops
-    /// after the initial sync.
-    pub async fn start_with_replica(sandbox: &Sandbox, lag: Option<Duration>) -> Result<Redis> {
+    /// Starts a primary and a replica that lags by `lag`.
+    pub async fn start_with_replica(sandbox: &Sandbox, lag: Duration) -> Result<Redis> {
         let primary = Server::start(sandbox, false, &[]).await?;
-        let latency = lag.unwrap_or_default();
-        let replication = Proxy::open(sandbox.allocate_address(), primary.address, latency).await?;
+        let replication = Proxy::open(sandbox.allocate_address(), primary.address, lag).await?;
         let source = replication.address();
         let arguments = ["--replicaof".into(), source.ip().to_string(), source.port().to_string()];
         let mut server = Server::start(sandbox, false, &arguments).await?;
@@ -87,9 +84,6 @@ impl Redis {
             Ok(())
         })
         .await?;
-        if lag.is_none() {
-            replication.partition();
-        }
         let replica = Some(Replica { server, replication });
         Ok(Redis { servers: vec![primary], replica })
     }
@@ -139,22 +133,10 @@ impl Redis {
         Ok(())
     }
 
-    /// Kills a server.
-    pub fn stop(&mut self, index: usize) -> Result<()> {
-        self.servers.get_mut(index).context("there is no such server")?.process.kill()
-    }
-
-    /// Restarts a killed server at the same address.
-    pub async fn restart(&mut self, index: usize) -> Result<()> {
-        let server = self.servers.get_mut(index).context("there is no such server")?;
-        server.process.restart().await?;
-        let address = server.address;
-        let ready = retry_until_ready([&mut server.process], || connect(address));
-        timeout(Duration::from_secs(5), ready).await.context("Redis did not restart in time")??;
-        if server.clock.is_some() {
-            server.clock = Some(ProcessClock::attach(server.process.pid()).await?);
-        }
-        Ok(())
+    /// Returns the value of a key on the first server.
+    pub async fn get(&self, key: &str) -> Result<String> {
+        let server = self.servers.first().context("there is no server")?;
+        Ok(redis::cmd("GET").arg(key).query_async(&mut connect(server.address).await?).await?)
     }
 
     pub fn clock(&mut self, index: usize) -> Option<&mut ProcessClock> {
@@ -168,51 +150,4 @@ impl Redis {
         let (seconds, micros): (u64, u64) = redis::cmd("TIME").query_async(&mut connection).await?;
         Ok(SystemTime::UNIX_EPOCH + Duration::from_secs(seconds) + Duration::from_micros(micros))
     }
-
-    /// Returns one probe per server. Each probe reads the lock's Redis key.
-    pub fn probes(&self, lock: &str) -> Vec<RedisProbe> {
-        let probe = |server: &Server| RedisProbe {
-            address: server.address,
-            key: lock.to_owned(),
-            connection: None,
-        };
-        self.servers.iter().map(probe).collect()
-    }
-}
-
-/// A probe that reads a lock's key from one Redis server.
-pub struct RedisProbe {
-    address: SocketAddr,
-    key: String,
-    connection: Option<MultiplexedConnection>,
-}
-
-impl RedisProbe {
-    /// Points the probe at another server.
-    pub fn redirect(&mut self, address: SocketAddr) {
-        (self.address, self.connection) = (address, None);
-    }
-
-    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
-        let mut connection = match self.connection.take() {
-            Some(connection) => connection,
-            None => connect(self.address).await.ok()?,
-        };
-        let value: Option<String> =
-            redis::cmd("GET").arg(&self.key).query_async(&mut connection).await.ok()?;
-        self.connection = Some(connection);
-        // The lock value starts with the client's index.
-        let digit = value.and_then(|value| value.chars().next()?.to_digit(10));
-        let client = digit.and_then(|digit| client_by_index(digit as usize));
-        Some(client.map(|client| LockEntry { position: 0, client }).into_iter().collect())
-    }
-}
-
-/// Returns the installed Redis version.
-pub async fn version(sandbox: &Sandbox) -> Result<String> {
-    let output = sandbox.command("redis-server").arg("--version").output().await;
-    let output = output.with_context(|| format!("Redis is not installed ({PACKAGE})"))?;
-    let text = String::from_utf8_lossy(&output.stdout);
-    let version = text.split_whitespace().find_map(|field| field.strip_prefix("v="));
-    Ok(version.context("Redis did not report its version")?.to_owned())
 }

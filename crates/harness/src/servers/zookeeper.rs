@@ -7,9 +7,9 @@ use std::time::{Duration, SystemTime};
 use anyhow::{Context as _, Result, bail, ensure};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 use tokio::net::TcpStream;
-use zookeeper_client::{Acls, Client, CreateMode, Error};
+use zookeeper_client::{Acls, Client, CreateMode};
 
-use super::{LockEntry, Package, ProcessClock, ServerProcess, client_by_index, retry_until_ready};
+use super::{Package, ProcessClock, ServerProcess, retry_until_ready};
 use crate::sandbox::Sandbox;
 
 /// The Debian package for the Java runtime, which ZooKeeper needs.
@@ -18,15 +18,14 @@ const PACKAGE: Package = Package::Debian("default-jre-headless");
 /// The path where Debian's `zookeeper` package installs the server.
 const JAR_PATH: &str = "/usr/share/java/zookeeper.jar";
 
-/// The probe's session timeout, which is long enough for its session to survive any fault.
-const PROBE_SESSION_TIMEOUT: Duration = Duration::from_secs(30);
-
 /// A running ZooKeeper ensemble.
 pub struct ZooKeeper {
     servers: Vec<Server>,
     /// The leader's index in `servers`.
     leader: usize,
     clock: Option<ProcessClock>,
+    /// The harness's own session. Opening one during a run would use up a zxid.
+    session: Client,
 }
 
 struct Server {
@@ -84,14 +83,17 @@ impl ZooKeeper {
         // Warm up the servers: the first session is slow because the JVM has to load classes.
         let all: Vec<String> = addresses.iter().map(ToString::to_string).collect();
         let all = all.join(",");
-        retry_until_ready(&mut processes, || async { Ok(Client::connect(&all).await?) }).await?;
+        let connect = || async {
+            Ok(Client::connector().with_session_timeout(tick * 20).connect(&all).await?)
+        };
+        let session = retry_until_ready(&mut processes, connect).await?;
         let clock = match clock {
             true => Some(ProcessClock::attach(processes[leader].pid()).await?),
             false => None,
         };
         let server = |(address, process)| Server { address, process };
         let servers = addresses.into_iter().zip(processes).map(server).collect();
-        Ok(ZooKeeper { servers, leader, clock })
+        Ok(ZooKeeper { servers, leader, clock, session })
     }
 
     /// Returns the addresses that clients connect to: the followers, or the only server. The leader
@@ -134,17 +136,15 @@ impl ZooKeeper {
         Ok(SystemTime::UNIX_EPOCH + Duration::from_millis(stat.ctime.max(0) as u64))
     }
 
-    /// Creates the lock's parent znode, and returns a probe for the lock.
-    pub async fn probe(&self, lock: &str) -> Result<ZooKeeperProbe> {
-        let addresses: Vec<String> = self.addresses().iter().map(ToString::to_string).collect();
-        let connector = Client::connector().with_session_timeout(PROBE_SESSION_TIMEOUT);
-        let client = connector.connect(&addresses.join(",")).await?;
-        let lock_path = format!("/{lock}");
-        match client.mkdir(&lock_path, &CreateMode::Persistent.with_acls(Acls::anyone_all())).await
-        {
-            Ok(()) | Err(Error::NodeExists) => Ok(ZooKeeperProbe { client, lock_path }),
-            Err(error) => Err(error).context("failed to create the lock's parent znode"),
+    /// Returns the czxid of the lock's oldest znode, if there is one.
+    pub async fn holder_czxid(&self, lock: &str) -> Result<Option<u64>> {
+        let (parent, mut czxids) = (format!("/locks/{lock}"), Vec::new());
+        self.session.sync(&parent).await?;
+        for child in self.session.list_children(&parent).await? {
+            let stat = self.session.check_stat(&format!("{parent}/{child}")).await?;
+            czxids.extend(stat.map(|stat| stat.czxid.unsigned_abs()));
         }
+        Ok(czxids.into_iter().min())
     }
 }
 
@@ -169,35 +169,4 @@ async fn status(address: SocketAddr) -> Result<String> {
     let mut response = String::new();
     stream.read_to_string(&mut response).await?;
     Ok(response)
-}
-
-/// A probe that lists the znodes of a lock's holder and waiters.
-pub struct ZooKeeperProbe {
-    client: Client,
-    lock_path: String,
-}
-
-impl ZooKeeperProbe {
-    pub async fn poll(&mut self) -> Option<Vec<LockEntry>> {
-        let names = self.client.list_children(&self.lock_path).await.ok()?;
-        // A znode name such as lock-0-0000000007 holds the client's index and its queue position.
-        let entry = |name: &String| {
-            let (client_index, sequence) = name.strip_prefix("lock-")?.split_once('-')?;
-            Some(LockEntry {
-                position: sequence.parse().ok()?,
-                client: client_by_index(client_index.parse().ok()?)?,
-            })
-        };
-        Some(names.iter().filter_map(entry).collect())
-    }
-}
-
-/// Returns the installed ZooKeeper version, which requires starting a server.
-pub async fn version(sandbox: &Sandbox) -> Result<String> {
-    let servers = ZooKeeper::start(sandbox, 1, Duration::from_secs(2), None, false).await?;
-    let address = servers.addresses()[0];
-    let status = status(address).await?;
-    let version = status.lines().find_map(|line| line.strip_prefix("Zookeeper version: "));
-    let version = version.and_then(|version| version.split(['-', ',']).next());
-    Ok(version.context("ZooKeeper did not report its version")?.to_owned())
 }

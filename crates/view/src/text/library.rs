@@ -92,9 +92,9 @@ pub fn message_trigger(fault: Option<FaultKind>) -> &'static str {
         Some(FaultKind::Outage) => "when requests hung",
         Some(FaultKind::RefusingOutage) => "when requests were refused",
         Some(FaultKind::StateLossOutage | FaultKind::Restart) => "after a server restart",
-        Some(FaultKind::Partition | FaultKind::Delay | FaultKind::MessageLoss) => {
-            "during a network partition"
-        }
+        Some(FaultKind::Partition) => "during a network partition",
+        Some(FaultKind::Delay) => "after a delayed message",
+        Some(FaultKind::MessageLoss) => "after a lost message",
         Some(FaultKind::Failover | FaultKind::SplitBrain) => "after a failover",
         Some(FaultKind::ClockJump | FaultKind::ClockRollback) => "with an incorrect clock",
         Some(FaultKind::Revoke) => "after a forced unlock",

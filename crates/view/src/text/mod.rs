@@ -34,9 +34,9 @@ pub use log::{LogLine, log_text, step_log};
 pub use names::{
     actor_name, backend_name, capitalize, elapsed_rounded, format_exact, format_instant,
     join_clients, join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
-    receiver_name, renewal_description, scenario_name, server_name, server_software_name,
-    service_name, storage_check_name, storage_check_predicate, storage_check_short_name,
-    stored_value_name, unsupported_reason, workload_name,
+    receiver_name, renewal_description, scenario_name, server_name, service_name,
+    storage_check_name, storage_check_short_name, stored_value_name, unsupported_reason,
+    workload_name,
 };
 pub use phrases::{
     describe_lines, format_approx, format_duration, format_times, join_possessives,

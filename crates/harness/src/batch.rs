@@ -1,30 +1,22 @@
 //! Runs the example clients as black boxes, observing them only from outside.
 
-mod backend;
-mod build;
-pub mod campaign;
-pub mod cases;
-mod process;
-mod recorder;
-mod run;
-mod schedule;
-
 use std::cmp::Reverse;
 use std::path::Path;
 use std::time::{Duration, Instant};
 
-use anyhow::Result;
-use backend::SharedServers;
-use build::BuildCache;
+use anyhow::{Result, ensure};
 use futures::stream::{self, StreamExt as _};
 use locksim_conformance::clients::Case;
 use locksim_conformance::sources::ClientSources;
-use run::{Observation, PreparedRun};
+use locksim_params::{Query, Resolved};
 use tokio::sync::Semaphore;
 
+use crate::backend::SharedServers;
+use crate::build::BuildCache;
+use crate::run::{Observation, PreparedRun};
 use crate::sandbox::Sandbox;
 
-const PROJECT_ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
+pub const PROJECT_ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// The maximum number of runs in progress at the same time. Runs spend most of their time waiting.
 const MAX_CONCURRENT_RUNS: usize = 32;
@@ -33,14 +25,24 @@ const MAX_CONCURRENT_RUNS: usize = 32;
 /// the runs in progress.
 const MAX_CONCURRENT_STARTS: usize = 2;
 
-fn sources(case: &Case) -> Result<ClientSources> {
-    Ok(ClientSources::of(Path::new(PROJECT_ROOT), &crate::claims::parse_query(&case.query)?)?)
+/// Parses and resolves a query string. Fails if it has an unknown key or an invalid value.
+pub fn parse_query(query: &str) -> Result<Resolved> {
+    let (query, notices) = Query::parse(query);
+    let notices: Vec<String> = notices.iter().map(ToString::to_string).collect();
+    ensure!(notices.is_empty(), "{}", notices.join(" "));
+    Ok(*query.run())
+}
+
+/// Returns the sources of a case's client. Fails if the case's query is invalid.
+pub fn sources(case: &Case) -> Result<ClientSources> {
+    parse_query(&case.query)?;
+    Ok(ClientSources::of(Path::new(PROJECT_ROOT), case)?)
 }
 
 /// Builds the clients of all cases, and then runs each case once. Calls `on_finished` with the index
 /// of a case and its observation, or the reason why it could not start. Returns how long the runs
 /// took, excluding the builds.
-async fn run_all(
+pub async fn run_all(
     cases: &[Case],
     mut on_finished: impl FnMut(usize, Result<Observation>) -> Result<()>,
 ) -> Result<Duration> {
@@ -52,11 +54,10 @@ async fn run_all(
     // clients that are expensive to start alternate with cheap ones.
     let last = queue.len().saturating_sub(MAX_CONCURRENT_RUNS * 4);
     queue[last..].sort_by_key(|(_, case, _)| Reverse(case.seconds));
-    let (start_permits, shared) =
-        (&Semaphore::new(MAX_CONCURRENT_STARTS), &SharedServers::default());
+    let (start_permits, shared) = (Semaphore::new(MAX_CONCURRENT_STARTS), SharedServers::default());
     let observe = async |case, build| {
         let permit = start_permits.acquire().await?;
-        let prepared = PreparedRun::prepare(sandbox, shared, case, build).await;
+        let prepared = PreparedRun::prepare(sandbox, &shared, case, build).await;
         drop(permit);
         Ok(prepared?.observe().await)
     };
@@ -67,5 +68,7 @@ async fn run_all(
     while let Some((index, observation)) = runs.next().await {
         on_finished(index, observation)?;
     }
+    drop(runs);
+    shared.stop().await?;
     Ok(began.elapsed())
 }

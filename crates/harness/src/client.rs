@@ -14,17 +14,19 @@ use locksim_conformance::trigger::Breakpoint;
 use locksim_model::{ClientId, Period, Protocol};
 use locksim_params::Resolved;
 use rustix::io::Errno;
-use rustix::process::{Pid, Signal, getpgid, kill_process, kill_process_group};
+use rustix::process::{
+    Pid, Signal, WaitId, WaitIdOptions, getpgid, kill_process, kill_process_group, waitid,
+};
 use tokio::io::{AsyncBufReadExt as _, AsyncWriteExt as _, BufReader, Lines};
 use tokio::process::{Child, ChildStdin, ChildStdout};
 use tokio::sync::mpsc::{self, UnboundedReceiver, UnboundedSender};
 use tokio::sync::watch;
 use tokio::time::{sleep, timeout};
 
-use super::backend::Backend;
-use super::build::Build;
-use super::recorder::Recorder;
+use crate::backend::Backend;
+use crate::build::Build;
 use crate::proxy::Proxy;
+use crate::recorder::Recorder;
 use crate::sandbox::{Sandbox, processes_in};
 use crate::servers::STARTUP_TIMEOUT;
 use crate::time::to_std;
@@ -97,8 +99,17 @@ impl ExampleProcess {
             .into();
         let on_not_acquired = NotAcquiredPolicy::of(&resolved, case.condition);
         tokio::spawn(
-            ClientDriver { client, input, lines, triggers, on_not_acquired, recorder, reached }
-                .run(),
+            ClientDriver {
+                client,
+                input,
+                lines,
+                triggers,
+                on_not_acquired,
+                recorder,
+                reached,
+                has_storage: case.has_storage,
+            }
+            .run(),
         );
         Ok(process)
     }
@@ -118,6 +129,18 @@ impl ExampleProcess {
         }
         // Another fault may have ended the process. `ensure_not_failed` detects other reasons.
         result.or_else(|error| if error == Errno::SRCH { Ok(()) } else { Err(error.into()) })
+    }
+
+    /// Waits until every thread has stopped after SIGSTOP, or the process has exited. The kernel
+    /// delivers the signal to one thread, and the others keep running until that one is scheduled.
+    pub async fn wait_until_stopped(&self) {
+        let options = WaitIdOptions::STOPPED
+            | WaitIdOptions::EXITED
+            | WaitIdOptions::NOHANG
+            | WaitIdOptions::NOWAIT;
+        while let Ok(None) = waitid(WaitId::Pid(self.group), options) {
+            sleep(Duration::from_millis(1)).await;
+        }
     }
 
     /// Returns the ID of the client's main process.
@@ -251,6 +274,7 @@ struct ClientDriver {
     on_not_acquired: NotAcquiredPolicy,
     recorder: Recorder,
     reached: watch::Sender<Vec<String>>,
+    has_storage: bool,
 }
 
 impl ClientDriver {
@@ -277,7 +301,10 @@ impl ClientDriver {
             } else if let Ok(action) = serde_json::from_value::<Action>(line.into()) {
                 // Other output is skipped, such as the lines that `consul lock` prints itself.
                 has_acquired |= action == Action::Acquires;
-                self.recorder.record(self.client, action);
+                // With real storage, the run records these when the database has answered.
+                if !(self.has_storage && matches!(action, Action::Writes | Action::Finishes)) {
+                    self.recorder.record(self.client, action);
+                }
             }
         }
         self.recorder.record(self.client, Action::Exits);
@@ -296,15 +323,6 @@ impl ClientDriver {
 
     async fn call_library(&mut self, period: Period) {
         // If the client has exited, its output ends too.
-        let _ = self
-            .input
-            .write_all(
-                format!(
-                    "{period}
-"
-                )
-                .as_bytes(),
-            )
-            .await;
+        let _ = self.input.write_all(format!("{period}\n").as_bytes()).await;
     }
 }

@@ -23,6 +23,6 @@ impl Recorder {
         let entries = log.iter().take_while(|(at, ..)| *at < end).map(|&(at, client, action)| {
             Entry { at_ms: elapsed_ms(at), client: client.letter(), action }
         });
-        History { duration_ms: elapsed_ms(end), entries: entries.collect() }
+        History { duration_ms: elapsed_ms(end), entries: entries.collect(), stored: None }
     }
 }

@@ -4,8 +4,8 @@ use anyhow::{Result, bail};
 use locksim_conformance::clients::{Case, RenewalPhase};
 use locksim_conformance::trigger::Trigger;
 use locksim_model::{
-    ClientId, ClockDirection, Duration, Fault, FaultKind, Route, ServerId, ServiceKind, Target,
-    Transport,
+    Anchor, ClientId, ClockDirection, Duration, Fault, FaultKind, Route, ServerId, ServiceKind,
+    Start, Target, Transport,
 };
 use rustix::process::Signal;
 
@@ -48,6 +48,8 @@ pub enum Operation {
     Refuse(Link, Edge),
     DelayNext(Link, Direction, Duration),
     LoseNext(Link, Direction),
+    /// Delays the client's next write on its way to storage.
+    DelayWrite(ClientId, Duration),
     /// Kills one server or all of them, and restarts them when the fault ends.
     ServerDown(Option<ServerId>, Edge),
     SetServerClock(ServerId, Duration),
@@ -115,11 +117,18 @@ fn fault_steps(case: &Case, fault: &Fault) -> Result<Vec<Step>> {
         (FaultKind::Partition, Target::Connection(client, server)) => {
             during(fault, |it| Operation::Partition(Link { client, server }, it))
         }
+        (FaultKind::Delay, Target::Message(client, Route::ToStorage))
+            if case.has_storage && fault.start == Start::at_anchor(client, Anchor::Write) =>
+        {
+            now(Operation::DelayWrite(client, amount))
+        }
         (FaultKind::Delay | FaultKind::MessageLoss, Target::Message(client, route)) => {
             let direction = match route {
                 Route::ToService(_) => Direction::Request,
                 Route::FromService(_) => Direction::Reply,
-                Route::ToStorage | Route::FromStorage => bail!("example clients have no storage"),
+                Route::ToStorage | Route::FromStorage => bail!(
+                    "the only supported storage fault is a delayed write, such as delay:A-storage:write:8"
+                ),
             };
             let link = Link { client, server: route.server() };
             now(fault.extent.duration().map_or(Operation::LoseNext(link, direction), |delay| {

@@ -1,10 +1,11 @@
-//! The servers for a black-box run.
+//! The servers for a run.
 
 use std::net::SocketAddr;
 use std::time::Duration;
 
 use anyhow::{Result, bail};
 use locksim_conformance::clients::SpecialCondition;
+use locksim_conformance::storage;
 use locksim_model::{ClientId, ClockDirection, FaultKind, ServerId, ServiceKind};
 use locksim_params::Resolved;
 use locksim_params::library::LibraryId;
@@ -13,7 +14,7 @@ use tokio::sync::OnceCell;
 use crate::proxy::Proxy;
 use crate::sandbox::Sandbox;
 use crate::servers::kubernetes::{self, Kubernetes};
-use crate::servers::postgres::Postgres;
+use crate::servers::postgres::{self, Postgres};
 use crate::servers::{ProcessClock, ServerProcess, ServerSpec, Servers, consul};
 use crate::time::to_std;
 
@@ -23,11 +24,33 @@ pub const LOCK_NAME: &str = "report";
 /// The replication lag of a Redis replica that the client knows about.
 const REPLICATION_LAG: Duration = Duration::from_millis(300);
 
-/// The servers that all runs share, currently only the Kubernetes API server. It is slow to start,
-/// and sharing it is safe: it never expires a Lease itself, so each run can simulate any fault in
-/// its own proxies.
+/// The servers that all runs share, because they are slow to start.
 #[derive(Default)]
-pub struct SharedServers(OnceCell<(Kubernetes, SocketAddr)>);
+pub struct SharedServers {
+    /// The API server never expires a Lease itself, so each run can simulate any fault in its own
+    /// proxies.
+    kubernetes: OnceCell<(Kubernetes, SocketAddr)>,
+    /// The database in which each run with real storage has its own row.
+    storage: OnceCell<Postgres>,
+}
+
+impl SharedServers {
+    /// Returns the address of the storage database, which starts on first use.
+    pub async fn storage(&self, sandbox: &Sandbox) -> Result<SocketAddr> {
+        let start = async || {
+            let server = Postgres::start(sandbox).await?;
+            postgres::query(sandbox, server.address(), &storage::schema()).await?;
+            anyhow::Ok(server)
+        };
+        Ok(self.storage.get_or_try_init(start).await?.address())
+    }
+
+    /// Shuts the servers down.
+    pub async fn stop(self) -> Result<()> {
+        let Some(server) = self.storage.into_inner() else { return Ok(()) };
+        server.stop().await
+    }
+}
 
 /// Running servers. Dropping this value kills them, unless they are shared.
 pub enum Backend {
@@ -52,9 +75,9 @@ impl Backend {
             .iter()
             .any(|it| matches!(it.kind, FaultKind::Failover | FaultKind::SplitBrain));
         Ok(match resolved.setup().service.kind() {
-            ServiceKind::Kubernetes => {
-                Backend::Kubernetes(shared.0.get_or_try_init(|| kubernetes::start(parent)).await?.1)
-            }
+            ServiceKind::Kubernetes => Backend::Kubernetes(
+                shared.kubernetes.get_or_try_init(|| kubernetes::start(parent)).await?.1,
+            ),
             ServiceKind::Consul => {
                 let (server, address) = consul::start(child).await?;
                 Backend::Consul { _server: server.into(), address }
@@ -77,7 +100,7 @@ impl Backend {
                 let has_replica = resolved.setup().service.kind() == ServiceKind::Redis
                     && (fails_over || condition == Some(SpecialCondition::HangingReplica));
                 let lag = condition.map_or(to_std(resolved.params().lag), |_| REPLICATION_LAG);
-                let spec = ServerSpec::for_example_clients(resolved, has_replica.then_some(lag));
+                let spec = ServerSpec::of(resolved.setup(), has_replica.then_some(lag));
                 Backend::Other(Servers::start(child, spec).await?.into())
             }
         })
@@ -128,7 +151,7 @@ impl Backend {
             Backend::Postgres(postgres) => {
                 ProcessClock::attach(postgres.pid()).await?.jump(ClockDirection::Forward, by)
             }
-            _ => self.servers()?.jump_clock(server, by),
+            _ => self.servers()?.jump_clock(server, by).await,
         }
     }
 
@@ -145,9 +168,9 @@ impl Backend {
             }
             (Backend::Postgres(postgres), Some(_)) => postgres.expire_shedlock(sandbox).await,
             (backend, Some(LibraryId::Patroni)) => {
-                backend.servers()?.revoke("/service/report/leader").await
+                backend.servers()?.revoke(sandbox, "/service/report/leader").await
             }
-            (backend, _) => backend.servers()?.revoke(LOCK_NAME).await,
+            (backend, _) => backend.servers()?.revoke(sandbox, LOCK_NAME).await,
         }
     }
 }

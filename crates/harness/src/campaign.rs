@@ -9,13 +9,14 @@ use anyhow::{Context as _, Result, ensure};
 use locksim_conformance::campaign::{
     self, AllowedOutcomes, Campaign, CampaignRun, Judgment, Verdict, draw_cases,
 };
-use locksim_conformance::clients::Case;
+use locksim_conformance::clients::{Case, Prediction};
 use locksim_conformance::history::{Action, Entry, History};
 use locksim_model::{Duration, FaultKind};
 use locksim_params::Keyword;
 use locksim_params::library::{LibraryId, LibrarySpec};
 
-use super::{PROJECT_ROOT, run_all};
+use crate::batch::{PROJECT_ROOT, parse_query, run_all};
+use crate::storage;
 
 /// The options of a campaign.
 #[derive(clap::Args)]
@@ -113,12 +114,13 @@ pub fn judge(path: PathBuf) -> Result<()> {
 /// Fails if there is no example code for the link, or if the run is a miss.
 pub async fn replay(link: &str) -> Result<()> {
     let query = link.split_once('?').map_or(link, |(_, query)| query);
-    let run = crate::claims::parse_query(query)?;
+    let run = parse_query(query)?;
     ensure!(
         run.params().snippet().is_some(),
         "there is no example code for “{query}”; it needs a library and the settings of one of its variants"
     );
-    let case = Case::from_snippet("", "", run);
+    let case =
+        Case { has_storage: storage::is_required(run.setup()), ..Case::from_snippet("", "", run) };
     let mut result = None;
     run_all(std::slice::from_ref(&case), |_, observation| {
         result = Some(observation?);
@@ -136,6 +138,11 @@ pub async fn replay(link: &str) -> Result<()> {
         run.setup().seed,
         describe(&model)
     );
+    if let Some(stored) = &history.stored {
+        let predicted = Prediction::of(run.setup(), case.seconds);
+        println!("stored value: real “{stored}”, model {}", predicted.format_stored_values());
+        ensure!(predicted.allows_stored_value(stored), "the stored value differs from the model");
+    }
     let allowed = AllowedOutcomes::of(run.setup(), history.duration_ms);
     let Judgment { verdict, real, exceeded_limit, .. } = Judgment::of(&run, history);
     println!("real:    {real}\nallowed: {allowed}");

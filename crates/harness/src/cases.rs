@@ -9,7 +9,7 @@ use locksim_conformance::plan;
 use locksim_params::Keyword;
 use locksim_params::library::LibrarySpec;
 
-use super::{run_all, sources};
+use crate::batch::{run_all, sources};
 
 const RECORD_PATH: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../conformance/clients.json");
 
@@ -22,12 +22,15 @@ pub struct CaseSelection {
     /// Run only the cases that have too few recorded runs since their example client last changed.
     #[arg(long)]
     missing: bool,
-    /// Run the first case of each client once, without recording the results.
+    /// Run the first case of each client and storage check once, without recording the results.
     #[arg(long)]
     sample: bool,
     /// Run each case whose title, group or query contains TEXT once, without recording the results.
     #[arg(long, value_name = "TEXT", conflicts_with = "sample")]
     only: Option<String>,
+    /// With --only, run each case three times and record the results.
+    #[arg(long, requires = "only")]
+    record: bool,
 }
 
 /// Runs the selected cases, and records each run as soon as it finishes.
@@ -37,7 +40,7 @@ pub struct CaseSelection {
 /// Fails if a run cannot start, or if it differs from the model and its case has no explanation.
 pub async fn run(selection: CaseSelection) -> Result<()> {
     let record = load_record()?;
-    let should_record = !selection.sample && selection.only.is_none();
+    let should_record = selection.record || !selection.sample && selection.only.is_none();
     let mut chosen = Vec::new();
     for (index, case) in selection.select(&record)? {
         let hash = sources(case)?.hash();
@@ -70,6 +73,8 @@ pub async fn run(selection: CaseSelection) -> Result<()> {
             hash: Some(hash.clone()),
             messages: observation.messages,
             max_stall_ms: observation.max_stall_ms,
+            stored: observation.history.as_ref().ok().and_then(|history| history.stored.clone()),
+            tokens: observation.tokens,
             timeline: observation.history.map(|it| Timeline::of(workload, &it)),
         };
         results.send((*index, run)).context("failed to write clients.json")
@@ -131,6 +136,9 @@ impl CaseSelection {
                 known.join(", ")
             );
         }
+        let sample_key = |case: &Case| {
+            (client_name(case), case.has_storage.then(|| case.resolved().setup().check))
+        };
         let mut chosen: Vec<(usize, &Case)> = Vec::new();
         for (index, case) in record.iter().enumerate() {
             let client = client_name(case);
@@ -140,7 +148,8 @@ impl CaseSelection {
             let is_selected = (self.clients.is_empty()
                 || self.clients.iter().any(|it| it == client))
                 && self.only.iter().all(mentions)
-                && !(self.sample && chosen.iter().any(|(_, it)| client_name(it) == client));
+                && !(self.sample
+                    && chosen.iter().any(|(_, other)| sample_key(other) == sample_key(case)));
             chosen.extend(is_selected.then_some((index, case)));
         }
         Ok(chosen)

@@ -89,6 +89,10 @@ async fn cached_dir(
     make: impl AsyncFnOnce(&Path) -> Result<()>,
 ) -> Result<PathBuf> {
     let folder = Path::new(CACHE_DIR).join(sources.hash());
+    // Another instance of the harness may need the same build.
+    fs::create_dir_all(CACHE_DIR)?;
+    let lock = fs::File::create(folder.with_extension("lock"))?;
+    lock.lock()?;
     if !folder.exists() {
         // Build in a temporary directory so that an interrupted build is not mistaken for a
         // complete one.

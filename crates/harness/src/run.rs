@@ -1,4 +1,4 @@
-//! A single black-box run, with its servers and clients.
+//! A single run, with its servers and clients.
 
 use std::time::Duration;
 
@@ -6,22 +6,23 @@ use anyhow::{Context as _, Result};
 use futures::future::{join_all, select_all, try_join_all};
 use locksim_conformance::clients::{Case, SpecialCondition, timing_tolerance, tolerance};
 use locksim_conformance::history::{Action, History};
-use locksim_conformance::trigger::Trigger;
+use locksim_conformance::trigger::{Breakpoint, Trigger};
 use locksim_model::{ClientId, JobTrigger, Period, ServiceKind, Time};
 use locksim_params::Resolved;
 use rustix::process::Signal;
-use tokio::sync::Mutex;
+use tokio::sync::{Mutex, watch};
 use tokio::time::{sleep, timeout};
 
-use super::backend::{Backend, LOCK_NAME, SharedServers};
-use super::build::Build;
-use super::process::ExampleProcess;
-use super::recorder::Recorder;
-use super::schedule::{self, Edge, Injection, Link, Operation};
+use crate::backend::{Backend, LOCK_NAME, SharedServers};
+use crate::build::Build;
+use crate::client::ExampleProcess;
 use crate::proxy::Proxy;
-use crate::run::StallDetector;
+use crate::recorder::Recorder;
 use crate::sandbox::Sandbox;
+use crate::schedule::{self, Edge, Injection, Link, Operation};
 use crate::servers::{ProcessClock, STARTUP_TIMEOUT};
+use crate::stalls::StallDetector;
+use crate::storage::Row;
 use crate::time::{Timestamp, sleep_until, to_std};
 
 /// The length to which recorded library messages are truncated.
@@ -37,6 +38,8 @@ pub struct Observation {
     pub output: String,
     /// The longest stall of the test machine, in milliseconds.
     pub max_stall_ms: u64,
+    /// The fencing tokens, in the order in which the clients acquired the lock.
+    pub tokens: Vec<u64>,
     /// The history, or the error that prevented the run from completing.
     pub history: Result<History, String>,
 }
@@ -50,6 +53,9 @@ pub struct PreparedRun<'a> {
     /// The clock of each client that a fault adjusts.
     clocks: Vec<(ClientId, Mutex<ProcessClock>)>,
     backend: Mutex<Backend>,
+    row: Option<Row>,
+    /// The clients that have read `row`.
+    readers: watch::Sender<Vec<ClientId>>,
     sandbox: Sandbox,
     recorder: Recorder,
 }
@@ -64,6 +70,11 @@ impl<'a> PreparedRun<'a> {
     ) -> Result<PreparedRun<'a>> {
         let (resolved, sandbox) = (case.resolved(), parent.create_child()?);
         let injections = schedule::for_case(case)?;
+        let row = if case.has_storage {
+            Some(Row::create(&sandbox, shared.storage(parent).await?, case).await?)
+        } else {
+            None
+        };
         let starting = Backend::start([parent, &sandbox], shared, &resolved, case.condition);
         let backend = timeout(STARTUP_TIMEOUT, starting)
             .await
@@ -80,6 +91,9 @@ impl<'a> PreparedRun<'a> {
             {
                 clocks.push((id, ProcessClock::attach(client.pid()).await?.into()));
             }
+            for point in [Breakpoint::Work, Breakpoint::Release] {
+                client.set_control_file(point.name(), case.has_storage)?;
+            }
             clients.push(client);
         }
         for injection in &injections {
@@ -87,8 +101,19 @@ impl<'a> PreparedRun<'a> {
                 clients[client.index()].set_control_file(point.name(), true)?;
             }
         }
-        let backend = backend.into();
-        Ok(PreparedRun { case, resolved, injections, clients, clocks, backend, sandbox, recorder })
+        let (backend, readers) = (backend.into(), watch::Sender::default());
+        Ok(PreparedRun {
+            case,
+            resolved,
+            injections,
+            clients,
+            clocks,
+            backend,
+            row,
+            readers,
+            sandbox,
+            recorder,
+        })
     }
 
     /// Executes the run. A failure is recorded in the result instead of being retried.
@@ -97,7 +122,8 @@ impl<'a> PreparedRun<'a> {
         let mut history = self.record_history().await;
         let max_stall_ms = stalls.longest_stall().as_millis() as u64;
         let output: String = self.clients.iter().map(ExampleProcess::output).collect();
-        let versions = self.clients[ClientId::A.index()].versions.clone();
+        let mut versions = self.clients[ClientId::A.index()].versions.clone();
+        versions.extend(self.row.iter().map(|row| format!(", PostgreSQL {}", row.version)));
         drop(self.clients);
         if let Backend::Postgres(postgres) = self.backend.into_inner() {
             history = postgres.stop().await.and(history);
@@ -112,6 +138,7 @@ impl<'a> PreparedRun<'a> {
             messages: lines.map(|line| line.chars().take(MAX_MESSAGE_CHARS).collect()).collect(),
             output,
             max_stall_ms,
+            tokens: self.row.map(Row::into_tokens).unwrap_or_default(),
             history: self.sandbox.clean_up().await.and(history).map_err(|it| format!("{it:#}")),
         }
     }
@@ -128,10 +155,13 @@ impl<'a> PreparedRun<'a> {
         let end = start.after(Duration::from_secs(self.case.seconds));
         let faults = try_join_all(self.injections.iter().map(|it| self.inject(it, start)));
         let requests = join_all(self.resolved.setup().client_ids().map(|id| self.drive(id, start)));
+        let updates =
+            try_join_all(self.resolved.setup().client_ids().map(|id| self.update_row(id)));
         // As in the model, a fault precedes a request that is due at the same time.
         tokio::select! {
             biased;
             Err(error) = faults => return Err(error),
+            Err(error) = updates => return Err(error),
             _ = async { (requests.await, std::future::pending::<()>().await) } => {}
             () = sleep_until(end) => {}
         }
@@ -140,7 +170,27 @@ impl<'a> PreparedRun<'a> {
             let mut steps = self.injections.iter().flat_map(|it| &it.steps);
             client.ensure_not_failed(steps.any(|(_, it)| kills.contains(it)))?;
         }
-        Ok(self.recorder.history(start, end))
+        let mut history = self.recorder.history(start, end);
+        if let Some(row) = &self.row {
+            history.stored = Some(row.body(&self.sandbox).await?);
+        }
+        Ok(history)
+    }
+
+    /// Reads and writes the row for a client, which waits for each reply at a breakpoint.
+    async fn update_row(&self, id: ClientId) -> Result<()> {
+        let (Some(row), client) = (&self.row, &self.clients[id.index()]) else { return Ok(()) };
+        client.wait_for(Breakpoint::Work).await;
+        let write = row.read(&self.sandbox, &mut *self.backend.lock().await, id).await?;
+        self.readers.send_modify(|readers| readers.push(id));
+        // A fault that starts at this breakpoint lets the client continue once it is in place.
+        let starts_here = |injection: &Injection| matches!(injection.trigger, Trigger::Breakpoint { client, point: Breakpoint::Work, .. } if client == id);
+        client
+            .set_control_file(Breakpoint::Work.name(), self.injections.iter().any(starts_here))?;
+        client.wait_for(Breakpoint::Release).await;
+        self.recorder.record(id, row.write(&self.sandbox, write).await?);
+        self.recorder.record(id, Action::Finishes);
+        client.set_control_file(Breakpoint::Release.name(), false)
     }
 
     async fn break_replication(&mut self) {
@@ -220,6 +270,14 @@ impl<'a> PreparedRun<'a> {
             }
             Trigger::Breakpoint { client, point, offset } => {
                 self.clients[client.index()].wait_for(point).await;
+                if self.row.is_some() {
+                    // This cannot fail, because `self` owns the sender.
+                    let _ = self
+                        .readers
+                        .subscribe()
+                        .wait_for(|readers| readers.contains(&client))
+                        .await;
+                }
                 offset
             }
         };
@@ -251,7 +309,10 @@ impl<'a> PreparedRun<'a> {
             Operation::Signal(id, signal) => {
                 client(id).signal(signal)?;
                 match signal {
-                    Signal::STOP => self.recorder.record(id, Action::Pauses),
+                    Signal::STOP => {
+                        self.recorder.record(id, Action::Pauses);
+                        client(id).wait_until_stopped().await;
+                    }
                     Signal::CONT => self.recorder.record(id, Action::Resumes),
                     _ => {}
                 }
@@ -283,6 +344,9 @@ impl<'a> PreparedRun<'a> {
             }
             Operation::DelayNext(link, direction, by) => {
                 self.proxies(link).for_each(|it| it.delay_next(direction, to_std(by)))
+            }
+            Operation::DelayWrite(id, by) => {
+                self.row.iter().for_each(|row| row.delay_write(id, to_std(by)))
             }
             Operation::LoseNext(link, direction) => {
                 self.proxies(link).for_each(|it| it.lose_next(direction))
