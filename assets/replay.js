@@ -2,7 +2,8 @@
 const container = document.getElementById("simulator");
 
 // The app replaces the simulator's controls, but each keeps its `data-id`.
-const successor = (control) => (control.isConnected ? control : document.querySelector(`[data-id="${control.dataset.id}"]`));
+const successor = (control) =>
+  control.isConnected ? control : document.querySelector(`[data-id="${control.dataset.id}"]`);
 const queue = [];
 const recording = new AbortController();
 let isTyping = false;
@@ -10,7 +11,8 @@ let isTyping = false;
 export function showWaiting(query) {
   container.classList.add("waiting");
   // The prerendered run could reveal a quiz answer or what the client view (alias `veil`) hides.
-  if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key))) container.querySelector(".lk").dataset.quizOpen = "";
+  if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key)))
+    container.querySelector(".lk").setAttribute("data-quiz-open", "");
   container.querySelector(".cap").textContent = "Loading your run …";
   container.querySelector(".explanation").textContent = "";
 }
@@ -37,10 +39,14 @@ let draggedKey;
 function recordDrag(event) {
   if (event.type === "pointerdown") draggedKey = event.target.dataset.handle;
   const key = draggedKey;
-  if (key) queue.push(() => container.querySelector(`.drag-handle[data-handle=${key}]`)?.dispatchEvent(new PointerEvent(event.type, event)));
+  if (key)
+    queue.push(() =>
+      container.querySelector(`.drag-handle[data-handle=${key}]`)?.dispatchEvent(new PointerEvent(event.type, event)),
+    );
   if (!event.buttons) draggedKey = undefined;
 }
 
+/** @type {Record<string, (event: any) => unknown>} */
 const recorders = {
   pointerdown: recordDrag,
   pointermove: recordDrag,
@@ -73,7 +79,8 @@ const recorders = {
   keydown: ({ key }) => (isTyping &&= key !== "Enter"),
   focusout: () => (isTyping = false),
 };
-for (const [type, record] of Object.entries(recorders)) document.body.addEventListener(type, record, { signal: recording.signal });
+for (const [type, record] of Object.entries(recorders))
+  document.body.addEventListener(type, record, { signal: recording.signal });
 
 /** Calls `mount` to replace the static HTML, then replays the input. */
 export async function start(mount) {

@@ -1,8 +1,8 @@
 // Loads and starts the app.
 import { showFailure, showPreview, showWaiting, start } from "./replay.js";
 
-const { script, wasm } = document.querySelector("script[data-script]").dataset;
-const resolveUrl = (file) => new URL(file, document.baseURI);
+const { script, wasm } = /** @type {HTMLElement} */ (document.querySelector("script[data-script]")).dataset;
+const resolveUrl = (file) => new URL(file, document.baseURI).href;
 
 const query = new URLSearchParams(location.search);
 const theme = query.get("theme");

@@ -2,7 +2,8 @@
 // over keyword matches.
 
 const tokenize = (text) => text.toLowerCase().match(/[a-z0-9]+/g) ?? [];
-const textsOf = (entry, selector) => [...entry.querySelectorAll(selector)].map((it) => tokenize(it.textContent).join(" "));
+const textsOf = (entry, selector) =>
+  [...entry.querySelectorAll(selector)].map((it) => tokenize(it.textContent).join(" "));
 const entries = [...document.querySelectorAll(".incidents > li")].map((element) => ({
   element,
   messages: textsOf(element, "samp"),
@@ -13,7 +14,9 @@ function matching(typed) {
   const quoted = entries.filter(({ messages }) => messages.some((message) => typed.join(" ").includes(message)));
   if (quoted.length > 0) return quoted;
   // Weight each word by inverse document frequency.
-  const hits = [...new Set(typed)].filter((word) => word.length > 2).map((word) => entries.filter(({ text }) => text.includes(` ${word}`)));
+  const hits = [...new Set(typed)]
+    .filter((word) => word.length > 2)
+    .map((word) => entries.filter(({ text }) => text.includes(` ${word}`)));
   const score = (entry) => hits.reduce((sum, found) => sum + (found.includes(entry) ? 1 / found.length : 0), 0);
   const best = Math.max(...entries.map(score));
   return entries.filter((entry) => score(entry) > best / 2);
@@ -24,8 +27,11 @@ const field = search.querySelector("textarea");
 
 function filter() {
   const found = matching(tokenize(field.value));
-  for (const entry of entries) entry.element.hidden = found.length > 0 && !found.includes(entry);
-  const result = found.length > 0 ? `Showing ${found.length} of ${entries.length} symptoms.` : "Nothing matches, so all symptoms are shown.";
+  for (const entry of entries) entry.element.toggleAttribute("hidden", found.length > 0 && !found.includes(entry));
+  const result =
+    found.length > 0
+      ? `Showing ${found.length} of ${entries.length} symptoms.`
+      : "Nothing matches, so all symptoms are shown.";
   search.querySelector("[role=status]").textContent = field.value.trim() && result;
 }
 

@@ -2,4 +2,4 @@
 import load, { handle_message } from "./lock-simulator.js";
 
 const loaded = load();
-onmessage = ({ data }) => loaded.then(() => handle_message(data)).then((reply) => postMessage(reply), reportError);
+self.onmessage = ({ data }) => loaded.then(() => handle_message(data)).then((reply) => postMessage(reply), reportError);

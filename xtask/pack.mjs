@@ -17,9 +17,15 @@ const { SITE_ADDRESS = "", NPM_PACKAGE, GITHUB_REPOSITORY } = process.env;
 
 const source = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));
 const text = (path) => readFileSync(path, "utf8");
-const list = (folder) => readdirSync(folder).sort().map((name) => join(folder, name));
+const list = (folder) =>
+  readdirSync(folder)
+    .sort()
+    .map((name) => join(folder, name));
 const sha256 = (content, encoding) => createHash("sha256").update(content).digest(encoding);
-const constants = (values) => Object.entries(values).map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};`).join("");
+const constants = (values) =>
+  Object.entries(values)
+    .map(([name, value]) => `export const ${name} = ${JSON.stringify(value)};`)
+    .join("");
 
 function write(folder, files) {
   for (const [name, content] of Object.entries(files)) {
@@ -31,12 +37,25 @@ function write(folder, files) {
 /** Compresses files into packs. Each prerendered figure and each lazy chunk gets its own pack. */
 function pack(files) {
   const groups = {};
-  for (const [name, bytes] of files) (groups[/^split_(?!page|common)|\.html$/.test(name) ? name.split(".")[0] : "program"] ??= []).push([name, bytes]);
-  return Object.fromEntries(Object.entries(groups).map(([name, group]) => {
-    let end = 0;
-    const ranges = Object.fromEntries(group.map(([file, bytes]) => [file, [end, (end += bytes.length)]]));
-    return [name, { ranges, gzip: gzipSync(Buffer.concat(group.map(([, bytes]) => bytes)), { level: 9 }).toString("base64") }];
-  }));
+  for (const [name, bytes] of files) {
+    const group = /^split_(?!page|common)|\.html$/.test(name) ? name.split(".")[0] : "program";
+    groups[group] ??= [];
+    groups[group].push([name, bytes]);
+  }
+  return Object.fromEntries(
+    Object.entries(groups).map(([name, group]) => {
+      let end = 0;
+      const ranges = {};
+      for (const [file, bytes] of group) {
+        ranges[file] = [end, end + bytes.length];
+        end += bytes.length;
+      }
+      return [
+        name,
+        { ranges, gzip: gzipSync(Buffer.concat(group.map(([, bytes]) => bytes)), { level: 9 }).toString("base64") },
+      ];
+    }),
+  );
 }
 
 /** The modules that scripts import as `build:…`. */
@@ -49,19 +68,35 @@ async function bundle(entry, options) {
     onResolve({ filter: /\/lock-simulator\.js$/ }, () => ({ path: resolve(site, "lock-simulator.js") }));
     onLoad({ filter: /./, namespace: "build" }, ({ path }) => ({ contents: generated[path] }));
   };
-  const defaults = { bundle: true, minify: true, target: "es2022", write: false, logLevel: "error", loader: { ".css": "text" } };
-  const { outputFiles } = await build({ entryPoints: [source(entry)], plugins: [{ name: "build", setup }], ...defaults, ...options });
+  const defaults = {
+    bundle: true,
+    minify: true,
+    target: "es2022",
+    write: false,
+    logLevel: "error",
+    loader: { ".css": "text" },
+  };
+  const { outputFiles } = await build({
+    entryPoints: [source(entry)],
+    plugins: [{ name: "build", setup }],
+    ...defaults,
+    ...options,
+  });
   return outputFiles[0].text;
 }
 
 /** Bundles a script with a replacement for `fetch`, which uses only the file name of each URL. */
-const withFetch = (entry, fetch) => bundle(entry, { inject: [source(fetch)], define: { "import.meta.url": '"pack:/"' } });
+const withFetch = (entry, fetch) =>
+  bundle(entry, { inject: [source(fetch)], define: { "import.meta.url": '"pack:/"' } });
 
+const style = (file) => transformSync(text(join(site, basename(file))), { loader: "css", minify: true }).code;
 const named = (file) => [basename(file), readFileSync(file)];
 const appPacks = pack([
   // Figures never open the checker or the lesson, so their chunks are excluded.
-  ...list(site).filter((file) => /(?<!split_(check|lesson))\.wasm$/.test(file)).map(named),
-  named(join(site, "page.css")),
+  ...list(site)
+    .filter((file) => /(?<!split_(check|lesson))\.wasm$/.test(file))
+    .map(named),
+  ["page.css", Buffer.from(style("page.css"))],
   ["worker.js", Buffer.from(await withFetch("assets/worker.js", "assets/package/fetch-in-worker.js"))],
 ]);
 const packs = { ...appPacks, ...pack(prerendered ? list(prerendered).map(named) : []) };
@@ -70,14 +105,14 @@ const PACKS = Object.keys(packs);
 const FOLDER = `packs-${sha256(JSON.stringify(packs), "hex").slice(0, 16)}`;
 
 generated["build:packs"] = constants({ PACKS, FOLDER });
-generated["build:imports"] = `export default {${PACKS.map((name) => `"${name}": () => import("./${FOLDER}/${name}.js")`)}};`;
+generated["build:imports"] =
+  `export default {${PACKS.map((name) => `"${name}": () => import("./${FOLDER}/${name}.js")`)}};`;
 
 /** Inlines a page's styles and script. With `saved` packs, the page is self-contained and its CSP blocks all requests. */
 async function inline(html, entry, saved) {
   const script = await withFetch(entry, "assets/package/fetch.js");
   const scripts = `${saved ? "" : "'self' "}'wasm-unsafe-eval' 'sha256-${sha256(script, "base64")}'`;
   const policy = `default-src 'none'; script-src ${scripts}; worker-src blob:; style-src 'unsafe-inline'; img-src data:; form-action 'none'`;
-  const style = (file) => transformSync(text(join(site, basename(file))), { loader: "css", minify: true }).code;
   const data = saved ? `<script type="application/json" id="packs">${JSON.stringify(saved)}</script>` : "";
   return html
     .replace("<meta ", `<meta http-equiv="Content-Security-Policy" content="${policy}"><meta `)
@@ -92,7 +127,8 @@ generated["build:figure"] = constants({ FIGURE, SITE_URL: SITE_ADDRESS });
 
 const element = { "embed.js": await bundle("assets/package/embed.js") };
 for (const name of PACKS)
-  element[`${FOLDER}/${name}.js`] = `(globalThis.lockSimulatorPacks ??= {})["${name}"] = ${JSON.stringify(packs[name])};\n`;
+  element[`${FOLDER}/${name}.js`] =
+    `(globalThis.lockSimulatorPacks ??= {})["${name}"] = ${JSON.stringify(packs[name])};\n`;
 
 rmSync(join(site, "v1"), { recursive: true });
 write(join(site, "v1"), { ...element, "index.html": FIGURE, "single.html": await figure(appPacks) });
@@ -115,7 +151,13 @@ if (npm) {
     repository: GITHUB_REPOSITORY && { type: "git", url: `git+https://github.com/${GITHUB_REPOSITORY}.git` },
     ...JSON.parse(text(source("assets/package/manifest.json"))),
   };
-  const copied = ["assets/package/index.d.ts", "assets/package/react.d.ts", "assets/generated/keys.d.ts", "LICENSE-APACHE", "LICENSE-MIT"];
+  const copied = [
+    "assets/package/index.d.ts",
+    "assets/package/react.d.ts",
+    "assets/generated/keys.d.ts",
+    "LICENSE-APACHE",
+    "LICENSE-MIT",
+  ];
   write(npm, {
     ...element,
     ...Object.fromEntries(copied.map((file) => [basename(file), text(source(file))])),

@@ -7,5 +7,4 @@ await customElements.whenDefined("lock-simulator");
 $("play").onclick = () => figure.player.play();
 $("step").onclick = () => figure.player.step();
 $("seek").onclick = () => figure.player.seek(8);
-$("fence").onchange = ({ target }) =>
-  figure.setAttribute("storage", target.checked ? "fencing" : "any");
+$("fence").onchange = ({ target }) => figure.setAttribute("storage", target.checked ? "fencing" : "any");

@@ -9,7 +9,9 @@ import { isDark, watchTheme } from "./theme.js";
 // Every attribute is a query key, except global HTML attributes, framework attributes and our own.
 const isKey = (name) =>
   /^(?!data-|aria-|ng-|[vx]-)[a-z-]+$/.test(name) &&
-  !/^(on(?!ce$)|item|auto(?!play)|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(name);
+  !/^(on(?!ce$)|item|auto(?!play)|access|content|enter|export|input|spell|writing|(align|class|dir|draggable|hidden|id|inert|is|lang|loading|name|nonce|part|popover|role|slot|style|tabindex|title|translate|query|width|height)$)/.test(
+    name,
+  );
 
 const canonical = (name) => (Object.hasOwn(ALIASES, name) ? ALIASES[name] : name);
 
@@ -26,14 +28,19 @@ const createElement = (name, properties, ...children) => {
 export function define(load, site) {
   // Custom elements do not exist on a server, and a page may include this script more than once.
   if (!globalThis.customElements || customElements.get("lock-simulator")) return;
-  customElements.define("lock-simulator", class extends LockSimulator {
-    constructor() {
-      super(load, site);
-    }
-  });
+  customElements.define(
+    "lock-simulator",
+    class extends LockSimulator {
+      constructor() {
+        super(load, site);
+      }
+    },
+  );
 }
 
-class LockSimulator extends (globalThis.HTMLElement ?? Object) {
+const Base = /** @type {typeof HTMLElement} */ (globalThis.HTMLElement ?? Object);
+
+class LockSimulator extends Base {
   #load;
   #site;
   #notice = createElement("p", { role: "alert" });
@@ -72,7 +79,14 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
     // Constructed style sheets work even if the host page's CSP blocks inline styles.
     root.adoptedStyleSheets = [new CSSStyleSheet()];
     root.adoptedStyleSheets[0].replaceSync(STYLE);
-    this.#container.append(createElement("figure", {}, this.#caption, createElement("p", {}, this.#status, " ", site ? this.#link : createElement("slot"))));
+    this.#container.append(
+      createElement(
+        "figure",
+        {},
+        this.#caption,
+        createElement("p", {}, this.#status, " ", site ? this.#link : createElement("slot")),
+      ),
+    );
     root.append(this.#notice, this.#container);
     new MutationObserver(() => this.isConnected && this.#syncAttributes()).observe(this, { attributes: true });
   }
@@ -82,7 +96,10 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
     const { signal } = this.#connection;
     addEventListener("message", this.#onMessage, { signal });
     watchTheme(() => this.#sendTheme(), signal);
-    const observer = new IntersectionObserver((entries) => entries.some((it) => it.isIntersecting) && this.#requestLoad(), { rootMargin: "100%" });
+    const observer = new IntersectionObserver(
+      (entries) => entries.some((it) => it.isIntersecting) && this.#requestLoad(),
+      { rootMargin: "100%" },
+    );
     observer.observe(this);
     signal.addEventListener("abort", () => observer.disconnect());
     const base = createElement("base", { href: this.#site ? `${this.#site}v1/` : "about:blank" }).outerHTML;
@@ -104,7 +121,12 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
   #open(source, onTimeout) {
     this.#frame?.remove();
     const onload = () => setTimeout(() => frame.isConnected && !this.#isFrameReady && onTimeout(), 1000);
-    const frame = createElement("iframe", { allow: "clipboard-write", referrerPolicy: "no-referrer", onload, ...source });
+    const frame = createElement("iframe", {
+      allow: "clipboard-write",
+      referrerPolicy: "no-referrer",
+      onload,
+      ...source,
+    });
     this.#frame = frame;
     this.#container.dataset.state = "loading";
     this.#status.textContent = "Loading the simulator …";
@@ -130,8 +152,11 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
 
   // Applies the current attribute values.
   #syncAttributes() {
-    const query = new URLSearchParams([...new URLSearchParams(this.getAttribute("query") ?? "")].map(([name, value]) => [canonical(name), value]));
-    for (const { name, value } of this.attributes) if (isKey(name)) query.set(canonical(name), attributeValue(canonical(name), value));
+    const query = new URLSearchParams(
+      [...new URLSearchParams(this.getAttribute("query") ?? "")].map(([name, value]) => [canonical(name), value]),
+    );
+    for (const { name, value } of this.attributes)
+      if (isKey(name)) query.set(canonical(name), attributeValue(canonical(name), value));
     // The legacy `embed` key would redirect the full simulator back to the figure.
     query.delete("embed");
     const { service = "etcd", scenario = "pause" } = Object.fromEntries(query);
@@ -141,13 +166,18 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
 
     const [height, loading] = [this.getAttribute("height") ?? "0", this.getAttribute("loading") ?? "lazy"];
     const isHeight = /^\d{1,4}(px)?$/.test(height);
-    this.#container.style.minHeight = isHeight ? `${parseInt(height)}px` : "";
+    this.#container.style.minHeight = isHeight ? `${parseInt(height, 10)}px` : "";
     if (loading === "eager") this.#requestLoad();
     this.#notice.textContent =
       (isHeight ? "" : `Invalid value for height: ${height}. Expected 0 to 9999 pixels. Ignoring it. `) +
-      (["lazy", "eager"].includes(loading) ? "" : `Invalid value for loading: ${loading}. Expected lazy or eager. Using lazy.`);
+      (["lazy", "eager"].includes(loading)
+        ? ""
+        : `Invalid value for loading: ${loading}. Expected lazy or eager. Using lazy.`);
 
-    if (this.#query !== `${query}`) this.#post("command", { name: "show", argument: (this.#query = `${query}`) });
+    if (this.#query !== `${query}`) {
+      this.#query = `${query}`;
+      this.#post("command", { name: "show", argument: this.#query });
+    }
   }
 
   #sendCommand(name, argument) {
@@ -178,7 +208,8 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
   #onHello() {
     this.#isFrameReady = true;
     this.#sendTheme();
-    for (const command of [{ name: "show", argument: this.#query }, ...this.#pending.splice(0)]) this.#post("command", command);
+    for (const command of [{ name: "show", argument: this.#query }, ...this.#pending.splice(0)])
+      this.#post("command", command);
   }
 
   async #sendPack(name) {
@@ -187,7 +218,9 @@ class LockSimulator extends (globalThis.HTMLElement ?? Object) {
   }
 
   #forwardKey(key) {
-    const isUnhandled = this.dispatchEvent(new KeyboardEvent("keydown", { ...key, bubbles: true, composed: true, cancelable: true }));
+    const isUnhandled = this.dispatchEvent(
+      new KeyboardEvent("keydown", { ...key, bubbles: true, composed: true, cancelable: true }),
+    );
     // A slide deck handled the key, so release the focus in case the figure is now off screen.
     if (!isUnhandled) this.#frame.blur();
   }

@@ -1,5 +1,8 @@
 // The entry point for the standalone exercises file.
-import { load } from "./program.js";
-import { showFailure, start } from "../replay.js";
 
-load().then(start).catch((error) => showFailure(error, ""));
+import { showFailure, start } from "../replay.js";
+import { load } from "./program.js";
+
+load()
+  .then(start)
+  .catch((error) => showFailure(error, ""));

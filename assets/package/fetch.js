@@ -8,7 +8,10 @@ const saved = JSON.parse(document.getElementById("packs")?.textContent ?? "null"
 const requestFromElement = (name) =>
   new Promise((resolve) => {
     const type = "lock-simulator:pack";
-    addEventListener("message", ({ source, data }) => source === parent && data?.type === type && data.name === name && resolve(data.pack));
+    addEventListener(
+      "message",
+      ({ source, data }) => source === parent && data?.type === type && data.name === name && resolve(data.pack),
+    );
     parent.postMessage({ type, name }, "*");
   });
 
@@ -31,7 +34,9 @@ export async function fetch(url) {
   const [stem] = file.split(".");
   const name = PACKS.includes(stem) ? stem : !file.endsWith(".html") && "program";
   const pack = name && (await unpack(name));
-  const range = pack && pack.ranges[file];
+  const range = pack ? pack.ranges[file] : undefined;
   if (!range) return new Response(null, { status: 404 });
-  return new Response(pack.bytes.slice(...range), { headers: file.endsWith(".wasm") ? { "Content-Type": "application/wasm" } : {} });
+  return new Response(pack.bytes.slice(...range), {
+    headers: file.endsWith(".wasm") ? { "Content-Type": "application/wasm" } : {},
+  });
 }

@@ -23,7 +23,13 @@ declare global {
   interface GlobalEventHandlersEventMap {
     "lock-simulator:ready": CustomEvent<object>;
     "lock-simulator:change": CustomEvent<{ query: string; headline: string | null }>;
-    "lock-simulator:answer": CustomEvent<{ query: string; question: string; answer: string; right: string; correct: boolean }>;
+    "lock-simulator:answer": CustomEvent<{
+      query: string;
+      question: string;
+      answer: string;
+      right: string;
+      correct: boolean;
+    }>;
     "lock-simulator:exercise": CustomEvent<{ exercise: number; solved: boolean; query: string }>;
     "lock-simulator:failure": CustomEvent<object>;
   }

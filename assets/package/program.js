@@ -9,9 +9,16 @@ class PackedWorker extends EventTarget {
   constructor(script) {
     super();
     // A worker's first message requests the WebAssembly module, which shows that it has started.
-    const started = new Promise((onmessage, onerror) => (this.#worker = Object.assign(new Worker(script), { onmessage, onerror })));
-    this.#hasStarted = started.then(() => true, () => false);
-    this.#worker?.addEventListener("message", ({ data, ports: [port] }) => (port ? sendFile(data, port) : this.#reply(data)));
+    const started = new Promise(
+      (onmessage, onerror) => (this.#worker = Object.assign(new Worker(script), { onmessage, onerror })),
+    );
+    this.#hasStarted = started.then(
+      () => true,
+      () => false,
+    );
+    this.#worker?.addEventListener("message", ({ data, ports: [port] }) =>
+      port ? sendFile(data, port) : this.#reply(data),
+    );
     this.#worker?.addEventListener("error", async () => (await this.#hasStarted) && this.#fail());
   }
 
@@ -30,12 +37,20 @@ class PackedWorker extends EventTarget {
 
 /** Serves a file request from `fetch-in-worker.js`. */
 async function sendFile(url, port) {
-  port.postMessage(await fetch(url).then((it) => it.arrayBuffer(), () => null));
+  port.postMessage(
+    await fetch(url).then(
+      (it) => it.arrayBuffer(),
+      () => null,
+    ),
+  );
 }
 
 /** Resolves to the function that mounts the components. */
 export async function load() {
-  const [loaded, worker] = await Promise.all([init().then(load_components), fetch("worker.js").then((it) => it.text())]);
+  const [loaded, worker] = await Promise.all([
+    init().then(load_components),
+    fetch("worker.js").then((it) => it.text()),
+  ]);
   const script = URL.createObjectURL(new Blob([worker], { type: "text/javascript" }));
   return () => loaded.mount(() => new PackedWorker(script));
 }

@@ -19,7 +19,9 @@ export function isDark(element) {
 /** Calls `callback` whenever the theme may have changed, until `signal` is aborted. */
 export function watchTheme(callback, signal) {
   // Theme toggles change an attribute on <html> or <body>. Check repeatedly to allow for CSS transitions.
-  const scheduleChecks = () => [0, 400, 1200].forEach((delay) => setTimeout(callback, delay));
+  const scheduleChecks = () => {
+    for (const delay of [0, 400, 1200]) setTimeout(callback, delay);
+  };
   const observer = new MutationObserver(scheduleChecks);
   for (const target of [document.documentElement, document.body]) observer.observe(target, { attributes: true });
   matchMedia(DARK).addEventListener("change", scheduleChecks, { signal });

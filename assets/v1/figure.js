@@ -31,12 +31,20 @@ let height;
 function reportHeight() {
   const now = Math.ceil(root.getBoundingClientRect().height);
   // A hidden slide has no size, and in print the figure scales to fit its frame.
-  if (innerWidth && now !== height && !matchMedia("print").matches) notify("height", { height: (height = now) });
+  if (innerWidth && now !== height && !matchMedia("print").matches) {
+    height = now;
+    notify("height", { height });
+  }
 }
 
 let reported = {};
 function reportChanges() {
-  const { shown, headline = null, answer, exercise } = container.querySelector("[data-shown]")?.dataset ?? {};
+  const {
+    shown,
+    headline = null,
+    answer,
+    exercise,
+  } = /** @type {HTMLElement} */ (container.querySelector("[data-shown]"))?.dataset ?? {};
   const before = reported;
   reported = { shown, headline, answer, exercise, hasFailed: "failed" in root.dataset };
   reportHeight();
@@ -73,7 +81,8 @@ async function command(name, argument = "") {
 
 async function show(query) {
   // Exercises and runs share no components, so switching between them requires a reload.
-  const isOtherKind = isRunning && new URLSearchParams(query).get("exercise") > 0 !== Boolean(container.querySelector(".course"));
+  const isOtherKind =
+    isRunning && Number(new URLSearchParams(query).get("exercise")) > 0 !== Boolean(container.querySelector(".course"));
   if (isOtherKind || "failed" in root.dataset) return location.reload();
   container.dataset.figure = query;
   applyTheme();
@@ -103,7 +112,8 @@ addEventListener("message", ({ source, data }) => {
 
 // Forward unhandled keys, so that a slide deck stays navigable while the figure has the focus.
 addEventListener("keydown", (event) => {
-  const { target, key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey } = event;
+  const target = /** @type {HTMLInputElement} */ (event.target);
+  const { key, code, keyCode, altKey, ctrlKey, metaKey, shiftKey } = event;
   const isTyping = target.closest("input, select, textarea") && !(target.type === "text" && /^(Page|Escape)/.test(key));
   const activatesControl = target.closest("button, a, summary") && [" ", "Enter"].includes(key);
   if (!isInElement || isTyping || activatesControl || key === "Tab") return;
@@ -114,11 +124,15 @@ addEventListener("keydown", (event) => {
 // If the host page sizes the frame to fit, the figure never needs to scroll.
 root.toggleAttribute("data-fit", parent !== window && (isInElement || location.hash === "#fit"));
 root.toggleAttribute("data-no-site", !/^http.*\/v1\/[^/]*$/.test(document.baseURI.split(/[?#]/)[0]));
-document.querySelector(".failure button").onclick = () => location.reload();
+document.querySelector(".failure button").addEventListener("click", () => location.reload());
 
 const attributeFilter = ["data-shown", "data-headline", "data-answer", "data-exercise"];
 // A new canvas has the wrong height until the app's effects have painted it.
-new MutationObserver(() => setTimeout(reportChanges)).observe(container, { childList: true, subtree: true, attributeFilter });
+new MutationObserver(() => setTimeout(reportChanges)).observe(container, {
+  childList: true,
+  subtree: true,
+  attributeFilter,
+});
 new MutationObserver(reportChanges).observe(root, { attributeFilter: ["data-failed"] });
 new ResizeObserver(reportHeight).observe(root);
 firstInteraction().then(ensureLoaded);
@@ -130,7 +144,9 @@ if (isInElement) {
   new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));
   if (document.styleSheets.length) notify("hello");
 } else {
-  const query = new URLSearchParams(document.querySelector("meta[name=run]")?.content ?? location.search);
+  const query = new URLSearchParams(
+    document.querySelector("meta[name=run]")?.getAttribute("content") ?? location.search,
+  );
   query.delete("embed");
   show(`${query}`);
 }

@@ -1,7 +1,14 @@
 // Preset runs are prerendered, so a host page loads no WebAssembly until the user interacts with a figure.
 
 // The keys of a preset with their defaults, in the order in which the app serializes them.
-const DEFAULTS = { service: "etcd", scenario: "pause", storage: "any", theme: "auto", controls: undefined, quiz: "none" };
+const DEFAULTS = {
+  service: "etcd",
+  scenario: "pause",
+  storage: "any",
+  theme: "auto",
+  controls: undefined,
+  quiz: "none",
+};
 
 /** The widest text column that a figure's default diagram is laid out for, in pixels. */
 const MAX_COLUMN_WIDTH = 1000;
@@ -27,8 +34,11 @@ export async function loadPrerendered(query) {
   const response = await fetch(`${service}-${scenario}-${storage}.${variant}.html`);
   if (!response.ok) return;
   const wrapper = Object.assign(document.createElement("div"), { innerHTML: await response.text() });
-  const figure = wrapper.firstElementChild;
-  if (innerWidth > MAX_COLUMN_WIDTH) await useSlideDiagram(figure, `${service}-${scenario}-${storage}-slide.${variant}.html`);
-  figure.dataset.shown = new URLSearchParams(Object.entries(run).filter(([key, value]) => value !== DEFAULTS[key]));
+  const figure = /** @type {HTMLElement} */ (wrapper.firstElementChild);
+  if (innerWidth > MAX_COLUMN_WIDTH)
+    await useSlideDiagram(figure, `${service}-${scenario}-${storage}-slide.${variant}.html`);
+  figure.dataset.shown = new URLSearchParams(
+    Object.entries(run).filter(([key, value]) => value !== DEFAULTS[key]),
+  ).toString();
   return figure;
 }

@@ -55,7 +55,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     let page;
 
     before(async () => {
-      while (!(await fetch(`${url}/status`).catch(() => false))) await new Promise((resolve) => setTimeout(resolve, 100));
+      while (!(await fetch(`${url}/status`).catch(() => false)))
+        await new Promise((resolve) => setTimeout(resolve, 100));
       page = await new Builder().usingServer(url).withCapabilities(capabilities()).build();
       await page.manage().window().setRect({ width: 1_200, height: 900 });
     });
@@ -67,7 +68,8 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     const find = (selector) => page.wait(until.elementLocated(By.css(selector)), 20_000);
     const expectText = async (selector, text) => {
       // Query and read in a single script, because the page may replace the element at any time.
-      const hasText = (selector, text) => document.querySelector(selector)?.innerText.replaceAll("\u00a0", " ").includes(text);
+      const hasText = (selector, text) =>
+        document.querySelector(selector)?.innerText.replaceAll("\u00a0", " ").includes(text);
       const seen = () => page.executeScript(hasText, selector, text);
       await page.wait(seen, 20_000, `${selector} does not contain “${text}”`);
     };
@@ -160,15 +162,23 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await open("?service=redlock&scenario=clock-jump");
       await (await find("[data-id=all]")).sendKeys(Key.ENTER);
       await expectText(".log:not(.story)", "The clock on redis 3 jumps forward by 6 s.");
-      const step = await page.findElement(By.xpath("//ol[not(contains(@class, 'story'))]//button[contains(., 'Storage accepts A')]"));
+      const step = await page.findElement(
+        By.xpath("//ol[not(contains(@class, 'story'))]//button[contains(., 'Storage accepts A')]"),
+      );
       // WebDriver's own scrolling does not account for the sticky diagram.
       await page.executeScript((step) => step.scrollIntoView({ block: "end" }), step);
       await page.actions().move({ origin: step }).click().perform();
       await expectText(".log:not(.story) [aria-current=step]", "Storage accepts A");
-      assert.ok(await page.executeScript(() => document.querySelector(".diagram").getBoundingClientRect().bottom > 300));
+      assert.ok(
+        await page.executeScript(() => document.querySelector(".diagram").getBoundingClientRect().bottom > 300),
+      );
       await page.actions().sendKeys(Key.HOME).perform();
       await page.wait(() => page.executeScript(() => window.scrollY === 0), 5_000, "the page does not scroll back");
-      await page.actions().move({ origin: await find(".skip") }).click().perform();
+      await page
+        .actions()
+        .move({ origin: await find(".skip") })
+        .click()
+        .perform();
       await expectText(".cap", "A’s write is lost.");
     });
 
@@ -225,8 +235,13 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("an element on another site shows its run and obeys the player API", async () => {
       const html = `<script type="module" src="${siteUrl}v1/embed.js"></script><lock-simulator></lock-simulator>`;
       await page.get(`http://localhost:${site.address().port}/page?${new URLSearchParams({ html })}`);
-      const readCaption = () => document.querySelector("lock-simulator").shadowRoot?.querySelector("iframe").contentDocument.querySelector(".cap")?.textContent;
-      const expectCaption = (text) => page.wait(async () => (await page.executeScript(readCaption))?.includes(text), 20_000, text);
+      const readCaption = () =>
+        document
+          .querySelector("lock-simulator")
+          .shadowRoot?.querySelector("iframe")
+          .contentDocument.querySelector(".cap")?.textContent;
+      const expectCaption = (text) =>
+        page.wait(async () => (await page.executeScript(readCaption))?.includes(text), 20_000, text);
       await expectCaption("B’s write is lost.");
       await page.executeScript(() => document.querySelector("lock-simulator").player.seek(1));
       await expectCaption("Client A pauses");

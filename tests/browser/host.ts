@@ -94,11 +94,17 @@ export class Figure {
 }
 
 /** Opens the Share dialog for a run, selects the embed options by label, and returns the snippet. */
-export async function openShare(page: Page, run: string, choices: Record<string, string> = {}, title = ""): Promise<string> {
+export async function openShare(
+  page: Page,
+  run: string,
+  choices: Record<string, string> = {},
+  title = "",
+): Promise<string> {
   await open(page, run);
   await page.getByRole("button", { name: "Share" }).click();
   await page.getByText("Customize and preview").click();
-  for (const [name, choice] of Object.entries(choices)) await page.getByRole("combobox", { name, exact: true }).selectOption(choice);
+  for (const [name, choice] of Object.entries(choices))
+    await page.getByRole("combobox", { name, exact: true }).selectOption(choice);
   await page.getByRole("textbox", { name: "Title" }).fill(title);
   return page.getByRole("textbox", { name: "Embed code" }).inputValue();
 }

@@ -18,8 +18,8 @@ export class Host {
   /** Starts serving the site and returns its URL. */
   async start(): Promise<string> {
     this.server = createServer((request, response) => {
-      const missing = () => response.writeHead(404).end("Not found");
-      if (!request.url?.startsWith("/locks/")) return void missing();
+      const missing = () => void response.writeHead(404).end("Not found");
+      if (!request.url?.startsWith("/locks/")) return missing();
       request.url = request.url.slice("/locks".length);
       this.serve(request, response, missing);
     });
@@ -36,7 +36,10 @@ export class Host {
     await rename(join(site, appFolder), join(site, "app-0123456789abcdef"));
     const page = join(site, "index.html");
     const html = await readFile(page, "utf8");
-    await writeFile(page, html.replaceAll(appFolder, "app-0123456789abcdef").replace(/<title>[^<]*/, `<title>${title}`));
+    await writeFile(
+      page,
+      html.replaceAll(appFolder, "app-0123456789abcdef").replace(/<title>[^<]*/, `<title>${title}`),
+    );
     return site;
   }
 

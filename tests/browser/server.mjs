@@ -10,7 +10,7 @@ const folder = (path) => fileURLToPath(new URL(path, import.meta.url));
 
 // With `dev`, sirv rereads files on every request, so it picks up a new build. The headers match
 // those of public hosts: CORS is open, which module scripts require, and responses are cacheable.
-const serveSite = sirv(folder("../../dist"), {
+const serveSite = sirv(process.env.LOCK_SIMULATOR_SITE ?? folder("../../dist"), {
   dev: true,
   setHeaders: (response) => {
     response.setHeader("Access-Control-Allow-Origin", "*");

@@ -20,7 +20,10 @@ export async function showAllSteps(page: Page) {
 }
 
 /** The phone and the laptop for which the first screen is designed. */
-export const SCREENS = [{ width: 390, height: 844 }, { width: 1280, height: 720 }];
+export const SCREENS = [
+  { width: 390, height: 844 },
+  { width: 1280, height: 720 },
+];
 
 /** Returns the diagram's pixels. */
 export const pixels = (page: Page) => diagram(page).evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());

@@ -19,7 +19,9 @@ async function timeToggle(button) {
   return Math.round(performance.now() - start);
 }
 
-const server = createServer(sirv(process.argv[2] ?? "dist")).listen(0, "127.0.0.1").unref();
+const server = createServer(sirv(process.argv[2] ?? "dist"))
+  .listen(0, "127.0.0.1")
+  .unref();
 await once(server, "listening");
 const browser = await launch();
 for (const service of ["etcd", "redis", "redlock"]) {

@@ -27,7 +27,9 @@ async function host(site) {
   cpSync(site, copy, { recursive: true });
   for (const name of readdirSync(copy, { recursive: true }).filter((name) => /\.(html|css|js|wasm|svg)$/.test(name)))
     writeFileSync(join(copy, `${name}.gz`), gzipSync(readFileSync(join(copy, name))));
-  const server = createServer(sirv(copy, { gzip: true, maxAge: 600 })).listen(0, "127.0.0.1").unref();
+  const server = createServer(sirv(copy, { gzip: true, maxAge: 600 }))
+    .listen(0, "127.0.0.1")
+    .unref();
   await once(server, "listening");
   return `http://127.0.0.1:${server.address().port}/`;
 }
@@ -71,14 +73,17 @@ const measureLongestTask = (query) => async (page, url) => {
 
 const BENCHMARKS = {
   link: (page, url) => openThrottled(page, `${url}?pause=3`, ["#simulator:has(canvas) .strip", "Nothing is lost."]),
-  controls: (page, url) => openThrottled(page, `${url}?pause=3`, ["#simulator:not(.waiting) .strip", "Nothing is lost."]),
+  controls: (page, url) =>
+    openThrottled(page, `${url}?pause=3`, ["#simulator:not(.waiting) .strip", "Nothing is lost."]),
   async tap(page, url) {
     await openThrottled(page, url, ["#simulator .strip", "Skip to the end"]);
     await page.waitForTimeout(READING_MS);
     await page.tap("#simulator .play");
   },
   "task, a day of jobs": measureLongestTask("library=laravel&scenario=crash"),
-  "task, two days of outage": measureLongestTask("workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on"),
+  "task, two days of outage": measureLongestTask(
+    "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on",
+  ),
 };
 
 const [before, after, rounds = 7] = process.argv.slice(2);

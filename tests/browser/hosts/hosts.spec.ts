@@ -5,7 +5,7 @@ import { execSync } from "node:child_process";
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, test, type Page } from "@playwright/test";
+import { expect, type Page, test } from "@playwright/test";
 import { Figure, openShare, serveFolder, unpackPackage } from "../host";
 
 const ROOT = fileURLToPath(new URL("../../hosts/", import.meta.url));
@@ -27,22 +27,69 @@ type Host = {
 
 const HOSTS: Host[] = [
   { name: "plain HTML", post: "html/index.html" },
-  { name: "Astro", post: "astro/src/pages/index.md", build: "npx astro build", out: "dist", hasRouter: true, hasBundler: true },
-  { name: "Docusaurus", post: "docusaurus/src/pages/index.md", build: "npx docusaurus build", out: "build", dark: ["[class*=colorModeToggle] button"], hasRouter: true, hasBundler: true },
+  {
+    name: "Astro",
+    post: "astro/src/pages/index.md",
+    build: "npx astro build",
+    out: "dist",
+    hasRouter: true,
+    hasBundler: true,
+  },
+  {
+    name: "Docusaurus",
+    post: "docusaurus/src/pages/index.md",
+    build: "npx docusaurus build",
+    out: "build",
+    dark: ["[class*=colorModeToggle] button"],
+    hasRouter: true,
+    hasBundler: true,
+  },
   { name: "Hugo", post: "hugo/content/_index.md", build: "hugo --config hugo.toml", out: "public" },
   { name: "Jekyll", post: "jekyll/index.md", build: "jekyll build", out: "_site" },
   { name: "Jupyter", post: "jupyter/index.ipynb", build: "python3 -m nbconvert --execute --to html index.ipynb" },
-  { name: "mdBook", post: "mdbook/src/index.md", build: "mdbook build", out: "book", dark: ["#mdbook-theme-toggle", "#mdbook-theme-navy"] },
-  { name: "MkDocs Material", post: "mkdocs/docs/index.md", build: "python3 -m mkdocs build", out: "site", dark: ["label[title=Dark]"], hasRouter: true },
+  {
+    name: "mdBook",
+    post: "mdbook/src/index.md",
+    build: "mdbook build",
+    out: "book",
+    dark: ["#mdbook-theme-toggle", "#mdbook-theme-navy"],
+  },
+  {
+    name: "MkDocs Material",
+    post: "mkdocs/docs/index.md",
+    build: "python3 -m mkdocs build",
+    out: "site",
+    dark: ["label[title=Dark]"],
+    hasRouter: true,
+  },
   { name: "Moodle", post: "moodle/page.html" },
-  { name: "Next.js with TypeScript", post: "next/app/page.tsx", build: "npx next build", out: "out", hasRouter: true, hasBundler: true },
+  {
+    name: "Next.js with TypeScript",
+    post: "next/app/page.tsx",
+    build: "npx next build",
+    out: "out",
+    hasRouter: true,
+    hasBundler: true,
+  },
   { name: "reveal.js", post: "reveal/index.html", build: "cp -r ../../node_modules/reveal.js/dist ." },
-  { name: "VitePress", post: "vitepress/index.md", build: "npx vitepress build", out: ".vitepress/dist", dark: [".VPNavBarAppearance button"], hasRouter: true },
+  {
+    name: "VitePress",
+    post: "vitepress/index.md",
+    build: "npx vitepress build",
+    out: ".vitepress/dist",
+    dark: [".VPNavBarAppearance button"],
+    hasRouter: true,
+  },
 ];
 
 const TITLE = 'A "late" <b>write</b> & *more* {{ x }} {% y %} $1 $2';
-const FIGURES = [
-  { run: "scenario=custom&faults=pause:A:work~0.25:8,partition:B-service:work~0.5:1&clients=3", choices: { "Readers can change": "everything" }, title: TITLE, caption: /writes? (is|are) lost/ },
+const FIGURES: { run: string; choices?: Record<string, string>; title?: string; caption: string | RegExp }[] = [
+  {
+    run: "scenario=custom&faults=pause:A:work~0.25:8,partition:B-service:work~0.5:1&clients=3",
+    choices: { "Readers can change": "everything" },
+    title: TITLE,
+    caption: /writes? (is|are) lost/,
+  },
   { run: "storage=fencing", caption: "B’s write is safe." },
   { run: "service=redis", choices: { "Quiz question": "what will be stored" }, caption: "What will be stored?" },
 ];
@@ -54,7 +101,8 @@ async function paste(page: Page, { name, post }: Host): Promise<string> {
   rmSync(folder, { recursive: true, force: true });
   cpSync(join(ROOT, "sites", id), folder, { recursive: true });
   const snippets = [];
-  for (const { run, choices, title } of FIGURES) snippets.push(await openShare(page, run, { "Embed in": name, ...choices }, title));
+  for (const { run, choices, title } of FIGURES)
+    snippets.push(await openShare(page, run, { "Embed in": name, ...choices }, title));
   for (const supportFile of await page.locator(".embedding label:has(textarea)").all()) {
     const file = join(folder, (await supportFile.textContent())!);
     mkdirSync(dirname(file), { recursive: true });
@@ -63,7 +111,10 @@ async function paste(page: Page, { name, post }: Host): Promise<string> {
   const cell = (source: string) => ({ cell_type: "code", source, metadata: {}, outputs: [], execution_count: null });
   const pasted = name === "Jupyter" ? JSON.stringify(snippets.map(cell)) : snippets.join("\n");
   const file = join(ROOT, "built", post);
-  writeFileSync(file, readFileSync(file, "utf8").replace("FIGURES", () => pasted));
+  writeFileSync(
+    file,
+    readFileSync(file, "utf8").replace("FIGURES", () => pasted),
+  );
   return folder;
 }
 
@@ -108,7 +159,13 @@ for (const host of HOSTS) {
     const url = await serveFolder(page, join(cwd, host.out ?? ""));
     if (host.hasBundler) unpackPackage(join(ROOT, "built"));
     const JUPYTER_PATH = `${process.env.PYTHONPATH}/share/jupyter`;
-    const env = { ...process.env, JUPYTER_PATH, HOST_ADDRESS: url, ASTRO_TELEMETRY_DISABLED: "1", NEXT_TELEMETRY_DISABLED: "1" };
+    const env = {
+      ...process.env,
+      JUPYTER_PATH,
+      HOST_ADDRESS: url,
+      ASTRO_TELEMETRY_DISABLED: "1",
+      NEXT_TELEMETRY_DISABLED: "1",
+    };
     if (host.build) execSync(`${host.build} >&2`, { cwd, env, stdio: "pipe" });
 
     // Some hosts load fonts or MathJax from the internet.
@@ -146,7 +203,8 @@ for (const host of HOSTS) {
 
     if (host.name === "reveal.js") {
       await page.goto(`${url}?print-pdf`);
-      for (const index of FIGURES.keys()) await new Figure(page, `.pdf-page lock-simulator >> nth=${index}`).waitUntilReady();
+      for (const index of FIGURES.keys())
+        await new Figure(page, `.pdf-page lock-simulator >> nth=${index}`).waitUntilReady();
       await page.pdf({ path: testInfo.outputPath("deck.pdf"), preferCSSPageSize: true, printBackground: true });
     }
     if (host.hasBundler) {

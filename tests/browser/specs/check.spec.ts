@@ -1,10 +1,9 @@
 // The Check my lock page and its entry points.
 
-import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, blockRequests, open, caption, scrollsHorizontally } from "../simulator";
+import { expect, type Page, test } from "@playwright/test";
+import { axeViolations, blockRequests, caption, collectErrors, open, scrollsHorizontally } from "../simulator";
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
-
 
 const headline = (page: Page) => page.locator("#answer [aria-busy=false] h2");
 const field = (page: Page, name: string | RegExp) => page.getByRole("textbox", { name });
@@ -20,7 +19,10 @@ test("a pasted log line or problem description finds its symptom", async ({ page
   await page.goto("incidents.html");
   const field = page.getByRole("textbox");
   for (const [text, id] of [
-    ['2026-01-02T03:04:05Z ERROR setup problem running manager {"error": "leader election lost"}', "leader-election-lost"],
+    [
+      '2026-01-02T03:04:05Z ERROR setup problem running manager {"error": "leader election lost"}',
+      "leader-election-lost",
+    ],
     ["redis.exceptions.LockNotOwnedError: Cannot release a lock that's no longer owned", "lock-not-owned"],
     ["WARNING:  you don't own a lock of type ExclusiveLock", "pgbouncer"],
     ["shedlock sent invoices twice", "job-ran-twice"],
@@ -38,7 +40,9 @@ test("an error message leads from the home page to the watchdog and an idempoten
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
   await page.getByRole("banner").getByRole("link", { name: "Check my lock" }).click();
-  await paste(page).fill("IllegalMonitorStateException: attempt to unlock lock, not locked by current thread by node id: 7");
+  await paste(page).fill(
+    "IllegalMonitorStateException: attempt to unlock lock, not locked by current thread by node id: 7",
+  );
   await expect(page).toHaveURL(/lease=unknown&renew=unknown/);
   await select(page, "lock()").selectOption("with a lease time");
   await field(page, "leaseTime").click();
@@ -67,17 +71,25 @@ void sync() {}
 @SchedulerLock(name = "report", lockAtMostFor = "\${report.lock:PT20M}")
 void report() {}`;
 
-test("a pasted configuration gets its fix as an edit, on the first screen of the answer on a phone", { tag: "@layout" }, async ({ page }) => {
+test("a pasted configuration gets its fix as an edit, on the first screen of the answer on a phone", {
+  tag: ["@layout", "@smoke"],
+}, async ({ page }) => {
   await page.setViewportSize({ width: 390, height: 844 });
   await page.goto("check.html");
   await expect(page.getByRole("heading", { level: 1 })).toBeInViewport();
   await paste(page).fill(JOBS);
-  await expect(page.locator(".excerpt mark")).toHaveText(["fixedDelay = 60_000", 'lockAtMostFor = "PT30S"', 'lockAtLeastFor = "PT10S"']);
+  await expect(page.locator(".excerpt mark")).toHaveText([
+    "fixedDelay = 60_000",
+    'lockAtMostFor = "PT30S"',
+    'lockAtLeastFor = "PT10S"',
+  ]);
   await expect(field(page, "lockAtMostFor read from line 2")).toHaveValue("PT30S");
   await page.getByRole("button", { name: "How long does your work take" }).click();
   await page.keyboard.type("45");
   await page.getByRole("button", { name: /Your lock expires 15.s before/ }).click();
-  await expect(page.locator(".changes ins")).toHaveText('@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT1M")');
+  await expect(page.locator(".changes ins")).toHaveText(
+    '@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT1M")',
+  );
   await expect(page.locator(".changes ins")).toBeInViewport({ ratio: 1 });
   await expect(page.getByText("Your job can run more than once every")).toBeVisible();
   expect(page.url()).not.toContain("secret");
@@ -91,7 +103,10 @@ test("each lock in a text can be chosen, and a fallback is offered but not assum
   await page.getByRole("button", { name: "ShedLock, line 6" }).click();
   await expect(headline(page)).toHaveText("What is the value of lockAtMostFor?");
   await expect(field(page, "lockAtMostFor unknown")).toHaveValue("");
-  await page.locator("#answer").getByRole("button", { name: /Use the fallback, 20.min/ }).click();
+  await page
+    .locator("#answer")
+    .getByRole("button", { name: /Use the fallback, 20.min/ })
+    .click();
   await expect(field(page, "lockAtMostFor stated")).toHaveValue("PT20M");
   await expect(headline(page)).toHaveText(/^Your settings meet your requirements, but a late instance/);
 });
@@ -131,7 +146,10 @@ test("a library can be found by keyboard, and switching to it keeps the requirem
   await page.keyboard.press("Enter");
   await expect(select(page, "Library")).toBeFocused();
   await expect(page).toHaveURL(/\?library=laravel&lease=unknown&every=300&work=40&pause=9&protects=work$/);
-  await page.locator("#answer").getByRole("button", { name: /Use the default/ }).click();
+  await page
+    .locator("#answer")
+    .getByRole("button", { name: /Use the default/ })
+    .click();
   await expect(page.locator(".changes")).toContainText("onOneServer()");
 });
 
@@ -139,9 +157,14 @@ test("an invalid value shows an error at its field, keeps other values and block
   await page.goto("check.html?library=redisson&lease=45&outage=soon&protects=money");
   await expect(select(page, "It protects")).toHaveAccessibleDescription(/data, effect or work/);
   await select(page, "It protects").selectOption("data");
-  await expect(field(page, "Longest outage")).toHaveAccessibleDescription(/Invalid value for outage: soon\. Expected 0 to 48h/);
+  await expect(field(page, "Longest outage")).toHaveAccessibleDescription(
+    /Invalid value for outage: soon\. Expected 0 to 48h/,
+  );
   await field(page, "Longest outage").fill("3");
-  for (const [typed, message] of [["12,000", /is ambiguous/], ["49h", /Expected 0 to 48h/]] as const) {
+  for (const [typed, message] of [
+    ["12,000", /is ambiguous/],
+    ["49h", /Expected 0 to 48h/],
+  ] as const) {
     await field(page, "Longest work").fill(typed);
     await expect(field(page, "Longest work")).toHaveAccessibleDescription(message);
     await expect(field(page, "Longest work")).toHaveValue(typed);
@@ -204,16 +227,26 @@ test("legacy URLs and the link in the Options panel open the checker with the ru
   }
   await open(page, "library=client-go&scenario=outage&pause=60");
   await page.getByRole("button", { name: "Options" }).click();
-  await expect(page.getByRole("link", { name: "Check these settings" })).toHaveAttribute("href", "check.html?library=client-go&outage=60");
+  await expect(page.getByRole("link", { name: "Check these settings" })).toHaveAttribute(
+    "href",
+    "check.html?library=client-go&outage=60",
+  );
 });
 
 for (const colorScheme of ["light", "dark"] as const) {
-  test(`no axe violations or horizontal overflow with all sections expanded, ${colorScheme} theme`, { tag: "@layout" }, async ({ page }) => {
+  test(`no axe violations or horizontal overflow with all sections expanded, ${colorScheme} theme`, {
+    tag: "@layout",
+  }, async ({ page }) => {
     test.slow();
     const errors = collectErrors(page);
     await page.emulateMedia({ colorScheme });
-    await openChecker(page, colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&every=24h&work=20m&outage=5");
-    await page.locator("details").evaluateAll((all) => all.forEach((it) => it.setAttribute("open", "")));
+    await openChecker(
+      page,
+      colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&every=24h&work=20m&outage=5",
+    );
+    await page.locator("details").evaluateAll((all) => {
+      for (const details of all) details.setAttribute("open", "");
+    });
     await expect(page.getByRole("img", { name: /^Failover time/ })).toBeVisible();
     expect(await axeViolations(page)).toEqual([]);
     for (const width of [320, 768, 900, 1280]) {

@@ -3,8 +3,8 @@
 import { readFile, writeFile } from "node:fs/promises";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "@playwright/test";
-import { Figure, openHost, PACK, APP_PACK, SCRIPT, receivedEvents, eventNames } from "../host";
-import { axeViolations, collectErrors, blockRequests } from "../simulator";
+import { APP_PACK, eventNames, Figure, openHost, PACK, receivedEvents, SCRIPT } from "../host";
+import { axeViolations, blockRequests, collectErrors } from "../simulator";
 
 const RUN = 'service="redlock" scenario="clock-jump"';
 
@@ -24,7 +24,10 @@ for (const { method, before = "", after = "" } of [
   { method: "synchronously", before: SCRIPT.replace(" async", "") },
   { method: "after the element", after: SCRIPT },
   { method: "as a module", before: SCRIPT.replace("async", 'type="module"') },
-  { method: "by another module", before: '<script type="module">import "https://your.host/locks/v1/embed.js";</script>' },
+  {
+    method: "by another module",
+    before: '<script type="module">import "https://your.host/locks/v1/embed.js";</script>',
+  },
   { method: "twice, from two releases", before: SCRIPT, after: SCRIPT.replace("embed.js", "embed.js?another") },
 ]) {
   test(`the script works when loaded ${method}`, async ({ page, baseURL }) => {
@@ -62,8 +65,10 @@ test("every URL key works as an attribute, and global HTML attributes are ignore
     // React and Vue would set a property with the same name instead of the attribute.
     if (keys.some((key) => key in element)) throw new Error("A URL key collides with a property of the element.");
     for (const key of keys) element.setAttribute(key, `some ${key}`);
-    for (const name of ["id", "class", "style", "title", "lang", "dir", "slot", "part", "role", "tabindex"]) element.setAttribute(name, "other");
-    for (const name of ["data-x", "aria-label", "onclick", "itemprop", "width", "height", "x-on:click", "hidden"]) element.setAttribute(name, "other");
+    for (const name of ["id", "class", "style", "title", "lang", "dir", "slot", "part", "role", "tabindex"])
+      element.setAttribute(name, "other");
+    for (const name of ["data-x", "aria-label", "onclick", "itemprop", "width", "height", "x-on:click", "hidden"])
+      element.setAttribute(name, "other");
     document.body.append(element);
     return element.shadowRoot!.querySelector("a")!.search;
   }, keys);
@@ -71,11 +76,21 @@ test("every URL key works as an attribute, and global HTML attributes are ignore
   expect(query).toEqual(Object.fromEntries(keys.map((key) => [key, `some ${key}`])));
 });
 
-test("an attribute overrides the same key in the query attribute, and a boolean attribute needs no value", async ({ page, baseURL }) => {
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator query="?service=redis&amp;pause=3" service="zookeeper" fence-reads></lock-simulator>`);
+test("an attribute overrides the same key in the query attribute, and a boolean attribute needs no value", async ({
+  page,
+  baseURL,
+}) => {
+  await openHost(
+    page,
+    baseURL!,
+    `${SCRIPT}<lock-simulator query="?service=redis&amp;pause=3" service="zookeeper" fence-reads></lock-simulator>`,
+  );
   const figure = new Figure(page);
   await figure.waitUntilReady();
-  await expect(figure.content.locator(".embed")).toHaveAttribute("data-shown", "service=zookeeper&fence-reads=on&pause=3");
+  await expect(figure.content.locator(".embed")).toHaveAttribute(
+    "data-shown",
+    "service=zookeeper&fence-reads=on&pause=3",
+  );
 });
 
 test("the legacy attributes obey and mark give the same run as abort and fence-reads", async ({ page, baseURL }) => {
@@ -85,7 +100,10 @@ test("the legacy attributes obey and mark give the same run as abort and fence-r
   for (const id of ["#legacy", "#current"]) {
     const figure = new Figure(page, id);
     await figure.waitUntilReady();
-    await expect(figure.content.locator(".embed"), id).toHaveAttribute("data-shown", "storage=fencing&fence-reads=on&abort=on");
+    await expect(figure.content.locator(".embed"), id).toHaveAttribute(
+      "data-shown",
+      "storage=fencing&fence-reads=on&abort=on",
+    );
   }
 });
 
@@ -172,17 +190,30 @@ test("an embedded exercise reports each result", async ({ page, baseURL }) => {
   await figure.content.getByRole("textbox", { name: "Duration in seconds", exact: true }).fill("8");
   await page.keyboard.press("Enter");
   const query = "exercise=1&scenario=custom&faults=pause:A:work~0.25:8";
-  await expect.poll(() => receivedEvents(page)).toContainEqual(["one", "exercise", { exercise: 1, solved: true, query }]);
+  await expect
+    .poll(() => receivedEvents(page))
+    .toContainEqual(["one", "exercise", { exercise: 1, solved: true, query }]);
   await figure.waitUntilSized();
 });
 
-test("an image that clobbers document.currentScript cannot change where scripts load from", async ({ page, baseURL }) => {
-  await openHost(page, baseURL!, `<img name="currentScript" src="data:,"> ${SCRIPT}<lock-simulator pause="3"></lock-simulator>`);
+test("an image that clobbers document.currentScript cannot change where scripts load from", async ({
+  page,
+  baseURL,
+}) => {
+  await openHost(
+    page,
+    baseURL!,
+    `<img name="currentScript" src="data:,"> ${SCRIPT}<lock-simulator pause="3"></lock-simulator>`,
+  );
   await expect(new Figure(page).caption).toHaveText("Nothing is lost.");
 });
 
 test("messages from other windows are ignored", async ({ page, baseURL }) => {
-  await openHost(page, baseURL!, `${SCRIPT}<lock-simulator id="one"></lock-simulator><iframe id="other" src="https://your.host/locks/v1/?pause=9"></iframe>`);
+  await openHost(
+    page,
+    baseURL!,
+    `${SCRIPT}<lock-simulator id="one"></lock-simulator><iframe id="other" src="https://your.host/locks/v1/?pause=9"></iframe>`,
+  );
   const figure = new Figure(page, "#one");
   await figure.waitUntilReady();
   const height = await figure.frame.evaluate((frame) => frame.clientHeight);
@@ -196,22 +227,30 @@ test("messages from other windows are ignored", async ({ page, baseURL }) => {
   await page.evaluate(post);
   await page.frameLocator("#other").locator("html").evaluate(post);
   // Messages are delivered in order, so this one arrives after the forged ones.
-  await page.evaluate(() => new Promise((resolve) => {
-    addEventListener("message", resolve, { once: true });
-    postMessage("", "*");
-  }));
+  await page.evaluate(
+    () =>
+      new Promise((resolve) => {
+        addEventListener("message", resolve, { once: true });
+        postMessage("", "*");
+      }),
+  );
   expect(await figure.frame.evaluate((frame) => frame.clientHeight)).toBe(height);
   expect(await receivedEvents(page)).toEqual(before);
 });
 
-test("a non-numeric height is ignored, and others are clamped to between 100 and 20,000 px", async ({ page, baseURL }) => {
+test("a non-numeric height is ignored, and others are clamped to between 100 and 20,000 px", async ({
+  page,
+  baseURL,
+}) => {
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator></lock-simulator>`);
   const figure = new Figure(page);
   await figure.waitUntilReady();
   const height = () => figure.frame.evaluate((frame) => frame.clientHeight);
   const initialHeight = await height();
   const post = (height: unknown) =>
-    figure.content.locator("html").evaluate((_, height) => parent.postMessage({ type: "lock-simulator:height", height }, "*"), height);
+    figure.content
+      .locator("html")
+      .evaluate((_, height) => parent.postMessage({ type: "lock-simulator:height", height }, "*"), height);
   for (const invalid of [Number.NaN, Infinity, "500", null, { valueOf: 3 }]) await post(invalid);
   expect(await height()).toBe(initialHeight);
   await post(1e9);
@@ -221,7 +260,10 @@ test("a non-numeric height is ignored, and others are clamped to between 100 and
 });
 
 for (const width of [700, 360]) {
-  test(`no layout shift when a figure loads or starts in a ${width} px container`, { tag: "@layout" }, async ({ page, baseURL }) => {
+  test(`no layout shift when a figure loads or starts in a ${width} px container`, { tag: "@layout" }, async ({
+    page,
+    baseURL,
+  }) => {
     const unblock = await blockRequests(page, PACK);
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator style="width: ${width}px"></lock-simulator><p>After.</p>`);
     const figure = new Figure(page);
@@ -239,11 +281,16 @@ for (const width of [700, 360]) {
 test("a figure follows the host page's theme, including when it changes", async ({ page, baseURL }) => {
   await page.emulateMedia({ colorScheme: "light" });
   const style = `<style>body { background: white; transition: background 0.2s } [data-theme=dark] body { background: #101418 }</style>`;
-  await openHost(page, baseURL!, `${style}${SCRIPT}<lock-simulator id="one"></lock-simulator><lock-simulator id="two" theme="light"></lock-simulator>`);
+  await openHost(
+    page,
+    baseURL!,
+    `${style}${SCRIPT}<lock-simulator id="one"></lock-simulator><lock-simulator id="two" theme="light"></lock-simulator>`,
+  );
   const [one, two] = [new Figure(page, "#one"), new Figure(page, "#two")];
   await one.waitUntilReady();
   await two.waitUntilReady();
-  const background = (figure: Figure) => figure.content.locator("body").evaluate((body) => getComputedStyle(body).backgroundColor);
+  const background = (figure: Figure) =>
+    figure.content.locator("body").evaluate((body) => getComputedStyle(body).backgroundColor);
   const [light, dark] = ["rgb(255, 255, 255)", "rgb(20, 22, 26)"];
   expect(await background(one)).toBe(light);
   await one.activate();
@@ -255,7 +302,12 @@ test("a figure follows the host page's theme, including when it changes", async 
   expect(await background(two)).toBe(light);
 });
 
-for (const extra of ["", "; require-trusted-types-for 'script'", " 'unsafe-inline'", " 'unsafe-inline' 'wasm-unsafe-eval'"]) {
+for (const extra of [
+  "",
+  "; require-trusted-types-for 'script'",
+  " 'unsafe-inline'",
+  " 'unsafe-inline' 'wasm-unsafe-eval'",
+]) {
   test(`figures work under a CSP that allows only this site's frames and script${extra}`, async ({ page, baseURL }) => {
     const policy = `default-src 'none'; frame-src https://your.host/locks/; script-src https://your.host/locks/v1/embed.js${extra}`;
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator service="zookeeper"></lock-simulator>`, policy);
@@ -277,7 +329,10 @@ test("figures start in a sandboxed page with an opaque origin", async ({ page, b
 
 test("figures work in a page opened from a file", async ({ page, baseURL }, testInfo) => {
   const file = testInfo.outputPath("post.html");
-  await writeFile(file, `<!doctype html>${SCRIPT}<lock-simulator></lock-simulator>`.replace("https://your.host/locks/", baseURL!));
+  await writeFile(
+    file,
+    `<!doctype html>${SCRIPT}<lock-simulator></lock-simulator>`.replace("https://your.host/locks/", baseURL!),
+  );
   await page.goto(pathToFileURL(file).href);
   await new Figure(page).waitUntilReady();
 });
@@ -296,7 +351,10 @@ test("the element shows its fallback content if the script fails to load", async
   await expect(page.getByRole("link", { name: "A link to the run" })).toBeVisible();
 });
 
-test("a figure that fails to load shows its name and a link, and retries when an attribute changes", async ({ page, baseURL }) => {
+test("a figure that fails to load shows its name and a link, and retries when an attribute changes", async ({
+  page,
+  baseURL,
+}) => {
   await page.route(PACK, (route) => route.abort());
   await openHost(page, baseURL!, `${SCRIPT}<lock-simulator storage="fencing"></lock-simulator>`);
   const figure = new Figure(page);
@@ -320,14 +378,24 @@ test("a figure does not show a stale run if the app fails to load", async ({ pag
   await expect(figure.content.locator(".diagram, .cap")).toHaveCount(0);
 });
 
-test("offscreen prerendered and eager figures are printable, and lazy figures load on scroll", async ({ page, baseURL }) => {
-  const figures = ['id="prerendered"', 'id="eager" pause="3" loading="eager"', 'id="lazy" pause="4"'].map((it) => `<lock-simulator ${it}></lock-simulator>`);
+test("offscreen prerendered and eager figures are printable, and lazy figures load on scroll", async ({
+  page,
+  baseURL,
+}) => {
+  const figures = ['id="prerendered"', 'id="eager" pause="3" loading="eager"', 'id="lazy" pause="4"'].map(
+    (it) => `<lock-simulator ${it}></lock-simulator>`,
+  );
   await openHost(page, baseURL!, `${SCRIPT}<div style="height: 9000px"></div>${figures.join("")}`);
   const [prerendered, eager, lazy] = ["#prerendered", "#eager", "#lazy"].map((id) => new Figure(page, id));
   await prerendered.waitUntilReady();
   await eager.waitUntilReady();
   await page.emulateMedia({ media: "print" });
-  for (const shown of [prerendered.content.locator(".prerendered:visible svg"), eager.content.locator("canvas"), lazy.link]) await expect(shown).toBeVisible();
+  for (const shown of [
+    prerendered.content.locator(".prerendered:visible svg"),
+    eager.content.locator("canvas"),
+    lazy.link,
+  ])
+    await expect(shown).toBeVisible();
   await page.emulateMedia({ media: "screen" });
   await lazy.element.scrollIntoViewIfNeeded();
   await lazy.waitUntilReady();

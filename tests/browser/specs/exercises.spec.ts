@@ -1,7 +1,7 @@
 // The exercises, solved through the UI as a student would solve them.
 
-import { expect, test, type Locator, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, open, caption, scrollsHorizontally } from "../simulator";
+import { expect, type Locator, type Page, test } from "@playwright/test";
+import { axeViolations, caption, collectErrors, open, scrollsHorizontally } from "../simulator";
 
 /** A control's role and name, and the value to enter. If several match, the last is used. */
 type Action = ["button" | "checkbox" | "textbox" | "combobox", string, string?];
@@ -10,7 +10,11 @@ const ADD: Action = ["button", "Add a fault"];
 const duration = (seconds: string): Action => ["textbox", "Duration in seconds", seconds];
 const startTime = (seconds: string): Action => ["textbox", "Start time in seconds", seconds];
 const faultType = (label: string): Action => ["combobox", "Fault type", label];
-const FAILOVER: Action[] = [ADD, ["combobox", "Fault target", "The lock service"], ["combobox", "Fault start", "as soon as A holds the lock"]];
+const FAILOVER: Action[] = [
+  ADD,
+  ["combobox", "Fault target", "The lock service"],
+  ["combobox", "Fault start", "as soon as A holds the lock"],
+];
 
 const SOLUTIONS: Action[][] = [
   [duration("8")],
@@ -20,7 +24,16 @@ const SOLUTIONS: Action[][] = [
   [duration("5.2")],
   [["checkbox", "Clients also send their token with reads"]],
   FAILOVER,
-  [ADD, faultType("is partitioned from server 1"), startTime("0"), ADD, ["combobox", "Fault target", "Server 2"], faultType("crashes and loses its locks"), startTime("0.1"), duration("0.1")],
+  [
+    ADD,
+    faultType("is partitioned from server 1"),
+    startTime("0"),
+    ADD,
+    ["combobox", "Fault target", "Server 2"],
+    faultType("crashes and loses its locks"),
+    startTime("0.1"),
+    duration("0.1"),
+  ],
   [...FAILOVER, ["button", "This is impossible"]],
   FAILOVER,
   [["combobox", "Fault target", "Client B"], startTime("0"), duration("12")],
@@ -99,7 +112,7 @@ test("every exercise can be solved by keyboard, in the dark theme and without lo
   await solveAll(page, byKeyboard);
 });
 
-test("a submitted link shows its grade or why it is invalid", { tag: "@smoke" }, async ({ page }) => {
+test("a submitted link shows its grade or why it is invalid", async ({ page }) => {
   await page.goto("exercises.html?exercise=5&storage=fencing&pause=5.2");
   await expect(caption(page)).toHaveText("Solved. A’s write is lost.");
   await expect(page.locator("nav .solved")).toHaveCount(0);
@@ -116,5 +129,6 @@ test("the exercises are not part of the initial download", async ({ page, reques
   await open(page);
   const loaded = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
   expect(loaded.join()).toContain(".wasm");
-  for (const url of ["./", ...loaded]) expect((await (await request.get(url)).body()).includes("Break the fence"), url).toBe(false);
+  for (const url of ["./", ...loaded])
+    expect((await (await request.get(url)).body()).includes("Break the fence"), url).toBe(false);
 });

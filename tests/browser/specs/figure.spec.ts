@@ -1,6 +1,6 @@
 // The embeddable figure page, opened directly.
 
-import { expect, test, type Page } from "@playwright/test";
+import { expect, type Page, test } from "@playwright/test";
 import { axeViolations, collectErrors, scrollsHorizontally } from "../simulator";
 
 const caption = (page: Page) => page.locator(".cap");
@@ -33,10 +33,18 @@ test("a prerendered figure stays static until clicked, then starts without layou
 });
 
 for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
-  test(`prerendered runs are at most 420 px tall (440 px if very narrow) at a width of ${width} px, before and after the app starts`, { tag: "@layout" }, async ({ page }) => {
+  test(`prerendered runs are at most 420 px tall (440 px if very narrow) at a width of ${width} px, before and after the app starts`, {
+    tag: "@layout",
+  }, async ({ page }) => {
     await page.setViewportSize({ width, height: 700 });
     const height = () => page.evaluate(() => Math.ceil(document.documentElement.getBoundingClientRect().height));
-    for (const run of ["", "storage=fencing", "service=redlock&scenario=clock-jump", "quiz=stored", "service=redis&quiz=holder"]) {
+    for (const run of [
+      "",
+      "storage=fencing",
+      "service=redlock&scenario=clock-jump",
+      "quiz=stored",
+      "service=redis&quiz=holder",
+    ]) {
       await page.goto(`v1/?${run}`);
       await expect(caption(page)).not.toBeEmpty();
       const serverLanes = run.includes("redlock") ? 60 : 0;
@@ -50,7 +58,9 @@ for (const width of [320, 360, 480, 620, 630, 700, 1080]) {
   });
 }
 
-test("a figure shows its explanation on a phone, shows the premise with a quiz, and fills a slide", async ({ page }) => {
+test("a figure shows its explanation on a phone, shows the premise with a quiz, and fills a slide", async ({
+  page,
+}) => {
   await page.setViewportSize({ width: 390, height: 500 });
   await page.goto("v1/");
   await expect(page.getByText("Client A read the file before B wrote.")).toBeVisible();
@@ -85,7 +95,9 @@ test("durations are editable by default, and the controls key changes what is ed
   await expect(page).toHaveURL(/service=redis/);
 });
 
-test("only an offered duration has a handle, and Reset restores the author's run", async ({ page }) => {
+test("only an offered duration has a handle, and Reset restores the author's run", { tag: "@smoke" }, async ({
+  page,
+}) => {
   await page.goto("v1/?pause=3&renew=off&controls=pause");
   const reset = page.getByRole("button", { name: "Reset" });
   await expect(page.getByRole("slider")).toHaveAccessibleName("Duration of the fault");
@@ -99,12 +111,16 @@ test("only an offered duration has a handle, and Reset restores the author's run
 });
 
 for (const pointer of ["mouse", "touch"]) {
-  test(`the first drag by ${pointer} on a prerendered figure starts the app and continues in it`, async ({ page, context }) => {
+  test(`the first drag by ${pointer} on a prerendered figure starts the app and continues in it`, async ({
+    page,
+    context,
+  }) => {
     await page.setViewportSize({ width: 390, height: 600 });
     await page.goto("v1/");
     const { x, y } = (await page.locator("rect[data-handle=pause]:visible").boundingBox())!;
     const devtools = await context.newCDPSession(page);
-    const touch = (type: "touchStart" | "touchMove", left: number) => devtools.send("Input.dispatchTouchEvent", { type, touchPoints: [{ x: left, y: y + 14 }] });
+    const touch = (type: "touchStart" | "touchMove", left: number) =>
+      devtools.send("Input.dispatchTouchEvent", { type, touchPoints: [{ x: left, y: y + 14 }] });
     const move = (left: number) => (pointer === "mouse" ? page.mouse.move(left, y + 14) : touch("touchMove", left));
     await (pointer === "mouse" ? move(x + 14).then(() => page.mouse.down()) : touch("touchStart", x + 14));
     await move(x - 20);
@@ -114,9 +130,15 @@ for (const pointer of ["mouse", "touch"]) {
   });
 }
 
-test("a figure shows exactly the settings that its author offers, and can always leave the client view", async ({ page }) => {
+test("a figure shows exactly the settings that its author offers, and can always leave the client view", async ({
+  page,
+}) => {
   const controls = page.locator(":is(input, select, button):not(.play):visible");
-  for (const [query, name] of [["controls=storage", "Fencing"], ["controls=check", /check their lease/], ["client-view=on&controls=none", /^Show what really happened/]] as const) {
+  for (const [query, name] of [
+    ["controls=storage", "Fencing"],
+    ["controls=check", /check their lease/],
+    ["client-view=on&controls=none", /^Show what really happened/],
+  ] as const) {
     await page.goto(`v1/?${query}`);
     await expect(controls).toHaveAccessibleName(name);
   }
@@ -125,9 +147,13 @@ test("a figure shows exactly the settings that its author offers, and can always
   await expect(caption(page)).toHaveText("B’s write is safe.");
 });
 
-test("a figure names the granted lease if it differs, and does not repeat a setting that has a control", async ({ page }) => {
+test("a figure names the granted lease if it differs, and does not repeat a setting that has a control", async ({
+  page,
+}) => {
   await page.goto("v1/?lease=2.5&check=on&controls=check");
-  await expect(page.locator(".sentence")).toHaveText("Client A has a lease of 2.5 s (etcd grants 3 s) and pauses for 8 s.");
+  await expect(page.locator(".sentence")).toHaveText(
+    "Client A has a lease of 2.5 s (etcd grants 3 s) and pauses for 8 s.",
+  );
 });
 
 test("the next button is opt-in, and neither starts over nor changes a locked key", async ({ page }) => {
@@ -152,8 +178,20 @@ test("a figure can include the simulator's steps and tools", async ({ page }) =>
 });
 
 for (const { query, question, wrong, correct, verdict } of [
-  { query: "quiz=stored", question: "What will be stored?", wrong: "B’s data", correct: "A’s data", verdict: "B’s write is lost." },
-  { query: "quiz=holder", question: "Who holds the lock now?", wrong: "A", correct: "Nobody", verdict: "B’s write is lost." },
+  {
+    query: "quiz=stored",
+    question: "What will be stored?",
+    wrong: "B’s data",
+    correct: "A’s data",
+    verdict: "B’s write is lost.",
+  },
+  {
+    query: "quiz=holder",
+    question: "Who holds the lock now?",
+    wrong: "A",
+    correct: "Nobody",
+    verdict: "B’s write is lost.",
+  },
 ]) {
   test(`the quiz “${question}” hides the outcome until it is answered`, async ({ page }) => {
     await page.goto(`v1/?${query}`);
@@ -204,7 +242,9 @@ test("if the app fails to load, the prerendered figure remains and a button retr
 });
 
 for (const colorScheme of ["light", "dark"] as const) {
-  test(`no axe violations in a figure when prerendered, with a quiz, or running, ${colorScheme} theme`, async ({ page }) => {
+  test(`no axe violations in a figure when prerendered, with a quiz, or running, ${colorScheme} theme`, async ({
+    page,
+  }) => {
     await page.emulateMedia({ colorScheme });
     for (const query of ["", "quiz=stored"]) {
       await page.goto(`v1/?${query}`);

@@ -1,7 +1,7 @@
 // The lesson's page: its steps, its URL and its slides.
 
-import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, diagram, caption, scrollsHorizontally, SCREENS } from "../simulator";
+import { expect, type Page, test } from "@playwright/test";
+import { axeViolations, caption, collectErrors, diagram, SCREENS, scrollsHorizontally } from "../simulator";
 
 const next = (page: Page) => page.getByRole("button", { name: "Next", exact: true });
 const title = (page: Page) => page.getByRole("heading", { level: 1 });
@@ -19,7 +19,8 @@ async function followInstruction(page: Page) {
   else if (premise.includes("Turn on")) await page.getByRole("switch").press("Space");
   else if (premise.includes("Drag the slider")) await page.getByRole("slider").press("End");
   else if (premise.includes("red band")) await page.getByRole("slider").press("PageDown");
-  else if (premise.includes("what really happened")) await page.getByRole("button", { name: "Show what really happened" }).press("Enter");
+  else if (premise.includes("what really happened"))
+    await page.getByRole("button", { name: "Show what really happened" }).press("Enter");
   else if (await answers.count()) await answers.first().press("Enter");
   while (await page.locator(".lk.playing").count()) await page.locator("#simulator .play").press("ArrowRight");
   await expect(next(page), "the instruction reaches the step's goal").toHaveClass(/primary/);
@@ -49,7 +50,9 @@ async function walk(page: Page, check: () => Promise<void>) {
 }
 
 for (const size of SCREENS) {
-  test(`every step shows its premise, diagram, verdict and Next together at ${size.width} px, and nothing scrolls`, { tag: "@layout" }, async ({ page }) => {
+  test(`every step shows its premise, diagram, verdict and Next together at ${size.width} px, and nothing scrolls`, {
+    tag: ["@layout", "@smoke"],
+  }, async ({ page }) => {
     await page.setViewportSize(size);
     await walk(page, async () => {
       await expect(next(page)).toBeInViewport({ ratio: 1 });
@@ -65,7 +68,10 @@ for (const size of SCREENS) {
   });
 }
 
-for (const [name, viewport, colorScheme] of [["320 px", { width: 320, height: 640 }, "dark"], ["200 % zoom", { width: 640, height: 360 }, "light"]] as const) {
+for (const [name, viewport, colorScheme] of [
+  ["320 px", { width: 320, height: 640 }, "dark"],
+  ["200 % zoom", { width: 640, height: 360 }, "light"],
+] as const) {
   test(`every step works at ${name} without horizontal overflow or axe violations`, async ({ page }) => {
     await page.setViewportSize(viewport);
     await page.emulateMedia({ colorScheme });
@@ -82,12 +88,17 @@ test("the URL names the step through the list of chapters, a reload and Back", {
   await expect(diagram(page)).toBeVisible();
   await page.getByRole("button", { name: "1 of 20" }).click();
   const chapters = page.locator("#chapters a");
-  await expect(page.getByRole("navigation", { name: "Contents" }).getByRole("link")).toHaveText(await chapters.allTextContents());
+  await expect(page.getByRole("navigation", { name: "Contents" }).getByRole("link")).toHaveText(
+    await chapters.allTextContents(),
+  );
   expect(await axeViolations(page)).toEqual([]);
   await chapters.getByText("Let storage check").click();
   await page.getByRole("switch", { name: "Fencing" }).click();
   await expect(page).toHaveURL(/learn\.html\?step=fencing$/);
-  await expect(page.locator(".lesson").getByRole("link", { name: "Open in the simulator" })).toHaveAttribute("href", /^\.\/\?storage=fencing&/);
+  await expect(page.locator(".lesson").getByRole("link", { name: "Open in the simulator" })).toHaveAttribute(
+    "href",
+    /^\.\/\?storage=fencing&/,
+  );
   await next(page).click();
   await page.goBack();
   await expect(title(page)).toHaveText("Fencing tokens");
@@ -128,7 +139,9 @@ test("the slides carry out an experiment, show the map with its text, and go bac
   await expect(page).toHaveURL(/step=strip$/);
 });
 
-test("on every slide at 1920 x 1080, the diagram or the map fills half the screen and all text is at least 24 px", { tag: "@layout" }, async ({ page }) => {
+test("on every slide at 1920 x 1080, the diagram or the map fills half the screen and all text is at least 24 px", {
+  tag: "@layout",
+}, async ({ page }) => {
   test.slow();
   await page.setViewportSize({ width: 1920, height: 1080 });
   await page.addInitScript(() => {
@@ -148,10 +161,17 @@ test("on every slide at 1920 x 1080, the diagram or the map fills half the scree
     const { area, smallest, height } = await diagram(page).evaluate((canvas: any) => {
       const map = document.querySelector(".map")?.getBoundingClientRect() ?? { width: 0, height: 0 };
       const scale = Math.min(canvas.clientWidth / canvas.width, canvas.clientHeight / canvas.height);
-      const hasText = (it: Element) => it.checkVisibility() && [...it.childNodes].some((node) => node instanceof Text && node.data.trim());
-      const sizes = [...document.querySelectorAll("body *")].filter(hasText).map((it) => parseFloat(getComputedStyle(it).fontSize) * it.currentCSSZoom);
+      const hasText = (it: Element) =>
+        it.checkVisibility() && [...it.childNodes].some((node) => node instanceof Text && node.data.trim());
+      const sizes = [...document.querySelectorAll("body *")]
+        .filter(hasText)
+        .map((it) => parseFloat(getComputedStyle(it).fontSize) * it.currentCSSZoom);
       const smallest = Math.min(...sizes, scale ? canvas.smallest * scale : Infinity);
-      return { area: Math.max(canvas.width * canvas.height * scale ** 2, map.width * map.height), smallest, height: document.documentElement.scrollHeight };
+      return {
+        area: Math.max(canvas.width * canvas.height * scale ** 2, map.width * map.height),
+        smallest,
+        height: document.documentElement.scrollHeight,
+      };
     });
     expect(smallest, page.url()).toBeGreaterThanOrEqual(24);
     expect(height, page.url()).toBe(1080);

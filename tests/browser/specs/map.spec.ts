@@ -1,14 +1,15 @@
 // The failure map: its toggles, its strips, and the places to which it travels.
 
 import { readFile } from "node:fs/promises";
-import { expect, test, type Page } from "@playwright/test";
+import { expect, type Page, test } from "@playwright/test";
 import { axeViolations, caption, collectErrors, diagram, open, scrollsHorizontally } from "../simulator";
 
 const strip = (page: Page, name: string) => page.getByRole("slider", { name });
 
 const headline = (page: Page) => page.locator(".map-headline");
 
-const toggle = (page: Page, name: string) => page.getByRole("group", { name: "Defenses" }).getByRole("button", { name });
+const toggle = (page: Page, name: string) =>
+  page.getByRole("group", { name: "Defenses" }).getByRole("button", { name });
 
 /** Opens a run with its map, and waits until the map is computed. */
 async function openMap(page: Page, query: string) {
@@ -17,7 +18,10 @@ async function openMap(page: Page, query: string) {
 }
 
 test("the map is one press away from the first page, and jobs and leaders have none", async ({ page }) => {
-  const [button, map] = [page.getByRole("button", { name: "Failure map" }), page.getByRole("region", { name: "Failure map" })];
+  const [button, map] = [
+    page.getByRole("button", { name: "Failure map" }),
+    page.getByRole("region", { name: "Failure map" }),
+  ];
   await open(page);
   await expect(map).toBeHidden();
   await button.click();
@@ -55,7 +59,9 @@ test("an unavailable defense says why, and the map says that it ignores other fa
   await expect(page.locator(".map")).toContainText("The map ignores this run’s faults.");
 });
 
-test("a click plays the run of that point, with a cursor for each client and the state of storage", async ({ page }) => {
+test("a click plays the run of that point, with a cursor for each client and the state of storage", async ({
+  page,
+}) => {
   await page.emulateMedia({ reducedMotion: "reduce" });
   await openMap(page, "storage=fencing&work=2");
   await strip(page, "Pause after the read").locator("i.band-rejected").click({ force: true });
@@ -84,7 +90,9 @@ test("a drag shows each run, and is undone in one step", async ({ page }) => {
 test("a strip is a slider whose ranges a screen reader can read", async ({ page }) => {
   await openMap(page, "storage=fencing");
   const slider = strip(page, "Pause after the read");
-  await expect(slider).toHaveAccessibleDescription(/From 0.s: nothing lost. From 4.9.s: lost update. From 5.6.s: write rejected./);
+  await expect(slider).toHaveAccessibleDescription(
+    /From 0.s: nothing lost. From 4.9.s: lost update. From 5.6.s: write rejected./,
+  );
   for (const [key, value, verdict] of [
     ["Home", /^0.s: nothing lost$/, "Nothing is lost."],
     ["PageUp", /^5.s: lost update$/, "A’s write is lost."],
@@ -135,10 +143,13 @@ test.describe("on a 320 px touch screen", () => {
 });
 
 for (const colorScheme of ["light", "dark"] as const) {
-  test(`axe finds nothing in the ${colorScheme} theme, and the timeline is beside the map`, { tag: "@layout" }, async ({ page }) => {
+  test(`axe finds nothing in the ${colorScheme} theme, and the timeline is beside the map`, { tag: "@layout" }, async ({
+    page,
+  }) => {
     await page.emulateMedia({ colorScheme });
     await openMap(page, "storage=fencing&check=on&renew=off&work=2&t=6");
-    for (const part of [diagram(page), strip(page, "Delay of the write")]) await expect(part).toBeInViewport({ ratio: 1 });
+    for (const part of [diagram(page), strip(page, "Delay of the write")])
+      await expect(part).toBeInViewport({ ratio: 1 });
     expect(await axeViolations(page)).toEqual([]);
   });
 }
@@ -156,7 +167,8 @@ test("an embedded figure has the map, and its author can lock it", async ({ page
   await page.goto("./v1/?map=on&controls=storage:locked,pause");
   await toggle(page, "Check before writing").click();
   await expect(headline(page)).toContainText("after the check");
-  for (const name of ["Token on writes", "Token on reads", "Compare-and-set"]) await expect(toggle(page, name)).toBeDisabled();
+  for (const name of ["Token on writes", "Token on reads", "Compare-and-set"])
+    await expect(toggle(page, name)).toBeDisabled();
   await page.goto("./v1/?map=on&scenario=crash&controls=scenario:locked");
   await expect(headline(page)).toContainText("can lose data");
   await expect(page.locator(".map").getByRole("slider", { disabled: false })).toHaveCount(0);

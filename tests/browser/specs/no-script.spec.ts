@@ -9,7 +9,10 @@ test.use({
   },
 });
 
-test("without JavaScript, the element shows its fallback link, and an iframe shows a notice instead of the wrong run", async ({ page, baseURL }) => {
+test("without JavaScript, the element shows its fallback link, and an iframe shows a notice instead of the wrong run", async ({
+  page,
+  baseURL,
+}) => {
   const html = `${SCRIPT}<lock-simulator><a href="#run">A link to the run</a></lock-simulator>
     <iframe src="https://your.host/locks/v1/?service=redlock" width="700" height="420"></iframe>`;
   await page.goto(hostUrl(baseURL!, `/page?${new URLSearchParams({ html })}`));
@@ -19,7 +22,9 @@ test("without JavaScript, the element shows its fallback link, and an iframe sho
   await expect(page.frameLocator("iframe").locator("img, svg")).toHaveCount(0);
 });
 
-test("without JavaScript, the diagram, steps, table and article are shown, and inactive controls are hidden", async ({ page }) => {
+test("without JavaScript, the diagram, steps, table and article are shown, and inactive controls are hidden", async ({
+  page,
+}) => {
   await page.goto("./");
   await expect(page.locator("noscript p")).toBeVisible();
   await expect(page.locator("#simulator .prerendered:visible svg")).toBeVisible();

@@ -9,12 +9,24 @@ import { build } from "esbuild";
 import { Figure, openHost, serveFolder, unpackPackage } from "../host";
 import { collectErrors } from "../simulator";
 
-test("a single cross-origin script tag shows a figure and loads only scripts", async ({ page, baseURL }, { outputDir }) => {
+test("a single cross-origin script tag shows a figure and loads only scripts", async ({ page, baseURL }, {
+  outputDir,
+}) => {
   const cdn = await serveFolder(page, unpackPackage(outputDir));
   const errors = collectErrors(page);
   const unexpected: string[] = [];
-  page.on("request", (it) => it.url().includes("/page?") || (it.url().startsWith(cdn) && it.resourceType() === "script") || unexpected.push(it.url()));
-  await openHost(page, baseURL!, `<script src="${cdn}embed.js" async></script><lock-simulator storage="fencing"></lock-simulator>`);
+  page.on(
+    "request",
+    (it) =>
+      it.url().includes("/page?") ||
+      (it.url().startsWith(cdn) && it.resourceType() === "script") ||
+      unexpected.push(it.url()),
+  );
+  await openHost(
+    page,
+    baseURL!,
+    `<script src="${cdn}embed.js" async></script><lock-simulator storage="fencing"></lock-simulator>`,
+  );
   const figure = new Figure(page);
   await figure.waitUntilReady();
   await figure.activate();
@@ -26,7 +38,10 @@ test("the package works with a bundler", async ({ page }, { outputDir }) => {
   unpackPackage(outputDir);
   const stdin = { contents: 'import "lock-simulator";', resolveDir: outputDir };
   await build({ stdin, bundle: true, splitting: true, format: "esm", outdir: join(outputDir, "site") });
-  writeFileSync(join(outputDir, "site/index.html"), '<script type="module" src="stdin.js"></script><lock-simulator pause="3"></lock-simulator>');
+  writeFileSync(
+    join(outputDir, "site/index.html"),
+    '<script type="module" src="stdin.js"></script><lock-simulator pause="3"></lock-simulator>',
+  );
   await page.goto(await serveFolder(page, join(outputDir, "site")));
   await expect(new Figure(page).caption).toHaveText("Nothing is lost.");
 });
@@ -39,7 +54,9 @@ test("the package can be imported on a server, and is private unless NPM_PACKAGE
 
 test("the type declarations cover the attributes, the player and the events", ({}, { outputDir }) => {
   unpackPackage(outputDir);
-  writeFileSync(join(outputDir, "post.tsx"), `
+  writeFileSync(
+    join(outputDir, "post.tsx"),
+    `
     import "lock-simulator";
     import type {} from "lock-simulator/react";
     <lock-simulator service="redis" pause={3} fence-reads mark loading="eager" ref={(it) => it?.player.seek(2)} />;
@@ -47,8 +64,14 @@ test("the type declarations cover the attributes, the player and the events", ({
     <lock-simulator service="paxos" />;
     document.querySelector("lock-simulator")?.player.play();
     document.addEventListener("lock-simulator:answer", ({ detail }) => detail.correct);
-  `);
-  const options = "--noEmit --strict --jsx react-jsx --module preserve --target es2022 --types react post.tsx".split(" ");
+  `,
+  );
+  const options = "--noEmit --strict --jsx react-jsx --module preserve --target es2022 --types react post.tsx".split(
+    " ",
+  );
   const tsc = createRequire(import.meta.url).resolve("typescript/bin/tsc");
-  expect(spawnSync(process.execPath, [tsc, ...options], { cwd: outputDir, encoding: "utf8" })).toMatchObject({ stdout: "", status: 0 });
+  expect(spawnSync(process.execPath, [tsc, ...options], { cwd: outputDir, encoding: "utf8" })).toMatchObject({
+    stdout: "",
+    status: 0,
+  });
 });

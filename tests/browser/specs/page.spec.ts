@@ -1,8 +1,18 @@
 // The simulator page: its sentence, diagram, verdict, steps and tools.
 
 import { readFile } from "node:fs/promises";
-import { expect, test, type Page } from "@playwright/test";
-import { showAllSteps, axeViolations, collectErrors, blockRequests, open, diagram, caption, scrollsHorizontally, SCREENS } from "../simulator";
+import { expect, type Page, test } from "@playwright/test";
+import {
+  axeViolations,
+  blockRequests,
+  caption,
+  collectErrors,
+  diagram,
+  open,
+  SCREENS,
+  scrollsHorizontally,
+  showAllSteps,
+} from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const next = (page: Page) => page.locator("#simulator .next-btn:visible");
@@ -11,7 +21,9 @@ const next = (page: Page) => page.locator("#simulator .next-btn:visible");
 const MAX_CONTROLS = 27;
 
 for (const { width, height } of SCREENS) {
-  test(`the sentence, diagram, verdict and next button are above the fold at ${width} x ${height}`, { tag: "@layout" }, async ({ page }) => {
+  test(`the sentence, diagram, verdict and next button are above the fold at ${width} x ${height}`, {
+    tag: "@layout",
+  }, async ({ page }) => {
     const errors = collectErrors(page);
     await page.setViewportSize({ width, height });
     await open(page);
@@ -22,14 +34,19 @@ for (const { width, height } of SCREENS) {
       expect(box!.y + box!.height, part).toBeLessThanOrEqual(height);
     }
     expect(await page.locator("#simulator .sentence :is(select, input)").count()).toBeLessThanOrEqual(6);
-    const isOnScreen = (it: Element) => it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
-    const controls = await Promise.all((await page.locator(".top a[href], #simulator :is(a, button, select, input, summary)").all()).map((it) => it.evaluate(isOnScreen)));
+    const isOnScreen = (it: Element) =>
+      it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
+    const controls = await Promise.all(
+      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary)").all()).map((it) =>
+        it.evaluate(isOnScreen),
+      ),
+    );
     expect(controls.filter(Boolean).length).toBeLessThanOrEqual(MAX_CONTROLS);
     expect(errors).toEqual([]);
   });
 }
 
-test("the page shows the default run and fetches the app immediately", { tag: "@smoke" }, async ({ page }) => {
+test("the page shows the default run and fetches the app immediately", async ({ page }) => {
   const unblock = await blockRequests(page, "**/*_bg.wasm");
   const fetched: string[] = [];
   page.on("request", (request) => fetched.push(new URL(request.url()).pathname.split("/").at(-1)!));
@@ -39,7 +56,10 @@ test("the page shows the default run and fetches the app immediately", { tag: "@
   unblock();
   await expect(diagram(page)).toBeVisible();
   // The app reuses the preloaded files instead of fetching them again.
-  expect(fetched.filter((name) => name.startsWith("lock-simulator")).sort()).toEqual(["lock-simulator.js", "lock-simulator_bg.wasm"]);
+  expect(fetched.filter((name) => name.startsWith("lock-simulator")).sort()).toEqual([
+    "lock-simulator.js",
+    "lock-simulator_bg.wasm",
+  ]);
   expect(fetched).not.toContain("split_run.wasm");
 });
 
@@ -123,7 +143,7 @@ test("if the app fails to load, the prerendered diagram remains and a link retri
   await expect(diagram(page)).toBeVisible();
 });
 
-test("the step log chunk is fetched once, and retried on failure", { tag: "@smoke" }, async ({ page }) => {
+test("the step log chunk is fetched once, and retried on failure", async ({ page }) => {
   let attempts = 0;
   await page.route("**/split_run.wasm", (route) => (++attempts === 1 ? route.abort() : route.continue()));
   await open(page, "pause=3");
@@ -196,7 +216,7 @@ test("with reduced motion, playback shows a series of static frames", async ({ p
   await expect(caption(page)).toHaveText("Client A acquires the lock with a lease of 5 s.");
 });
 
-test("the sentence's inline controls change the run and update the URL", { tag: "@smoke" }, async ({ page }) => {
+test("the sentence's inline controls change the run and update the URL", async ({ page }) => {
   await open(page);
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
   await expect(page).toHaveURL(/\?service=redis$/);
@@ -214,7 +234,9 @@ test("an invalid duration shows an error and leaves the run unchanged", async ({
   const lease = page.getByRole("textbox", { name: "Lease duration in seconds" });
   await lease.fill("49h");
   await lease.press("Enter");
-  await expect(page.locator("#simulator .sentence").getByRole("alert")).toContainText("lease: “49h” is not valid. Expected 0.5 to 48h");
+  await expect(page.locator("#simulator .sentence").getByRole("alert")).toContainText(
+    "lease: “49h” is not valid. Expected 0.5 to 48h",
+  );
   await expect(lease).toHaveValue("5");
   await open(page, "lease=49h");
   await page.getByRole("button", { name: "Dismiss this notice" }).click();
@@ -240,7 +262,10 @@ test("the diagram's handles are sliders that work by keyboard and by pointer", a
 test("the log lists key steps, expands to all steps, and seeks to a clicked step", async ({ page }) => {
   await open(page);
   await expect(page.locator(".log li:visible")).toHaveCount(8);
-  await page.locator(".log").getByRole("button", { name: /Client B now acquires the lock/ }).click();
+  await page
+    .locator(".log")
+    .getByRole("button", { name: /Client B now acquires the lock/ })
+    .click();
   await expect(caption(page)).toHaveText("Client B now acquires the lock.");
   await expect(page.locator(".log [aria-current=step]")).toContainText("Client B now acquires the lock.");
   const steps = await showAllSteps(page);
@@ -280,7 +305,9 @@ test("every change can be undone, and consecutive moves of one slider count as o
 
 test("changed options appear in the sentence and can be reset together", async ({ page }) => {
   await open(page, "clients=3&latency=100");
-  await expect(page.locator("#simulator .sentence small")).toContainText("There are 3 clients. Network latency is 100 ms.");
+  await expect(page.locator("#simulator .sentence small")).toContainText(
+    "There are 3 clients. Network latency is 100 ms.",
+  );
   await page.getByRole("button", { name: "Options" }).click();
   await page.getByRole("checkbox", { name: "Clients abort when they learn their lease has expired" }).check();
   await expect(page).toHaveURL(/\?abort=on&clients=3&latency=100$/);
@@ -293,7 +320,9 @@ test("changed options appear in the sentence and can be reset together", async (
   expect(await axeViolations(page)).toEqual([]);
 });
 
-test("a shared link restores the run and playback position, and diagrams and events can be downloaded", async ({ page }) => {
+test("a shared link restores the run and playback position, and diagrams and events can be downloaded", async ({
+  page,
+}) => {
   await open(page, "service=redis");
   await page.locator(".log").getByRole("button", { name: "A pauses for 8 s" }).click();
   await page.getByRole("button", { name: "Share" }).click();
@@ -342,7 +371,7 @@ test("a run can be compared with another service and with the previous run", asy
   await expect(page.locator(".comparison")).toContainText("B’s write is lost.");
 });
 
-test("faults are shown as sentences with inline controls", { tag: "@smoke" }, async ({ page }) => {
+test("faults are shown as sentences with inline controls", async ({ page }) => {
   await open(page);
   await page.getByRole("button", { name: "Faults", exact: true }).click();
   const panel = page.getByRole("region", { name: "Faults" });
@@ -369,9 +398,7 @@ test("faults can be entered as text, and each invalid entry is reported", async 
   const text = page.getByRole("textbox", { name: "Comma-separated list of faults" });
   await text.fill("pause:A:0.3:8, crash:Z:1, sleep:B:2");
   await text.blur();
-  await expect(page.locator(".errors")).toHaveText(
-    "Invalid entry 2: crash:Z:1.Invalid entry 3: sleep:B:2.",
-  );
+  await expect(page.locator(".errors")).toHaveText("Invalid entry 2: crash:Z:1.Invalid entry 3: sleep:B:2.");
   await expect(text).toHaveValue("pause:A:0.3:8, crash:Z:1, sleep:B:2");
   await text.fill("pause:A:0.3:8");
   await text.blur();
@@ -408,7 +435,9 @@ test("the axis grows while a fault's end is dragged past the edge", async ({ pag
   await page.mouse.down();
   const { x, y, width } = (await diagram(page).boundingBox())!;
   await page.mouse.move(x + width + 40, y + 90, { steps: 5 });
-  await expect.poll(async () => Number(await handle.getAttribute("aria-valuenow")), { timeout: 30_000 }).toBeGreaterThan(8);
+  await expect
+    .poll(async () => Number(await handle.getAttribute("aria-valuenow")), { timeout: 30_000 })
+    .toBeGreaterThan(8);
   await page.mouse.up();
   await expect(caption(page)).toContainText("Solved.");
 });
@@ -446,7 +475,7 @@ test("the page does not scroll horizontally", { tag: "@layout" }, async ({ page 
   }
 });
 
-test("the embed snippet and its preview follow the selected options", { tag: "@smoke" }, async ({ page, baseURL }) => {
+test("the embed snippet and its preview follow the selected options", async ({ page, baseURL }) => {
   await open(page, "service=redis");
   await page.getByRole("button", { name: "Share" }).click();
   const snippet = page.getByRole("textbox", { name: "Embed code" });
@@ -465,7 +494,9 @@ test("the embed snippet and its preview follow the selected options", { tag: "@s
   await expect(preview.locator(".cap")).toHaveText("What will be stored?");
   expect(await page.evaluate(() => history.length)).toBe(before);
   await page.getByRole("combobox", { name: "Embed in", exact: true }).selectOption("plain HTML");
-  await expect(snippet).toHaveValue(/^<div>\n<script src="[^"]+\/v1\/embed\.js" async><\/script>\n<lock-simulator service="redis"/);
+  await expect(snippet).toHaveValue(
+    /^<div>\n<script src="[^"]+\/v1\/embed\.js" async><\/script>\n<lock-simulator service="redis"/,
+  );
   await page.getByRole("combobox", { name: "Embed in", exact: true }).selectOption("Hugo");
   await expect(page.getByRole("textbox", { name: "layouts/shortcodes/lock-simulator.html" })).toBeVisible();
 });
@@ -476,7 +507,9 @@ const PUBLISHED = [...VERSIONS.slice(0, VERSIONS.indexOf("];")).matchAll(/^ {4}"
 // Split into parts so that no test approaches its timeout on a busy machine.
 const PARTS = 4;
 for (let part = 0; part < PARTS; part++) {
-  test(`published links open without notices and restore their comparison and playback position: part ${part + 1}`, async ({ page }) => {
+  test(`published links open without notices and restore their comparison and playback position: part ${part + 1}`, async ({
+    page,
+  }) => {
     test.slow();
     expect(PUBLISHED.length).toBeGreaterThan(20);
     for (const link of PUBLISHED.filter((_, index) => index % PARTS === part)) {
@@ -490,7 +523,8 @@ for (let part = 0; part < PARTS; part++) {
       await expect(caption(page), link).not.toBeEmpty();
       await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
       const { compare, t, quiz } = Object.fromEntries(new URLSearchParams(link));
-      if (compare) await expect(page.getByRole("button", { name: "Compare" }), link).toHaveAttribute("aria-expanded", "true");
+      if (compare)
+        await expect(page.getByRole("button", { name: "Compare" }), link).toHaveAttribute("aria-expanded", "true");
       if (t && !quiz) await expect(page.getByRole("button", { name: "Skip to the end" }), link).toBeVisible();
     }
   });

@@ -2,27 +2,32 @@
 
 import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
-import { expect, test, type Page, type Request } from "@playwright/test";
+import { expect, type Page, type Request, test } from "@playwright/test";
 import { serveFolder } from "../host";
 import { DIST } from "../release";
-import { collectErrors, open, caption } from "../simulator";
+import { caption, collectErrors, open } from "../simulator";
 
 const PAGES = readdirSync(DIST)
   .filter((name) => name.endsWith(".html"))
   .concat("v1/index.html", "v1/single.html");
 
 for (const name of PAGES) {
-  test(`${name} starts with its CSP, has only allowlisted inline scripts, and loads nothing from other origins`, async ({ page }) => {
-    const { policy, scripts, external } = await page.evaluate((html) => {
-      const document = new DOMParser().parseFromString(html, "text/html");
-      const loaded = [...document.querySelectorAll("[src], link:not([rel=canonical], [rel=alternate])")];
-      const urls = loaded.map((element) => element.getAttribute("src") ?? element.getAttribute("href") ?? "");
-      return {
-        policy: document.head.firstElementChild!.getAttribute("content"),
-        scripts: [...document.scripts].filter((it) => it.text && it.type !== "application/json").map((it) => it.text),
-        external: urls.filter((url) => /^(?!data:)([a-z]+:|\/)/i.test(url)),
-      };
-    }, readFileSync(DIST + name, "utf8"));
+  test(`${name} starts with its CSP, has only allowlisted inline scripts, and loads nothing from other origins`, async ({
+    page,
+  }) => {
+    const { policy, scripts, external } = await page.evaluate(
+      (html) => {
+        const document = new DOMParser().parseFromString(html, "text/html");
+        const loaded = [...document.querySelectorAll("[src], link:not([rel=canonical], [rel=alternate])")];
+        const urls = loaded.map((element) => element.getAttribute("src") ?? element.getAttribute("href") ?? "");
+        return {
+          policy: document.head.firstElementChild!.getAttribute("content"),
+          scripts: [...document.scripts].filter((it) => it.text && it.type !== "application/json").map((it) => it.text),
+          external: urls.filter((url) => /^(?!data:)([a-z]+:|\/)/i.test(url)),
+        };
+      },
+      readFileSync(DIST + name, "utf8"),
+    );
     expect(policy).toMatch(/^default-src 'none'; script-src ('self' )?'wasm-unsafe-eval'( 'sha256-\S+')?; /);
     for (const script of scripts) expect(policy).toContain(createHash("sha256").update(script).digest("base64"));
     expect(external).toEqual([]);
@@ -48,19 +53,32 @@ async function visit(page: Page, url: string) {
   const pending = new Set<Request>();
   let last = Date.now();
   const onStart = (request: Request) => request.url().startsWith("blob:") || pending.add(request);
-  const onEnd = (request: Request) => pending.delete(request) && (last = Date.now());
+  const onEnd = (request: Request) => {
+    if (pending.delete(request)) last = Date.now();
+  };
   page.on("request", onStart).on("requestfinished", onEnd).on("requestfailed", onEnd);
   await page.goto(url);
   await expect.poll(() => pending.size === 0 && Date.now() - last > 500, { timeout: 30_000 }).toBe(true);
   page.off("request", onStart).off("requestfinished", onEnd).off("requestfailed", onEnd);
 }
 
-test("normal use causes no CSP violations, external requests or failed requests", async ({ page, context, baseURL }) => {
+test("normal use causes no CSP violations, external requests or failed requests", async ({
+  page,
+  context,
+  baseURL,
+}) => {
   test.slow();
   const errors = await collectViolations(page);
   const badRequests: string[] = [];
-  context.on("request", (request) => !/^(data|blob):/.test(request.url()) && !request.url().startsWith(baseURL!) && badRequests.push(request.url()));
-  context.on("response", (response) => response.status() >= 400 && badRequests.push(`${response.status()} ${response.url()}`));
+  context.on(
+    "request",
+    (request) =>
+      !/^(data|blob):/.test(request.url()) && !request.url().startsWith(baseURL!) && badRequests.push(request.url()),
+  );
+  context.on(
+    "response",
+    (response) => response.status() >= 400 && badRequests.push(`${response.status()} ${response.url()}`),
+  );
   await open(page, "service=redlock&scenario=clock-jump");
   for (const name of ["Compare", "Faults", "Share"]) await page.getByRole("button", { name, exact: true }).click();
   const download = page.waitForEvent("download");
@@ -101,7 +119,12 @@ for (const path of ["./", "v1/"]) {
     const payload = encodeURIComponent(PAYLOAD);
     const queries = [...KEYS, "fencing", payload].map((key) => `${key}=${payload}`);
     expect(queries.length).toBeGreaterThan(30);
-    for (const query of [`compare=service:${payload}`, `scenario=custom&faults=pause:${payload}`, `ask=search:${payload}`, queries.join("&")]) {
+    for (const query of [
+      `compare=service:${payload}`,
+      `scenario=custom&faults=pause:${payload}`,
+      `ask=search:${payload}`,
+      queries.join("&"),
+    ]) {
       await page.goto(`${path}?${query}`);
       await expect(page.locator("#simulator:not(.waiting) canvas").first()).toBeVisible();
       const injected = await page.locator("img[src=x], svg[onload], [href^='javascript:'], [onerror]").count();
@@ -116,7 +139,9 @@ test("a figure runs in a sandbox with an opaque origin, from a server without CO
   const errors = await collectViolations(page);
   const origin = new URL(baseURL!).origin.replace("127.0.0.1", "localhost");
   const frame = `<iframe title="Redlock" width="640" height="900" sandbox="allow-scripts" src="${await serveFolder(page, DIST)}v1/?service=redlock"></iframe>`;
-  await page.goto(`${origin}/page?${new URLSearchParams({ html: `<!doctype html><title>A post</title><link rel="icon" href="data:,">${frame}` })}`);
+  await page.goto(
+    `${origin}/page?${new URLSearchParams({ html: `<!doctype html><title>A post</title><link rel="icon" href="data:,">${frame}` })}`,
+  );
   const content = page.frameLocator("iframe");
   await content.locator(".cap").click();
   await expect(content.locator("canvas")).toBeVisible();

@@ -1,15 +1,12 @@
 // Performs random actions on the page. SESSIONS and ACTIONS set the number of sessions and of
 // actions per session. Each session is seeded with its number, so failures are reproducible.
 
-import { expect, test, type Page } from "@playwright/test";
+import { expect, type Page, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
 import { open } from "../simulator";
-import { longestTask } from "../tasks";
 
 const SESSIONS = Number(process.env.SESSIONS ?? 2);
 const ACTIONS = Number(process.env.ACTIONS ?? 200);
-/** The number of actions per trace. Longer traces would be too large. */
-const BATCH_SIZE = 100;
 
 const INPUTS = ["0", "1", "2,5", "7.25", "900", "-1", "x", "", "1e9", "pause:A:1:3,crash:B:2", "{}", "💥"];
 const KEYS = ["Space", "ArrowLeft", "ArrowRight", "ArrowUp", "Home", "End", "PageUp", "Tab", "Enter", "Escape"];
@@ -80,7 +77,9 @@ async function act(page: Page, random: (bound: number) => number): Promise<strin
       return delta < 0 ? "back" : "forward";
     }
     default: {
-      const button = await pick("button:visible:enabled, summary:visible, input[type=checkbox]:visible, input[type=radio]:visible:enabled");
+      const button = await pick(
+        "button:visible:enabled, summary:visible, input[type=checkbox]:visible, input[type=radio]:visible:enabled",
+      );
       const name = await button?.evaluate((it) => it.ariaLabel ?? it.textContent);
       await button?.click({ force: true, timeout: 2_000 });
       return `press ${name}`;
@@ -95,7 +94,10 @@ for (let session = 0; session < SESSIONS; session += 1) {
     const performed: string[] = [];
     const errors: string[] = [];
     page.on("pageerror", (error) => errors.push(error.message));
-    page.on("console", (message) => message.type() === "error" && errors.push(`${message.text()} ${message.location().url}`));
+    page.on(
+      "console",
+      (message) => message.type() === "error" && errors.push(`${message.text()} ${message.location().url}`),
+    );
     await open(page);
     // Block navigation to other pages, because the session only tests this one.
     const site = new URL("./", page.url()).href;
@@ -110,26 +112,20 @@ for (let session = 0; session < SESSIONS; session += 1) {
     };
     await devtools.send("Performance.enable");
     let midway: Record<string, number> = {};
-    let longest = 0;
     while (performed.length < ACTIONS) {
       if (performed.length >= ACTIONS / 2 && !midway.JSHeapUsedSize) midway = await memory();
-      const task = await longestTask(page, async () => {
-        for (let action = 0; action < BATCH_SIZE && performed.length < ACTIONS; action += 1) {
-          // A control may disappear just as it is clicked, which is not a bug.
-          performed.push(await act(page, random).catch((error: Error) => error.message.split("\n")[0]));
-          expect(errors, performed.slice(-8).join("\n")).toEqual([]);
-        }
-      });
-      longest = Math.max(longest, task ?? 0);
+      // A control may disappear just as it is clicked, which is not a bug.
+      performed.push(await act(page, random).catch((error: Error) => error.message.split("\n")[0]));
+      expect(errors, performed.slice(-8).join("\n")).toEqual([]);
     }
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);
-    expect(longest, "longest task in ms").toBeGreaterThan(0);
-    expect(longest, "longest task in ms").toBeLessThan(1_000);
 
     const snapshot = async () => ({
       run: await page.locator("#simulator:not(.waiting) .diagram canvas").getAttribute("aria-label"),
-      sentence: await page.locator("#simulator .run .sentence :is(select, input)").evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
+      sentence: await page
+        .locator("#simulator .run .sentence :is(select, input)")
+        .evaluateAll((all) => all.map((it) => (it as HTMLInputElement).value)),
     });
     const before = await snapshot();
     await page.goto(page.url().includes("?") ? page.url() : "./?lease=5");

@@ -1,8 +1,8 @@
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { expect, test as base } from "@playwright/test";
+import { test as base, expect } from "@playwright/test";
 import { DIST, Host } from "../release";
-import { collectErrors, open, caption } from "../simulator";
+import { caption, collectErrors, open } from "../simulator";
 
 const test = base.extend<{ host: Host; baseURL: string }>({
   host: async ({}, use) => {
@@ -25,7 +25,10 @@ const OLD_WORKER = `
     return response;
   })()));`;
 
-test("a browser with the old service worker gets the new site and drops the worker and its cache", async ({ page, host }) => {
+test("a browser with the old service worker gets the new site and drops the worker and its cache", async ({
+  page,
+  host,
+}) => {
   const old = await host.createRelease("The old release");
   await writeFile(join(old, "sw.js"), OLD_WORKER);
   host.publish(old);
@@ -36,7 +39,10 @@ test("a browser with the old service worker gets the new site and drops the work
   });
   await open(page, "pause=2");
   const remaining = () =>
-    page.evaluate(async () => [(await navigator.serviceWorker.getRegistrations()).length, (await caches.keys()).length]);
+    page.evaluate(async () => [
+      (await navigator.serviceWorker.getRegistrations()).length,
+      (await caches.keys()).length,
+    ]);
   expect(await remaining()).toEqual([1, 1]);
 
   host.publish(DIST);

@@ -2,7 +2,7 @@
 
 import { writeFileSync } from "node:fs";
 import { pathToFileURL } from "node:url";
-import { expect, test, type FrameLocator, type Page } from "@playwright/test";
+import { expect, type FrameLocator, type Page, test } from "@playwright/test";
 import { openHost, openShare, serveFolder } from "../host";
 import { DIST } from "../release";
 import { axeViolations, collectErrors, open } from "../simulator";
@@ -11,14 +11,25 @@ const PAYLOAD = `"></title></noscript><script>top.hacked = 1</script><!--diagram
 
 /** Clicks a button and returns the file URL of the resulting download. */
 async function save(page: Page, name: string): Promise<string> {
-  const [download] = await Promise.all([page.waitForEvent("download", { timeout: 0 }), page.getByRole("button", { name }).click()]);
+  const [download] = await Promise.all([
+    page.waitForEvent("download", { timeout: 0 }),
+    page.getByRole("button", { name }).click(),
+  ]);
   const path = test.info().outputPath(download.suggestedFilename());
   await download.saveAs(path);
   return pathToFileURL(path).href;
 }
 
-test("a standalone figure supports quizzes, playback and editing from disk without network requests", async ({ page, context }) => {
-  await openShare(page, "service=redis&pause=9", { "Quiz question": "what will be stored", "Readers can change": "everything" }, PAYLOAD);
+test("a standalone figure supports quizzes, playback and editing from disk without network requests", async ({
+  page,
+  context,
+}) => {
+  await openShare(
+    page,
+    "service=redis&pause=9",
+    { "Quiz question": "what will be stored", "Readers can change": "everything" },
+    PAYLOAD,
+  );
   const file = await save(page, "Standalone figure");
   const saved = await context.newPage();
   const errors = collectErrors(saved);
@@ -38,7 +49,9 @@ test("a standalone figure supports quizzes, playback and editing from disk witho
   expect(await axeViolations(saved)).toEqual([]);
 });
 
-test("a standalone figure plays in a sandbox, accepts no code from the host page, and shows its run without scripts", async ({ page }, testInfo) => {
+test("a standalone figure plays in a sandbox, accepts no code from the host page, and shows its run without scripts", async ({
+  page,
+}, testInfo) => {
   await openShare(page, "storage=fencing&pause=9");
   const name = (await save(page, "Standalone figure")).split("/").at(-1);
   const frame = (sandbox: string) => `<iframe src="${name}" sandbox="${sandbox}" width="600" height="500"></iframe>`;
@@ -67,14 +80,19 @@ test("the standalone exercises work from disk and in a sandbox", async ({ page, 
   await solve(page);
   await expect(page.locator(".submission textarea")).toHaveValue(/^exercises\.html\?/);
   expect(requests).toHaveLength(1);
-  await openHost(page, baseURL!, `<iframe src="${baseURL}lock-exercises.html" sandbox="allow-scripts" width="900" height="700"></iframe>`);
+  await openHost(
+    page,
+    baseURL!,
+    `<iframe src="${baseURL}lock-exercises.html" sandbox="allow-scripts" width="900" height="700"></iframe>`,
+  );
   await solve(page.frameLocator("iframe"));
   expect(errors).toEqual([]);
 });
 
 test("the animation is exported as a GIF, and the encoder loads only with the Share dialog", async ({ page }) => {
   test.slow();
-  const loaded = () => page.evaluate(() => performance.getEntriesByType("resource").some(({ name }) => name.includes("split_share")));
+  const loaded = () =>
+    page.evaluate(() => performance.getEntriesByType("resource").some(({ name }) => name.includes("split_share")));
   await open(page, "pause=9");
   expect(await loaded()).toBe(false);
   await openShare(page, "pause=9");

@@ -1,8 +1,8 @@
 // Controlling <lock-simulator> from the host page, and the element's download size.
 
 import { gzipSync } from "node:zlib";
-import { expect, test, type Page, type Response } from "@playwright/test";
-import { Figure, openHost, openShare, APP_PACK, SCRIPT, serveFolder, eventNames } from "../host";
+import { expect, type Page, type Response, test } from "@playwright/test";
+import { APP_PACK, eventNames, Figure, openHost, openShare, SCRIPT, serveFolder } from "../host";
 import { DIST } from "../release";
 import { collectErrors } from "../simulator";
 
@@ -12,13 +12,18 @@ async function show(page: Page, site: string, attributes = "") {
   await figure.waitUntilReady();
   return figure;
 }
-const set = (figure: Figure, name: string, value: string) => figure.element.evaluate((it, [name, value]) => it.setAttribute(name, value), [name, value]);
-const call = (figure: Figure, name: string, argument?: number) => figure.element.evaluate((it: any, [name, argument]) => it.player[name!](argument), [name, argument]);
+const set = (figure: Figure, name: string, value: string) =>
+  figure.element.evaluate((it, [name, value]) => it.setAttribute(name, value), [name, value]);
+const call = (figure: Figure, name: string, argument?: number) =>
+  figure.element.evaluate((it: any, [name, argument]) => it.player[name!](argument), [name, argument]);
 
 test("changing an attribute keeps the user's edits, and reset discards them", async ({ page, baseURL }) => {
   const errors = collectErrors(page);
   const figure = await show(page, baseURL!);
-  const [duration, embed] = [figure.content.getByRole("textbox", { name: "Fault duration" }), figure.content.locator(".embed")];
+  const [duration, embed] = [
+    figure.content.getByRole("textbox", { name: "Fault duration" }),
+    figure.content.locator(".embed"),
+  ];
   await figure.activate();
   await duration.fill("9");
   await duration.press("Enter");
@@ -27,7 +32,8 @@ test("changing an attribute keeps the user's edits, and reset discards them", as
   await call(figure, "reset");
   await expect(embed).toHaveAttribute("data-shown", "storage=fencing");
   await set(figure, "controls", "steps,tools");
-  for (const name of ["Steps", "Faults", "Share"]) await figure.content.getByRole("button", { name, exact: true }).click();
+  for (const name of ["Steps", "Faults", "Share"])
+    await figure.content.getByRole("button", { name, exact: true }).click();
   await expect(figure.content.locator(".faults")).toBeVisible();
   await set(figure, "controls", "none");
   await set(figure, "pause", "3");
@@ -85,7 +91,8 @@ test("unhandled keys are forwarded to the host page, except from text fields", a
   const figure = await show(page, baseURL!, 'pause="9"');
   await page.evaluate(() => addEventListener("keydown", ({ key }) => (document.title += ` ${key}`)));
   await figure.content.getByRole("textbox").first().press("ArrowLeft");
-  for (const key of ["ArrowRight", "Space", "ArrowRight", "ArrowLeft", "PageDown", "n"]) await figure.content.locator(".play").press(key);
+  for (const key of ["ArrowRight", "Space", "ArrowRight", "ArrowLeft", "PageDown", "n"])
+    await figure.content.locator(".play").press(key);
   await expect(page).toHaveTitle("A post about locks ArrowRight PageDown n");
   // Once the host page handles a key, it regains the focus.
   await page.evaluate(() => addEventListener("keydown", (event) => event.preventDefault()));
@@ -102,7 +109,9 @@ test("an invalid attribute shows a notice and cannot inject a script", async ({ 
   await expect(notices).toContainText("Invalid value for theme: blue.");
   for (const name of ["service", "query", "title", "height", "loading"]) await set(figure, name, payload);
   await expect(notices).toHaveCount(3);
-  await expect(figure.element.getByRole("alert")).toHaveText(/Invalid value for height: .* Invalid value for loading: /);
+  await expect(figure.element.getByRole("alert")).toHaveText(
+    /Invalid value for height: .* Invalid value for loading: /,
+  );
   for (const frame of page.frames()) await expect(frame.locator("img")).toHaveCount(0);
 });
 
@@ -119,24 +128,48 @@ async function showFigures(page: Page, site: string, runs: string[], policy = ""
 }
 
 for (const policy of ["", "sandbox allow-scripts"]) {
-  test(`five figures that are not prerendered download the app once${policy && " in a sandbox"}`, async ({ page, baseURL }) => {
-    const responses = await showFigures(page, baseURL!, [1, 2, 3, 4, 5].map((pause) => `pause=${pause}&controls=next`), policy);
+  test(`five figures that are not prerendered download the app once${policy && " in a sandbox"}`, async ({
+    page,
+    baseURL,
+  }) => {
+    const responses = await showFigures(
+      page,
+      baseURL!,
+      [1, 2, 3, 4, 5].map((pause) => `pause=${pause}&controls=next`),
+      policy,
+    );
     const expected = [/embed\.js/, APP_PACK, /split_advice\.js/].map((it) => expect.stringMatching(it));
-    for (let nth = 0; nth < 5; nth++) await expect(new Figure(page, `lock-simulator >> nth=${nth}`).content.locator(".next-btn")).not.toContainText("computing");
+    for (let nth = 0; nth < 5; nth++)
+      await expect(new Figure(page, `lock-simulator >> nth=${nth}`).content.locator(".next-btn")).not.toContainText(
+        "computing",
+      );
     await expect.poll(() => responses.map((it) => it.url())).toEqual(expected);
   });
 }
 
 test("five prerendered figures download at most 60 kB", async ({ page, baseURL }) => {
-  const runs = ["controls=none", "storage=fencing&theme=dark", "service=redis&quiz=stored", "service=redlock", "service=redlock&scenario=clock-jump"];
+  const runs = [
+    "controls=none",
+    "storage=fencing&theme=dark",
+    "service=redis&quiz=stored",
+    "service=redlock",
+    "service=redlock&scenario=clock-jump",
+  ];
   const bodies = await Promise.all((await showFigures(page, baseURL!, runs)).map((it) => it.body()));
   const size = bodies.reduce((sum, body) => sum + gzipSync(body).length, 0);
   console.log(`five prerendered figures: ${size} bytes`);
   expect(size).toBeLessThanOrEqual(60_000);
 });
 
-for (const [run, scope] of [["", "everything"], ["service=zookeeper&scenario=check-pause&storage=fencing", "the whole sentence"], ["clients=4&check=on", "the numbers"]]) {
-  test(`the snippet reserves enough height for “${run}” when readers can change ${scope}`, { tag: "@layout" }, async ({ page, baseURL }) => {
+for (const [run, scope] of [
+  ["", "everything"],
+  ["service=zookeeper&scenario=check-pause&storage=fencing", "the whole sentence"],
+  ["clients=4&check=on", "the numbers"],
+]) {
+  test(`the snippet reserves enough height for “${run}” when readers can change ${scope}`, { tag: "@layout" }, async ({
+    page,
+    baseURL,
+  }) => {
     const snippet = await openShare(page, run, { "Readers can change": scope });
     await openHost(page, baseURL!, snippet);
     const figure = new Figure(page);
@@ -146,7 +179,9 @@ for (const [run, scope] of [["", "everything"], ["service=zookeeper&scenario=che
     for (const width of [376, 650, 700, 1100]) {
       await page.setViewportSize({ width, height: 900 });
       await figure.waitUntilSized();
-      await expect.poll(() => figure.element.evaluate((it) => it.clientHeight - parseInt(it.style.minHeight)), `${width} px`).toBe(0);
+      await expect
+        .poll(() => figure.element.evaluate((it) => it.clientHeight - parseInt(it.style.minHeight, 10)), `${width} px`)
+        .toBe(0);
     }
   });
 }

@@ -1,7 +1,7 @@
 // The rest of the page: the fault search, the service table, the article and the header.
 
-import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, open, caption, diagram, scrollsHorizontally } from "../simulator";
+import { expect, type Page, test } from "@playwright/test";
+import { axeViolations, caption, collectErrors, diagram, open, scrollsHorizontally } from "../simulator";
 
 const FIND = { name: "Find a fault that breaks this" };
 const faults = (page: Page) => page.getByRole("region", { name: "Faults" });
@@ -10,7 +10,10 @@ test("an ambiguous or out-of-range number shows an error next to its field", asy
   await open(page);
   const lease = page.locator("#simulator .sentence input").last();
   const error = page.locator("#simulator .sentence").getByRole("alert");
-  for (const [typed, message] of [["12,000", "is ambiguous"], ["49h", "Expected 0.5 to 48h"]]) {
+  for (const [typed, message] of [
+    ["12,000", "is ambiguous"],
+    ["49h", "Expected 0.5 to 48h"],
+  ]) {
     await lease.fill(typed);
     await lease.press("Enter");
     await expect(error).toContainText(message);
@@ -28,7 +31,9 @@ test("a legacy link to the map opens its run with a notice", async ({ page }) =>
   await expect(page.locator("#simulator .notice")).toContainText("that map was removed");
 });
 
-test("the search finds a fault that breaks the lock, is stored in the URL, and shows the run where the user is looking", async ({ page }) => {
+test("the search finds a fault that breaks the lock, is stored in the URL, and shows the run where the user is looking", async ({
+  page,
+}) => {
   test.slow();
   await open(page, "storage=fencing");
   await page.getByRole("button", { name: "Faults", exact: true }).click();
@@ -69,7 +74,10 @@ test("the table uses the run's durations, and a cell shows its run inline", asyn
   await table.scrollIntoViewIfNeeded();
   await expect(page.locator("#services")).toContainText("a fault of 3 s");
   await page.getByRole("combobox", { name: "Storage check in the right column" }).selectOption("compare-and-set");
-  await table.getByRole("row", { name: /clock/ }).getByRole("link", { name: /^Redlock, no check: / }).click();
+  await table
+    .getByRole("row", { name: /clock/ })
+    .getByRole("link", { name: /^Redlock, no check: / })
+    .click();
   await expect(table.locator(".live .cap")).toHaveText("A’s write is lost.");
   await expect(page).toHaveURL(/\?pause=3$/);
   await table.getByRole("link", { name: "Open in the simulator" }).click();
@@ -105,7 +113,9 @@ for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
     await open(page, "ask=search");
     await expect(faults(page).getByRole("status")).toContainText("Yes");
-    await page.locator("details").evaluateAll((all) => all.forEach((it) => ((it as HTMLDetailsElement).open = true)));
+    await page.locator("details").evaluateAll((all) => {
+      for (const details of all) details.setAttribute("open", "");
+    });
     expect(await axeViolations(page)).toEqual([]);
     expect(errors).toEqual([]);
   });
@@ -124,12 +134,26 @@ test("no horizontal overflow at any width with the search open", { tag: "@layout
 test("every page has the same header and footer on a small phone", { tag: "@layout" }, async ({ page }) => {
   await page.setViewportSize({ width: 320, height: 640 });
   const layouts = new Set<string>();
-  for (const name of ["./", "learn.html", "exercises.html", "check.html", "embedding.html", "incidents.html", "conformance.html", "404.html"]) {
+  for (const name of [
+    "./",
+    "learn.html",
+    "exercises.html",
+    "check.html",
+    "embedding.html",
+    "incidents.html",
+    "conformance.html",
+    "404.html",
+  ]) {
     await page.goto(name);
     const links = page.getByRole("banner").locator("a");
     await expect(links).toHaveText(["Simulator", "Learn", "Exercises", "Check my lock", "Embed"]);
-    await expect(page.getByRole("contentinfo").getByRole("link")).toHaveText(["Errors and symptoms", "Tested against real servers"]);
-    const boxes = await links.evaluateAll((all) => all.map((it) => it.getBoundingClientRect()).map(({ x, y }) => ({ x, y })));
+    await expect(page.getByRole("contentinfo").getByRole("link")).toHaveText([
+      "Errors and symptoms",
+      "Tested against real servers",
+    ]);
+    const boxes = await links.evaluateAll((all) =>
+      all.map((it) => it.getBoundingClientRect()).map(({ x, y }) => ({ x, y })),
+    );
     expect(new Set(boxes.map(({ y }) => y)).size, name).toBe(1);
     // The 404 page has its own inline styles, because it cannot load a style sheet.
     if (name !== "404.html") layouts.add(JSON.stringify(boxes));

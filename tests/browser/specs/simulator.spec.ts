@@ -1,8 +1,8 @@
 // The first page as a whole: the four experiments, its panels, quizzes and presentation mode.
 
-import { expect, test, type Page } from "@playwright/test";
+import { expect, type Page, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
-import { axeViolations, collectErrors, blockRequests, open, diagram, caption, pixels, SCREENS } from "../simulator";
+import { axeViolations, blockRequests, caption, collectErrors, diagram, open, pixels, SCREENS } from "../simulator";
 
 const controls = (page: Page) => ({
   service: page.getByRole("combobox", { name: "Lock service" }),
@@ -13,7 +13,9 @@ const controls = (page: Page) => ({
 });
 
 for (const size of SCREENS) {
-  test(`the four experiments work in order through the controls, within the first screen at ${size.width} px`, { tag: ["@layout", "@smoke"] }, async ({ page }) => {
+  test(`the four experiments work in order through the controls, within the first screen at ${size.width} px`, {
+    tag: ["@layout", "@smoke"],
+  }, async ({ page }) => {
     await page.setViewportSize(size);
     await open(page);
     const { service, scenario, fencing, lease, pause } = controls(page);
@@ -21,7 +23,8 @@ for (const size of SCREENS) {
     const top = (await diagram(page).boundingBox())!.y;
     async function expectScreen(verdict: string) {
       await expect(caption(page)).toHaveText(verdict);
-      for (const part of [service, scenario, fencing, lease, pause, ...result]) await expect(part).toBeInViewport({ ratio: 1 });
+      for (const part of [service, scenario, fencing, lease, pause, ...result])
+        await expect(part).toBeInViewport({ ratio: 1 });
       expect((await diagram(page).boundingBox())!.y).toBe(top);
     }
     await expectScreen("B’s write is lost.");
@@ -42,17 +45,25 @@ for (const size of SCREENS) {
     expect(await page.evaluate(() => scrollY)).toBe(0);
   });
 
-  test(`Share shows the link and the embed code without scrolling at ${size.width} px`, { tag: "@layout" }, async ({ page, context }) => {
+  test(`Share shows the link and the embed code without scrolling at ${size.width} px`, { tag: "@layout" }, async ({
+    page,
+    context,
+  }) => {
     await context.grantPermissions(["clipboard-read", "clipboard-write"]);
     await page.setViewportSize(size);
     await open(page, "service=redlock&scenario=clock-jump");
     const [share, dialog] = [page.getByRole("button", { name: "Share" }), page.getByRole("dialog")];
     await share.press("Enter");
-    for (const [name, text] of [["Copy link", "?service=redlock"], ["Copy code", '<lock-simulator service="redlock"']]) {
+    for (const [name, text] of [
+      ["Copy link", "?service=redlock"],
+      ["Copy code", '<lock-simulator service="redlock"'],
+    ]) {
       await dialog.getByRole("button", { name }).click();
       expect(await page.evaluate(() => navigator.clipboard.readText())).toContain(text);
     }
-    expect(await dialog.evaluate((box) => [box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth])).toEqual([0, 0]);
+    expect(
+      await dialog.evaluate((box) => [box.scrollHeight - box.clientHeight, box.scrollWidth - box.clientWidth]),
+    ).toEqual([0, 0]);
     expect(await axeViolations(page)).toEqual([]);
     await page.keyboard.press("Escape");
     await expect(share).toBeFocused();
@@ -63,10 +74,15 @@ test("each of the four links, and Back, draws what its URL draws", async ({ page
   const fresh = await context.newPage();
   const expectPictureOfUrl = async () => {
     await fresh.goto(page.url());
-    expect(await pixels(page) === await pixels(fresh), page.url()).toBe(true);
+    expect((await pixels(page)) === (await pixels(fresh)), page.url()).toBe(true);
   };
   await open(page, "pause=20");
-  for (const [name, verdict] of [["Long pause", "B’s write is lost."], ["With fencing", "B’s write is safe."], ["Redlock’s clock jump", "A’s write is lost."], ["Short pause", "Nothing is lost."]]) {
+  for (const [name, verdict] of [
+    ["Long pause", "B’s write is lost."],
+    ["With fencing", "B’s write is safe."],
+    ["Redlock’s clock jump", "A’s write is lost."],
+    ["Short pause", "Nothing is lost."],
+  ]) {
     await page.getByRole("link", { name }).click();
     await expect(caption(page)).toHaveText(verdict);
     await expect(page.locator(".experiments [aria-current]")).toHaveText(name);
@@ -88,7 +104,7 @@ test("after random changes of service and scenario, the diagram equals that of a
     await menu.selectOption({ index: random(await menu.locator("option").count()) });
     await fresh.goto(page.url());
     for (const tab of [page, fresh]) await expect(caption(tab)).not.toContainText("…");
-    expect(await pixels(page) === await pixels(fresh), page.url()).toBe(true);
+    expect((await pixels(page)) === (await pixels(fresh)), page.url()).toBe(true);
   }
 });
 
@@ -101,7 +117,9 @@ test("compare-and-set is an option that the sentence names, and Fencing replaces
   await expect(page).toHaveURL(/\?storage=fencing$/);
 });
 
-test("typing takes effect without rewriting the field, and an invalid end restores the earlier value", async ({ page }) => {
+test("typing takes effect without rewriting the field, and an invalid end restores the earlier value", async ({
+  page,
+}) => {
   await open(page);
   const { pause } = controls(page);
   await pause.click();
@@ -130,7 +148,9 @@ test("Embed in the navigation carries the run to the guide's menu of sites", asy
   await expect(page.getByRole("textbox", { name: "Embed code" })).toHaveValue(/^<iframe src=".*v1\/\?storage=fencing"/);
 });
 
-test("a panel is beside the diagram on a laptop, and a phone pins at most half of its screen", { tag: "@layout" }, async ({ page }) => {
+test("a panel is beside the diagram on a laptop, and a phone pins at most half of its screen", {
+  tag: "@layout",
+}, async ({ page }) => {
   await open(page, "service=redlock&scenario=clock-jump&clients=5");
   await page.getByRole("button", { name: "Options" }).click();
   const panel = page.getByRole("region", { name: "Options" });
@@ -139,7 +159,9 @@ test("a panel is beside the diagram on a laptop, and a phone pins at most half o
   expect(right.height).toBeGreaterThan(500);
   await page.setViewportSize(SCREENS[0]);
   await panel.getByRole("textbox").last().focus();
-  await expect.poll(() => page.locator(".player").evaluate((player) => Math.floor(player.getBoundingClientRect().bottom))).toBeLessThanOrEqual(SCREENS[0].height / 2);
+  await expect
+    .poll(() => page.locator(".player").evaluate((player) => Math.floor(player.getBoundingClientRect().bottom)))
+    .toBeLessThanOrEqual(SCREENS[0].height / 2);
 });
 
 test("leaving the client view continues at the pause instead of replaying the run", async ({ page }) => {
@@ -178,7 +200,10 @@ test("a panel never covers the verdict or Play, however far it is scrolled", { t
       const last = page.getByRole("region", { name }).locator(":is(select, input, button):enabled:visible").last();
       await last.focus();
       // Two runs fill the pinned half of a phone, and their panel has both verdicts.
-      const verdict = name === "Compare" && size === SCREENS[0] ? [page.locator(".comparison")] : [caption(page), page.locator("[data-id=play]")];
+      const verdict =
+        name === "Compare" && size === SCREENS[0]
+          ? [page.locator(".comparison")]
+          : [caption(page), page.locator("[data-id=play]")];
       for (const part of [...verdict, last]) {
         const isOnTop = await part.evaluate((it) => {
           const { x, y, width, height } = it.getBoundingClientRect();
@@ -227,7 +252,9 @@ test("a quiz hides spoilers, locks the controls and grades the answer", async ({
   }
   expect(await axeViolations(page)).toEqual([]);
   await page.getByRole("button", { name: "Both" }).click();
-  await expect(page.locator(".explanation")).toHaveText("“Both” is incorrect. The answer is “A’s data”. Client A wrote last, without having read B’s data.");
+  await expect(page.locator(".explanation")).toHaveText(
+    "“Both” is incorrect. The answer is “A’s data”. Client A wrote last, without having read B’s data.",
+  );
   await open(page, "quiz=stored");
   await page.getByRole("button", { name: "A’s data" }).click();
   await expect(page.locator(".explanation")).toContainText("Correct.");
@@ -270,7 +297,9 @@ test("a slide's caption stays in view below the tallest diagram", { tag: "@layou
   await expect(caption(page)).toBeInViewport({ ratio: 1 });
 });
 
-test("on a 640 x 360 slide, the verdict is below the diagram and both are in view", { tag: "@layout" }, async ({ page }) => {
+test("on a 640 x 360 slide, the verdict is below the diagram and both are in view", { tag: "@layout" }, async ({
+  page,
+}) => {
   await page.setViewportSize({ width: 640, height: 360 });
   await open(page, "present=on");
   await page.getByRole("button", { name: "Skip to the end" }).click();

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, type Page, test } from "@playwright/test";
 import { DIST } from "../release";
-import { showAllSteps, blockRequests, diagram, caption } from "../simulator";
+import { blockRequests, caption, diagram, showAllSteps } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
@@ -17,17 +17,27 @@ function trackRequests(page: Page, baseURL: string) {
   const requested = new Set<string>();
   page.on("request", (request) => requested.add(request.url().split("?")[0]));
   async function size(label: string, pattern: RegExp) {
-    const names = [...requested].filter((url) => url.startsWith(baseURL) && pattern.test(url)).map((url) => url.slice(baseURL.length) || "index.html");
+    const names = [...requested]
+      .filter((url) => url.startsWith(baseURL) && pattern.test(url))
+      .map((url) => url.slice(baseURL.length) || "index.html");
     const files = await Promise.all(names.map((name) => readFile(join(DIST, name))));
     const sizes = files.map((file) => gzipSync(file, { level: 9 }).length / 1_000);
     const total = sizes.reduce((sum, size) => sum + size);
-    console.log([...names.map((name, index) => `${sizes[index].toFixed(1).padStart(8)} kB  ${name}`), `${label}: ${total.toFixed(1)} kB`].join("\n"));
+    console.log(
+      [
+        ...names.map((name, index) => `${sizes[index].toFixed(1).padStart(8)} kB  ${name}`),
+        `${label}: ${total.toFixed(1)} kB`,
+      ].join("\n"),
+    );
     return total;
   }
   return { requested, size };
 }
 
-test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at most ${CONTROLS} kB in nine files`, async ({ page, baseURL }) => {
+test(`the first diagram needs at most ${FIRST_DIAGRAM} kB, and the controls at most ${CONTROLS} kB in nine files`, async ({
+  page,
+  baseURL,
+}) => {
   const { requested, size } = trackRequests(page, baseURL!);
   await page.goto("./", { waitUntil: "networkidle" });
   await expect(diagram(page)).toBeVisible();
@@ -57,9 +67,16 @@ test("only the lesson's own files contain its text", async () => {
   const containing = [];
   for (const name of (await readdir(DIST, { recursive: true })).filter((name) => /\.(html|js|wasm)$/.test(name))) {
     const file = await readFile(join(DIST, name));
-    const packs = [...file.toString("latin1").matchAll(/"gzip":"([^"]+)"/g)].map(([, data]) => gunzipSync(Buffer.from(data, "base64")));
+    const packs = [...file.toString("latin1").matchAll(/"gzip":"([^"]+)"/g)].map(([, data]) =>
+      gunzipSync(Buffer.from(data, "base64")),
+    );
     const content = Buffer.concat([file, ...packs]);
-    if (["They share no memory", "This is the gap in fencing", "the simplest lock will do"].some((text) => content.includes(text))) containing.push(name.split(/[\\/]/).at(-1));
+    if (
+      ["They share no memory", "This is the gap in fencing", "the simplest lock will do"].some((text) =>
+        content.includes(text),
+      )
+    )
+      containing.push(name.split(/[\\/]/).at(-1));
   }
   expect(containing.sort()).toEqual(["learn.html", "split_lesson.wasm"]);
 });

@@ -15,7 +15,9 @@ test("the page has link preview tags, which include the site's URL only if it is
   const description = await page.locator("head meta[name=description]").getAttribute("content");
   await expect(meta("og:description")).toHaveAttribute("content", description!);
 
-  const urlTags = page.locator("head :is([rel=canonical], [rel=alternate], [property='og:url'], [property^='og:image'])");
+  const urlTags = page.locator(
+    "head :is([rel=canonical], [rel=alternate], [property='og:url'], [property^='og:image'])",
+  );
   if (SITE_URL) {
     await expect(page.locator("head [rel=canonical]")).toHaveAttribute("href", SITE_URL);
     await expect(meta("og:image")).toHaveAttribute("content", `${SITE_URL}social.png`);
@@ -32,7 +34,9 @@ test("the page has link preview tags, which include the site's URL only if it is
 
 test("the link preview image is 1200 x 630 pixels", async ({ page }) => {
   await page.goto("social.png");
-  const size = await page.locator("img").evaluate((image: HTMLImageElement) => [image.naturalWidth, image.naturalHeight]);
+  const size = await page
+    .locator("img")
+    .evaluate((image: HTMLImageElement) => [image.naturalWidth, image.naturalHeight]);
   expect(size).toEqual([1200, 630]);
 });
 

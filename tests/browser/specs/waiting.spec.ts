@@ -1,7 +1,7 @@
 // What the user sees while the app is still loading or a worker is busy.
 import { expect, type Page, test } from "@playwright/test";
 import { Figure, openHost, SCRIPT } from "../host";
-import { axeViolations, collectErrors, blockRequests, open, diagram, caption } from "../simulator";
+import { axeViolations, blockRequests, caption, collectErrors, diagram, open } from "../simulator";
 
 const LONG = "workload=leader&scenario=outage&pause=48h&clients=5&service=kubernetes&retry-work=on";
 const LARAVEL = "library=laravel&scenario=crash";
@@ -16,8 +16,17 @@ const snapshot = (page: Page) =>
     ...[".cap", ".explanation", ".bad .cap"].map((it) => document.querySelector(`#simulator ${it}`)?.textContent),
   ]);
 
-for (const query of ["pause=3", "storage=fencing&pause=5.2", "service=redlock&theme=dark", "scenario=check-pause&client-view=on", "workload=cron&scenario=late", LARAVEL]) {
-  test(`?${query} shows its diagram and verdict before the controls load, and they do not change afterward`, async ({ page }) => {
+for (const query of [
+  "pause=3",
+  "storage=fencing&pause=5.2",
+  "service=redlock&theme=dark",
+  "scenario=check-pause&client-view=on",
+  "workload=cron&scenario=late",
+  LARAVEL,
+]) {
+  test(`?${query} shows its diagram and verdict before the controls load, and they do not change afterward`, async ({
+    page,
+  }) => {
     const unblock = await blockRequests(page, "**/split_*.wasm");
     await page.goto(`./?${query}`);
     await expect(page.locator(".previewed canvas")).toBeVisible();
@@ -122,7 +131,9 @@ test("a long run is shown even if the worker fails to start", async ({ page }) =
 
 test("an exercise answer with a long run is graded once the run has been simulated", async ({ page }) => {
   const unblock = await blockRequests(page, "**/worker.js");
-  await page.goto("exercises.html?exercise=13&workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:48h");
+  await page.goto(
+    "exercises.html?exercise=13&workload=leader&lease=30&deadline=4&scenario=custom&faults=outage:service:1:48h",
+  );
   await expect(caption(page)).toHaveText(SIMULATING);
   unblock();
   await expect(caption(page)).toContainText("Solved.", { timeout: 20_000 });
@@ -136,13 +147,21 @@ test("a table of long runs fills in incrementally and restarts when the run chan
   const before = await pending.count();
   await expect.poll(() => pending.count(), { timeout: 20_000 }).toBeLessThan(before);
 
-  await page.evaluate(() => (history.pushState(null, "", "?pause=4"), dispatchEvent(new PopStateEvent("popstate"))));
+  await page.evaluate(() => {
+    history.pushState(null, "", "?pause=4");
+    dispatchEvent(new PopStateEvent("popstate"));
+  });
   await expect(page.locator("#table")).toContainText("a fault of 4 s");
   await expect(pending).toHaveCount(0);
 });
 
-const NO_WORKERS_POLICY = "default-src 'none'; script-src https://your.host/locks/ 'unsafe-inline' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:";
-for (const [host, policy, workers] of [["an unrestricted page", undefined, 1], ["a sandbox", "sandbox allow-scripts", 1], ["a page that forbids workers", NO_WORKERS_POLICY, 0]] as const) {
+const NO_WORKERS_POLICY =
+  "default-src 'none'; script-src https://your.host/locks/ 'unsafe-inline' 'wasm-unsafe-eval'; style-src 'unsafe-inline'; img-src data:";
+for (const [host, policy, workers] of [
+  ["an unrestricted page", undefined, 1],
+  ["a sandbox", "sandbox allow-scripts", 1],
+  ["a page that forbids workers", NO_WORKERS_POLICY, 0],
+] as const) {
   test(`a figure in ${host} computes its next step`, async ({ page, baseURL }) => {
     await openHost(page, baseURL!, `${SCRIPT}<lock-simulator pause="9" controls="next"></lock-simulator>`, policy);
     await expect(new Figure(page).content.locator(".next-btn")).toContainText("Protect B’s write");

@@ -1,7 +1,7 @@
 // The scheduled job and leader workloads: their scenarios, remedies, options and quizzes.
 
-import { expect, test, type Page } from "@playwright/test";
-import { axeViolations, collectErrors, open, caption, scrollsHorizontally } from "../simulator";
+import { expect, type Page, test } from "@playwright/test";
+import { axeViolations, caption, collectErrors, open, scrollsHorizontally } from "../simulator";
 
 test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
 
@@ -55,7 +55,9 @@ test("leaving a library drops its settings, and a lease that the user entered is
   const lease = page.locator("#simulator .sentence").getByLabel("Lease duration");
   await lease.fill("none");
   await lease.press("Enter");
-  await expect(page.locator("#simulator .sentence").getByRole("alert")).toContainText("this service’s locks always expire");
+  await expect(page.locator("#simulator .sentence").getByRole("alert")).toContainText(
+    "this service’s locks always expire",
+  );
   await service.selectOption("redis");
   await lease.fill("none");
   await lease.press("Enter");
@@ -87,7 +89,9 @@ test("a scheduled job's quiz asks about its email", async ({ page }) => {
 test("no scenario makes the sentence overflow on a small phone", { tag: "@layout" }, async ({ page }) => {
   test.slow();
   await page.setViewportSize({ width: 320, height: 640 });
-  for (const query of ["etcd", "postgres"].flatMap((service) => ["update", "cron", "leader"].map((it) => `service=${service}&workload=${it}`))) {
+  for (const query of ["etcd", "postgres"].flatMap((service) =>
+    ["update", "cron", "leader"].map((it) => `service=${service}&workload=${it}`),
+  )) {
     await open(page, query);
     for (let index = 0; index < (await scenarios(page).locator("option").count()); index++) {
       await scenarios(page).selectOption({ index });
