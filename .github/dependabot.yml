@@ -8,7 +8,7 @@ updates:
       cargo:
         patterns: ["*"]
   - package-ecosystem: npm
-    directories: [/xtask, /tests/browser, /tests/hosts]
+    directories: [/xtask, /tests/browser, /tests/hosts, /tests/lint]
     schedule:
       interval: monthly
     groups:

@@ -1,20 +1,24 @@
-name: Test
+name: Test and publish
 
 on:
   push:
     branches: [main]
   pull_request:
   workflow_dispatch:
-  # The weekly run picks up new advisories and gives the property tests a new seed.
+  # The weekly run picks up new advisories and runs the exhaustive sweeps with a new seed.
   schedule:
     - cron: "17 4 * * 1"
 
 permissions:
   contents: read
 
+# A run on main may be deploying, so only pull requests cancel earlier runs.
 concurrency:
-  group: test-${{ github.ref }}
-  cancel-in-progress: true
+  group: ${{ github.event_name }}-${{ github.ref }}
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }}
+
+env:
+  NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
 
 jobs:
   native:
@@ -23,9 +27,19 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      - if: github.event_name == 'schedule'
-        run: echo "PROPTEST_RNG_SEED=$GITHUB_RUN_ID" | tee --append "$GITHUB_ENV"
-      - run: cargo xtask test --quick
+      - run: cargo xtask test --only native,lints
+
+  # This job also tests the build that `serve` makes.
+  sweeps:
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-latest
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - run: cargo xtask test --exhaustive
+        env:
+          PROPTEST_RNG_SEED: ${{ github.run_id }}
 
   dependencies:
     runs-on: ubuntu-latest
@@ -37,11 +51,57 @@ jobs:
           rust-version: 1.95.0
           arguments: --workspace --locked
 
-  build:
+  # The only release build on Linux. Later jobs test and publish its output.
+  site:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    permissions:
+      contents: read
+      pages: read
+    outputs:
+      address: ${{ steps.pages.outputs.base_url }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      # Until Settings > Pages > Source is "GitHub Actions", this fails and nothing is published.
+      - id: pages
+        if: github.ref == 'refs/heads/main' && github.event_name != 'schedule'
+        continue-on-error: true
+        uses: actions/configure-pages@v6
+      - run: cargo xtask build
+        env:
+          SITE_ADDRESS: ${{ steps.pages.outputs.base_url }}
+      - uses: actions/upload-artifact@v6
+        with:
+          name: dist
+          path: dist
+      - if: steps.pages.outcome == 'success'
+        uses: actions/upload-pages-artifact@v5
+        with:
+          path: dist
+
+  # The other engines and the real servers do not block the deployment.
+  deploy:
+    needs: [native, site, chromium]
+    if: needs.site.outputs.address != ''
+    concurrency: pages
+    timeout-minutes: 10
+    runs-on: ubuntu-latest
+    permissions:
+      pages: write
+      id-token: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deployment.outputs.page_url }}
+    steps:
+      - id: deployment
+        uses: actions/deploy-pages@v5
+
+  other-systems:
     strategy:
       fail-fast: false
       matrix:
-        os: [ubuntu-latest, windows-latest, macos-latest]
+        os: [windows-latest, macos-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 60
     steps:
@@ -52,6 +112,7 @@ jobs:
 
   # The following jobs run as root on Debian, so xtask can install the packages that they need.
   chromium:
+    needs: site
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm
@@ -60,11 +121,13 @@ jobs:
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      - run: cargo xtask test --only build,chromium
-      - uses: actions/upload-artifact@v6
+      - uses: actions/download-artifact@v7
         with:
           name: dist
           path: dist
+      - run: cargo xtask test --only chromium
+        env:
+          SITE_ADDRESS: ${{ needs.site.outputs.address }}
       - if: failure()
         uses: actions/upload-artifact@v6
         with:
@@ -72,7 +135,7 @@ jobs:
           path: tests/browser/test-results
 
   engines:
-    needs: chromium
+    needs: site
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm
@@ -89,7 +152,7 @@ jobs:
       - run: HOME=/root cargo xtask test --only engines
 
   hosts:
-    needs: chromium
+    needs: site
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest
     container:
@@ -105,12 +168,11 @@ jobs:
           path: dist
       - run: cargo xtask hosts
 
-  # Injecting a clock jump writes to the server's memory, which requires SYS_PTRACE.
   servers:
     runs-on: ubuntu-latest
     container:
       image: rust:1.95-bookworm
-      options: --init --cap-add=SYS_PTRACE
+      options: --init --shm-size=2g
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v7
@@ -118,7 +180,8 @@ jobs:
       - run: cargo xtask test --only snippets,conformance
 
   # A new seed each week. The model has known differences, so a miss is reported without failing the
-  # workflow. These libraries need neither Go nor conda-forge.
+  # workflow. These libraries need neither Go nor conda-forge. A clock jump writes to the server's
+  # memory, which requires SYS_PTRACE.
   campaign:
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
     runs-on: ubuntu-latest

@@ -1,4 +1,4 @@
-//! Runs the browser tests against the site in `dist/`.
+//! Runs the browser tests.
 
 use std::env;
 use std::net::{Ipv4Addr, TcpListener};
@@ -6,11 +6,13 @@ use std::path::PathBuf;
 
 use anyhow::{Context as _, Result, ensure};
 use which::which;
-use xshell::{PushDir, Shell, cmd};
+use xshell::{Cmd, Shell, cmd};
 
 use crate::packages::{self, MissingPrerequisite, Package};
-use crate::step::step;
-use crate::tools;
+use crate::step::{run_tests, step};
+use crate::{site, tools};
+
+const TEST_DIR: &str = "tests/browser";
 
 /// The usual names and install locations of Chrome and Chromium.
 const CHROMIUM_CANDIDATES: [&str; 6] = [
@@ -29,16 +31,30 @@ const ENGINE_PACKAGES: [Package; 4] = [
     ("xauth", "xauth"),
 ];
 
-/// Runs the Playwright tests with the given arguments.
-pub fn test(sh: &Shell, arguments: &[String]) -> Result<()> {
+/// Runs Playwright with the given arguments on `dist/`, and returns the number of tests.
+pub fn test(sh: &Shell, arguments: &[String]) -> Result<usize> {
+    require_site(sh)?;
+    let playwright = playwright(sh)?;
+    let _folder = sh.push_dir(TEST_DIR);
+    step("Browser tests", || run_tests(playwright.args(arguments)))
+}
+
+/// Builds the site as `serve` does, runs the tests tagged `@smoke`, and returns their number.
+pub fn smoke_test(sh: &Shell) -> Result<usize> {
+    let playwright = playwright(sh)?.args(["--grep=@smoke", "--project=wide font"]);
+    let site = site::build_preview(sh)?;
+    let _folder = sh.push_dir(TEST_DIR);
+    step("Smoke tests", || run_tests(playwright.env("LOCK_SIMULATOR_SITE", site)))
+}
+
+/// Installs what Playwright needs, and returns the command that runs it from [`TEST_DIR`].
+fn playwright(sh: &Shell) -> Result<Cmd<'_>> {
+    tools::require_npm(sh)?;
     let chromium = find_chromium(sh)?;
-    let _folder = enter_test_dir(sh)?;
-    step("Browser tests", || {
-        Ok(cmd!(sh, "node node_modules/@playwright/test/cli.js test {arguments...}")
-            .env("CHROMIUM", chromium)
-            .env("LOCK_SIMULATOR_PORT", free_port()?.to_string())
-            .run()?)
-    })
+    tools::require_npm_packages(sh, TEST_DIR)?;
+    Ok(cmd!(sh, "node node_modules/@playwright/test/cli.js test")
+        .env("CHROMIUM", chromium)
+        .env("LOCK_SIMULATOR_PORT", free_port()?.to_string()))
 }
 
 /// Tests the embed snippets that the *Share* panel offers. Builds a site with each supported
@@ -49,30 +65,30 @@ pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     let _python =
         sh.push_env("PYTHONPATH", tools::python_packages(sh, "tests/hosts/requirements.txt")?);
     let _path = sh.push_env("PATH", tools::prepend_to_path(&tools::MDBOOK.find_or_install(sh)?)?);
-    test(sh, &[&["--config=hosts".into()], arguments].concat())
+    test(sh, &[&["--config=hosts".into()], arguments].concat()).map(drop)
 }
 
 /// Smoke-tests each feature of the page in Firefox and WebKit. Uses WebDriver because Playwright
 /// requires its own builds of these browsers.
-pub fn test_engines(sh: &Shell) -> Result<()> {
+pub fn test_engines(sh: &Shell) -> Result<usize> {
     packages::require(sh, &ENGINE_PACKAGES)?;
-    let _folder = enter_test_dir(sh)?;
+    require_site(sh)?;
+    tools::require_npm_packages(sh, TEST_DIR)?;
+    let _folder = sh.push_dir(TEST_DIR);
     let path = tools::prepend_to_path(&tools::GECKODRIVER.find_or_install(sh)?)?;
     step("Browser tests in Firefox and WebKit", || {
         let node =
             cmd!(sh, "xvfb-run --auto-servernum node --test --test-reporter=spec engines.mjs");
-        Ok(node.env("PATH", &path).run()?)
+        run_tests(node.env("PATH", &path))
     })
 }
 
-/// Installs the tests’ npm packages and changes to the test directory.
-fn enter_test_dir(sh: &Shell) -> Result<PushDir<'_>> {
-    tools::require_npm_packages(sh, "tests/browser")?;
+fn require_site(sh: &Shell) -> Result<()> {
     ensure!(
         sh.path_exists("dist/index.html"),
         MissingPrerequisite("there is no site to test. Run `cargo xtask build`.".into())
     );
-    Ok(sh.push_dir("tests/browser"))
+    Ok(())
 }
 
 /// Returns the path of Chromium, installing it if necessary and possible.

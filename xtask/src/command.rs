@@ -20,8 +20,8 @@ pub enum Command {
     Build,
     /// Regenerate the generated files and the generated sections of the docs.
     Codegen,
-    /// Run all checks whose prerequisites are available. With CI=true, a missing prerequisite is a
-    /// failure.
+    /// Run the native tests and the smoke tests. A suite that lacks a prerequisite is skipped, or
+    /// fails with CI=true.
     Test(SuiteSelection),
     /// Test the site in dist/ with Chromium.
     Browser {
@@ -44,17 +44,18 @@ pub enum Command {
     },
 }
 
-/// A group of checks with the same prerequisites. The fastest suites come first, so that failures
-/// show up early.
+/// A group of checks with the same prerequisites, in the order in which they run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 pub enum Suite {
-    /// rustfmt, Clippy and rustdoc.
-    Lints,
-    /// All tests that require only Rust, with exhaustive sweeps.
+    /// All tests that require only Rust.
     Native,
+    /// A few tests in Chromium, on the build that `serve` makes.
+    Smoke,
+    /// rustfmt, Clippy, rustdoc, Biome and tsc.
+    Lints,
     /// Dependency licenses and sources.
     Dependencies,
-    /// The release build in dist/, which the two browser suites test.
+    /// The release build in dist/, which the next two suites test.
     Build,
     /// Browser tests in Chromium.
     Chromium,
@@ -69,30 +70,28 @@ pub enum Suite {
 /// The flags that select which suites `test` runs.
 #[derive(Debug, PartialEq, Eq, Args)]
 pub struct SuiteSelection {
-    /// Run only the lints and the native tests.
+    /// Also run the lints, every browser test on the release build, and the real servers.
     #[arg(long, conflicts_with = "only")]
-    quick: bool,
+    all: bool,
     /// Run only these suites.
     #[arg(long, value_delimiter = ',', value_name = "SUITES")]
     only: Vec<Suite>,
-    /// Skip the suites that need a browser.
+    /// Leave out these suites.
+    #[arg(long, value_delimiter = ',', value_name = "SUITES", hide_possible_values = true)]
+    skip: Vec<Suite>,
+    /// Run the native sweeps on all of their inputs instead of a sample.
     #[arg(long)]
-    no_browser: bool,
-    /// Skip the suites that need real servers.
-    #[arg(long)]
-    no_servers: bool,
+    pub exhaustive: bool,
 }
 
 impl SuiteSelection {
-    /// Returns whether the flags select `suite`.
-    pub fn includes(&self, suite: Suite) -> bool {
-        let is_excluded = match suite {
-            Suite::Lints | Suite::Native => false,
-            Suite::Dependencies | Suite::Build => self.quick,
-            Suite::Chromium | Suite::Engines => self.quick || self.no_browser,
-            Suite::Snippets | Suite::Conformance => self.quick || self.no_servers,
-        };
-        !is_excluded && (self.only.is_empty() || self.only.contains(&suite))
+    /// Returns the selected suites, in the order in which they run.
+    pub fn suites(&self) -> Vec<Suite> {
+        let chosen =
+            if self.only.is_empty() { &[Suite::Native, Suite::Smoke] } else { &self.only[..] };
+        let is_selected =
+            |suite: &Suite| (self.all || chosen.contains(suite)) && !self.skip.contains(suite);
+        Suite::value_variants().iter().copied().filter(is_selected).collect()
     }
 }
 
@@ -115,23 +114,20 @@ mod tests {
         use Suite::*;
         let suites = |line| -> Vec<Suite> {
             let Some(Command::Test(selection)) = parse(line) else { panic!("{line}") };
-            Suite::value_variants().iter().copied().filter(|it| selection.includes(*it)).collect()
+            selection.suites()
         };
-        assert_eq!(suites("test"), Suite::value_variants());
-        assert_eq!(suites("test --quick"), [Lints, Native]);
+        assert_eq!(suites("test"), [Native, Smoke]);
+        assert_eq!(suites("test --exhaustive --skip smoke"), [Native]);
+        assert_eq!(suites("test --all"), Suite::value_variants());
         assert_eq!(suites("test --only engines,build"), [Build, Engines]);
-        assert_eq!(
-            suites("test --no-browser"),
-            [Lints, Native, Dependencies, Build, Snippets, Conformance]
-        );
-        assert_eq!(suites("test --no-servers --no-browser"), [Lints, Native, Dependencies, Build]);
+        assert_eq!(suites("test --all --skip native,smoke"), Suite::value_variants()[2..]);
     }
 
     #[test]
     fn conformance_forwards_arguments_to_harness() {
-        let arguments = vec!["run".to_string(), "service=redis".to_string()];
+        let arguments = vec!["replay".to_string(), "library=etcd".to_string()];
         let expected = Some(Command::Conformance { arguments });
-        assert_eq!(parse("conformance run service=redis"), expected);
+        assert_eq!(parse("conformance replay library=etcd"), expected);
     }
 
     #[test]
@@ -145,7 +141,7 @@ mod tests {
         for line in [
             "",
             "deploy",
-            "test --no-wasm",
+            "test --quick",
             "serve --port",
             "serve --port 99999",
             "build now",

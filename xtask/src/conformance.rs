@@ -6,26 +6,12 @@ use anyhow::{Result, ensure};
 use which::which;
 use xshell::{Shell, cmd};
 
-use crate::lint::lint;
 use crate::packages::{self, MissingPrerequisite, Package};
 use crate::step::step;
 use crate::{cache, tools};
 
 /// The requirements file for the snippet tests.
 const SNIPPET_REQUIREMENTS: &str = "tests/snippets/requirements.txt";
-
-const LOCK_SERVICES: [Package; 4] = [
-    ("etcd-server", "etcd"),
-    ("redis-server", "redis-server"),
-    ("zookeeper", "/usr/share/java/zookeeper.jar"),
-    ("default-jre-headless", "java"),
-];
-
-/// The packages that the harness needs to compile its etcd client.
-const PROTOC_PACKAGES: [Package; 2] = [
-    ("protobuf-compiler", "protoc"),
-    ("libprotobuf-dev", "/usr/include/google/protobuf/descriptor.proto"),
-];
 
 const SNIPPET_PACKAGES: &[Package] = &[
     ("postgresql", "/usr/lib/postgresql"),
@@ -35,7 +21,11 @@ const SNIPPET_PACKAGES: &[Package] = &[
     ("python3-pip", "pip3"),
 ];
 
-const CLIENT_PACKAGES: &[Package] = &[
+const HARNESS_PACKAGES: &[Package] = &[
+    ("etcd-server", "etcd"),
+    ("etcd-client", "etcdctl"),
+    ("redis-server", "redis-server"),
+    ("zookeeper", "/usr/share/java/zookeeper.jar"),
     ("postgresql", "/usr/lib/postgresql"),
     ("pgbouncer", "/usr/sbin/pgbouncer"),
     ("openssl", "openssl"),
@@ -44,32 +34,34 @@ const CLIENT_PACKAGES: &[Package] = &[
     ("maven", "mvn"),
 ];
 
-/// The clients that the quick conformance test runs. They cover every language except Go and need
+/// The clients that the conformance suite runs. They cover every language except Go and need
 /// nothing from conda-forge.
-const QUICK_CLIENTS: [&str; 5] = ["postgres", "redis-py", "node-redlock", "shedlock", "curator"];
+const SAMPLE_CLIENTS: [&str; 5] = ["postgres", "redis-py", "node-redlock", "shedlock", "curator"];
 
-fn require_harness(sh: &Shell) -> Result<()> {
+fn require_platform() -> Result<()> {
     ensure!(
         cfg!(all(target_os = "linux", target_arch = "x86_64")),
         MissingPrerequisite(
             "the harness requires Linux on x86-64. Use the `rust:bookworm` container.".into()
         )
     );
-    packages::require(sh, &[&LOCK_SERVICES[..], &PROTOC_PACKAGES].concat())
+    Ok(())
 }
 
-/// Runs the harness in `crates/harness`. Without arguments, the harness tests a sample of the
-/// conformance matrix.
+fn require_servers(sh: &Shell) -> Result<()> {
+    tools::require_npm(sh)?;
+    packages::require(sh, HARNESS_PACKAGES)
+}
+
+/// Runs the harness in `crates/harness`.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
-    require_harness(sh)?;
-    let mut harness =
-        cmd!(sh, "cargo run --quiet --locked --package locksim-harness -- {arguments...}");
+    require_platform()?;
+    let mut harness = cmd!(sh, "cargo run --locked --package locksim-harness -- {arguments...}");
     if let [command, rest @ ..] = arguments
         && ["clients", "fuzz", "replay"].contains(&command.as_str())
         && !rest.iter().any(|it| it == "--help" || it == "-h")
     {
-        packages::require(sh, CLIENT_PACKAGES)?;
-        tools::require_npm(sh)?;
+        require_servers(sh)?;
         if needs_conda(rest) && ["kube-apiserver", "consul"].iter().any(|it| which(it).is_err()) {
             harness = harness
                 .env("PATH", tools::prepend_to_path(&conda_packages(sh)?.join("bin/consul"))?);
@@ -100,7 +92,7 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
                  (https://mamba.readthedocs.io), which does not require root, or put kube-apiserver \
                  and consul on the PATH. To skip them, list other clients: \
                  `cargo xtask conformance clients {}`",
-                QUICK_CLIENTS.join(" ")
+                SAMPLE_CLIENTS.join(" ")
             ))
         );
         step("Installing Kubernetes and Consul from conda-forge", || {
@@ -110,17 +102,12 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     })
 }
 
-/// Lints and tests the harness, then runs a sample of the conformance tests against real servers
-/// and clients.
+/// Tests the harness, then runs a sample of the cases against real servers.
 pub fn test(sh: &Shell) -> Result<()> {
-    require_harness(sh)?;
-    tools::require_linters(sh)?;
-    step("Harness lints and tests", || {
-        lint(sh, &["--package", "locksim-harness"])?;
-        Ok(cmd!(sh, "cargo test --locked --package locksim-harness").run()?)
-    })?;
-    run(sh, &[])?;
-    let arguments = ["clients", "--sample"].into_iter().chain(QUICK_CLIENTS);
+    require_platform()?;
+    require_servers(sh)?;
+    step("Harness tests", || Ok(cmd!(sh, "cargo test --locked --package locksim-harness").run()?))?;
+    let arguments = ["clients", "--sample"].into_iter().chain(SAMPLE_CLIENTS);
     run(sh, &arguments.map(String::from).collect::<Vec<_>>())
 }
 
@@ -139,7 +126,7 @@ mod tests {
 
     #[test]
     fn only_kubernetes_and_consul_need_conda() {
-        assert!(!needs_conda(&QUICK_CLIENTS.map(String::from)));
+        assert!(!needs_conda(&SAMPLE_CLIENTS.map(String::from)));
         assert!(needs_conda(&["consul".into()]) && needs_conda(&["--sample".into()]));
         let campaign = ["--seed", "1", "--runs", "9", "redis-py"].map(String::from);
         assert!(needs_conda(&campaign[..4]) && !needs_conda(&campaign));

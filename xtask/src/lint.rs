@@ -1,11 +1,49 @@
-//! Clippy and rustdoc, with warnings as errors.
+//! Formatters, linters and type checks.
 
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-/// Runs Clippy and rustdoc on the package and features that `options` select.
-pub fn lint(sh: &Shell, options: &[&str]) -> Result<()> {
-    cmd!(sh, "cargo clippy --locked {options...} --all-targets -- --deny warnings").run()?;
-    let rustdoc = cmd!(sh, "cargo doc --locked {options...} --no-deps");
-    Ok(rustdoc.env("RUSTDOCFLAGS", "--deny warnings").run()?)
+use crate::step::step;
+use crate::tools::{self, WASM_TARGET};
+
+/// Checks the Rust code, the scripts and the styles.
+pub fn run(sh: &Shell) -> Result<()> {
+    tools::require_linters(sh)?;
+    tools::require_wasm_target(sh)?;
+    step("Rust lints", || lint_rust(sh))?;
+    let npm = tools::require_npm(sh)?;
+    for folder in ["tests/browser", "tests/lint"] {
+        tools::require_npm_packages(sh, folder)?;
+    }
+    step("Script and style lints", || Ok(cmd!(sh, "{npm} --prefix tests/lint run check").run()?))
+}
+
+fn lint_rust(sh: &Shell) -> Result<()> {
+    // A later toolchain may have new lints, which should not fail an unchanged checkout.
+    let pinned = concat!("rustc ", env!("CARGO_PKG_RUST_VERSION"), ".");
+    let is_pinned = cmd!(sh, "rustc --version").quiet().read()?.starts_with(pinned);
+    let level = if is_pinned { "--deny=warnings" } else { "--warn=warnings" };
+    // The harness compiles only on Linux.
+    let workspace = cfg!(target_os = "linux").then_some("--workspace");
+    let wasm = ["--target", WASM_TARGET, "--no-default-features"];
+    cmd!(sh, "cargo fmt --all --check").run()?;
+    cmd!(sh, "cargo clippy --locked {workspace...} --all-targets -- {level}").run()?;
+    // `serve` uses the first feature, and `build` the second.
+    for feature in ["csr", "split"] {
+        cmd!(
+            sh,
+            "cargo clippy --locked --bin lock-simulator {wasm...} --features {feature} -- {level}"
+        )
+        .run()?;
+    }
+    Ok(cmd!(sh, "cargo doc --locked {workspace...} --no-deps").env("RUSTDOCFLAGS", level).run()?)
+}
+
+/// Checks the licenses and sources of the dependencies. Advisories change without a commit and
+/// require access to GitHub, so only the workflow checks them.
+pub fn check_dependencies(sh: &Shell) -> Result<()> {
+    let deny = tools::CARGO_DENY.find_or_install(sh)?;
+    step("Dependencies", || {
+        Ok(cmd!(sh, "{deny} --workspace --locked check bans licenses sources").run()?)
+    })
 }

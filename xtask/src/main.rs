@@ -7,7 +7,6 @@
 
 mod browser;
 mod cache;
-mod check;
 mod command;
 mod conformance;
 mod lint;
@@ -19,6 +18,7 @@ mod site_url;
 mod split;
 mod stamp;
 mod step;
+mod suites;
 mod tools;
 mod version;
 
@@ -49,8 +49,8 @@ fn run(command: &Command) -> Result<()> {
         Command::Serve { port } => site::serve(&sh, *port),
         Command::Build => site::build(&sh),
         Command::Codegen => site::codegen(&sh, &[]),
-        Command::Test(selection) => check::run(&sh, selection),
-        Command::Browser { arguments } => browser::test(&sh, arguments),
+        Command::Test(selection) => suites::run(&sh, selection),
+        Command::Browser { arguments } => browser::test(&sh, arguments).map(drop),
         Command::Hosts { arguments } => browser::test_hosts(&sh, arguments),
         Command::Conformance { arguments } => conformance::run(&sh, arguments),
     }

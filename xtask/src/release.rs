@@ -35,8 +35,9 @@ const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wa
 pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
     step("Finalizing the release", || {
         let esbuild = tools::npm_program(sh, "esbuild")?;
-        for script in ["lock-simulator.js", "start.js", "sw.js"] {
-            let file = Path::new("dist").join(script);
+        let styles = APP_FILES.into_iter().filter(|name| name.ends_with(".css"));
+        for name in styles.chain(["lock-simulator.js", "start.js", "sw.js"]) {
+            let file = Path::new("dist").join(name);
             let minify = cmd!(
                 sh,
                 "{esbuild} {file} --bundle --format=esm --minify --target=es2022 --charset=utf8 --log-level=error"

@@ -119,7 +119,10 @@ fn serve_config(sh: &Shell) -> Result<&'static str> {
         return Ok("Trunk.toml");
     }
     let config = sh.read_file("Trunk.toml")? + include_str!("../templates/serve.toml");
-    sh.write_file(".trunk-serve.toml", config)?;
+    // Writing the file again would make a running `serve` rebuild.
+    if sh.read_file(".trunk-serve.toml").ok().as_ref() != Some(&config) {
+        sh.write_file(".trunk-serve.toml", config)?;
+    }
     Ok(".trunk-serve.toml")
 }
 
@@ -139,13 +142,30 @@ pub fn serve(sh: &Shell, port: Option<u16>) -> Result<()> {
         }
         None => PORTS.into_iter().find_map(port_if_free).context("no free port found")?,
     };
-    let trunk = trunk(sh, "serve")?
-        .args(["--config", serve_config(sh)?])
-        .args(["--release=false", "--dist", "target/serve"])
+    let trunk = preview_trunk(sh, "serve", "target/serve")?
         .args(["--address", "127.0.0.1", "--disable-address-lookup"])
         .args(["--port", &port.to_string()]);
     println!("==> Building the site, then serving it at http://127.0.0.1:{port}/ (Ctrl-C to stop)");
     exec_command(trunk)
+}
+
+/// Builds what [`serve`] serves, and returns its directory. That is a separate one, because `serve`
+/// may be running.
+pub fn build_preview(sh: &Shell) -> Result<PathBuf> {
+    let folder = "target/smoke";
+    let trunk = preview_trunk(sh, "build", folder)?;
+    step("Building the page", || Ok(trunk.run()?))?;
+    Ok(sh.current_dir().join(folder))
+}
+
+fn preview_trunk<'a>(sh: &'a Shell, command: &str, folder: &str) -> Result<Cmd<'a>> {
+    Ok(trunk(sh, command)?.args([
+        "--config",
+        serve_config(sh)?,
+        "--release=false",
+        "--dist",
+        folder,
+    ]))
 }
 
 /// Replaces this process with `command`, so that the command receives its signals.

@@ -26,41 +26,57 @@ pub struct Tool<'a> {
     program: &'a str,
     package: &'a str,
     version: &'a str,
+    /// The options for `cargo install`.
+    options: &'a [&'a str],
 }
 
-pub const TRUNK: Tool = Tool { program: "trunk", package: "trunk", version: "0.21.14" };
+const LOCKED: &str = "--locked";
+/// The default features of Trunk and wasm-bindgen add TLS, which only their downloads need.
+const WITHOUT_TLS: &str = "--no-default-features";
+
+pub const TRUNK: Tool = Tool {
+    program: "trunk",
+    package: "trunk",
+    version: "0.21.14",
+    options: &[LOCKED, WITHOUT_TLS],
+};
 pub const GECKODRIVER: Tool =
-    Tool { program: "geckodriver", package: "geckodriver", version: "0.37.1" };
-pub const MDBOOK: Tool = Tool { program: "mdbook", package: "mdbook", version: "0.5.2" };
+    Tool { program: "geckodriver", package: "geckodriver", version: "0.37.1", options: &[LOCKED] };
+pub const MDBOOK: Tool =
+    Tool { program: "mdbook", package: "mdbook", version: "0.5.2", options: &[LOCKED] };
 pub const CARGO_DENY: Tool =
-    Tool { program: "cargo-deny", package: "cargo-deny", version: "0.22.3" };
+    Tool { program: "cargo-deny", package: "cargo-deny", version: "0.22.3", options: &[LOCKED] };
 
 /// Returns the wasm-bindgen CLI at the version pinned in `lock`, the contents of a `Cargo.lock`.
 /// The CLI must match the library because their data format changes with every version.
 pub fn wasm_bindgen(lock: &str) -> Result<Tool<'_>> {
     let version = version::from_lockfile(lock, "wasm-bindgen")
         .context("wasm-bindgen is missing from Cargo.lock")?;
-    Ok(Tool { program: "wasm-bindgen", package: "wasm-bindgen-cli", version })
+    // wasm-bindgen’s lockfile pins versions that a registry may no longer offer. Cargo still
+    // verifies the downloads against the index without `--locked`.
+    Ok(Tool {
+        program: "wasm-bindgen",
+        package: "wasm-bindgen-cli",
+        version,
+        options: &[WITHOUT_TLS],
+    })
 }
 
 impl Tool<'_> {
     /// Returns the path of the tool. Uses the executable on the `PATH` if it is the pinned version,
     /// and otherwise installs the tool into the cache.
     pub fn find_or_install(&self, sh: &Shell) -> Result<PathBuf> {
-        let Self { program, package, version } = *self;
+        let Self { program, package, version, options } = *self;
         if let Some(found) = which(program).ok().filter(|found| self.has_pinned_version(sh, found))
         {
             return Ok(found);
         }
-        // wasm-bindgen’s lockfile pins versions that a registry may no longer offer. Cargo still
-        // verifies the downloads against the index without `--locked`.
-        let locked = (program != "wasm-bindgen").then_some("--locked");
         let root = cache::get_or_install(&format!("{package}-{version}"), |root| {
             step(
                 &format!("Compiling {package} {version} (first use only, takes a few minutes)"),
                 || {
                     // The tools do little work, so optimizing them would cost more time than it saves.
-                    Ok(cmd!(sh, "cargo install --quiet {locked...} --root {root} {package}@{version} --bin {program}")
+                    Ok(cmd!(sh, "cargo install {options...} --root {root} {package}@{version} --bin {program}")
                     .env("CARGO_PROFILE_RELEASE_LTO", "off")
                     .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
                     .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")

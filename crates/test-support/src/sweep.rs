@@ -1,5 +1,5 @@
 //! Input counts for sweeps, which are tests that check a property on many inputs. `cargo test` runs
-//! a sample of the inputs, while `cargo xtask test` runs all of them (see `.cargo/sweeps.toml`).
+//! a sample of the inputs, while `cargo xtask test --exhaustive` runs all of them.
 
 use std::env;
 
@@ -23,4 +23,10 @@ pub fn min_hits(all: usize) -> usize {
 /// are slow to test.
 pub fn subsample<T>(all: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
     all.into_iter().step_by(if is_full_sweep() { 1 } else { 4 })
+}
+
+/// Returns whether to test an input of this size. A full sweep tests every input, while a sample
+/// leaves out those above `sample_limit`. Use it if the cost grows much faster than the size.
+pub fn includes_size(size: usize, sample_limit: usize) -> bool {
+    is_full_sweep() || size <= sample_limit
 }

@@ -1,15 +1,15 @@
 //! Compares the search with a brute-force enumeration of all fault schedules.
 
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
-use locksim_model::{Anchor, EventKind, Fault, Outcome, Property, Setup, Start, Trace, World};
+use locksim_model::{EventKind, Outcome, Property, Trace};
 use locksim_params::search::parse_kinds;
 use locksim_params::{AnalysisOptions, Resolved};
 use locksim_test_support::{
-    A, any_setups, query_string, resolve_query, run_query, sample, start_search, sweep,
+    any_setups, query_string, resolve_query, run_query, sample, start_search, sweep,
 };
 
 use crate::support::brute_force::{Enumeration, enumerate_schedules, schedule_size};
-use crate::support::search_bases;
+use crate::support::{is_affordable, max_steps, search_bases};
 
 /// Resolves `query` with the custom scenario. The run should be small enough for brute force.
 fn small(query: &str) -> Resolved {
@@ -134,26 +134,12 @@ fn search_counts_every_schedule() {
     }
 }
 
-/// Returns how many steps a run takes, either as it is or with the longest pause of A, whichever is
-/// more. It counts the steps without running the search.
-fn max_steps(resolved: &Resolved) -> usize {
-    let duration = resolved.search_space(Bounds::default()).max_duration();
-    let pause = Fault::pause(A, duration).with_start(Start::at_anchor(A, Anchor::Work));
-    let setup = *resolved.setup();
-    let paused = setup.with_faults(setup.faults.with(pause).expect("fault list should have room"));
-    let steps = |setup: Setup| {
-        let mut world = World::new(setup);
-        (0..).take_while(|_| world.step(&mut ())).count()
-    };
-    steps(setup).max(steps(paused))
-}
-
 #[test]
 fn search_agrees_with_brute_force_for_random_parameters() {
     // A leader with a short ZooKeeper tick has over 100,000 fault schedules, which is too many for
     // brute force. The model checker covers those runs instead.
     let is_small = |run: &Resolved| max_steps(run) <= 400;
-    for run in search_bases().filter(is_small).take(sweep::input_count(40)) {
+    for run in search_bases().filter(is_small).filter(is_affordable).take(sweep::input_count(40)) {
         assert_agree_on(run, FaultKinds::ALL, 1);
     }
 }

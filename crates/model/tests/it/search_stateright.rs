@@ -7,7 +7,7 @@ use locksim_params::{AnalysisOptions, Params, Resolved, Scenario};
 use locksim_test_support::{resolve_query, seconds, start_search, sweep};
 
 use crate::support::model_checker::{CheckResult, SAFE_CASES, ScheduleModel, VIOLATING_CASES};
-use crate::support::{search_bases, services_and_policies};
+use crate::support::{is_affordable, search_bases, services_and_policies};
 
 /// Asserts that the search and the model checker agree on whether a violation exists.
 fn assert_agree(run: Resolved, bounds: Bounds) -> CheckResult {
@@ -92,7 +92,9 @@ fn benchmark_cases_have_expected_results() {
 
 #[test]
 fn model_checker_agrees_for_random_parameters() {
-    for (index, run) in search_bases().take(sweep::input_count(25)).enumerate() {
+    for (index, run) in
+        search_bases().filter(is_affordable).take(sweep::input_count(25)).enumerate()
+    {
         let properties = applicable_properties(&run);
         let property = properties[index % properties.len()];
         assert_agree(run, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL });

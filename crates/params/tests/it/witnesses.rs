@@ -63,7 +63,7 @@ fn assert_reproduced(run: &Resolved, witness: &Setup) -> bool {
 fn witness_of_each_limit_has_minimal_url_if_its_values_are_in_range() {
     // With several servers and a lease of several hours, computing a leader's limits can take a
     // minute. Use long durations only with a single server.
-    let long = sample(long_setups()).take(30).map(|params| params.resolve());
+    let long = sample(long_setups()).take(sweep::input_count(30)).map(|params| params.resolve());
     let long = long.filter(|run| run.setup().servers() == 1);
     let (mut total, mut reproduced) = (0, 0);
     for run in runs(2_000).chain(long) {

@@ -5,11 +5,12 @@ pub mod model_checker;
 
 use locksim_model::search::Bounds;
 use locksim_model::{
-    ClientId, EventKind, ServiceKind, StorageCheckKind, Time, Trace, WorkloadKind,
+    Anchor, ClientId, EventKind, Fault, ServiceKind, Setup, Start, StorageCheckKind, Time, Trace,
+    WorkloadKind, World,
 };
 use locksim_params::{Key, Params, Resolved};
 use locksim_test_support::{
-    FAST_EXPIRY_SERVICES, at_millis, first_event_time, sample, seconds, small_setups_with,
+    A, FAST_EXPIRY_SERVICES, at_millis, first_event_time, sample, seconds, small_setups_with, sweep,
 };
 
 /// Returns base runs for a search. They have random URL parameters, and are short enough to search
@@ -75,4 +76,24 @@ pub fn write_arrival_time(trace: &Trace, me: ClientId) -> Time {
         }
         _ => false,
     })
+}
+
+/// Returns how many steps a run takes, either as it is or with the longest pause of A, whichever is
+/// more. It counts the steps without running the search.
+pub fn max_steps(resolved: &Resolved) -> usize {
+    let duration = resolved.search_space(Bounds::default()).max_duration();
+    let pause = Fault::pause(A, duration).with_start(Start::at_anchor(A, Anchor::Work));
+    let setup = *resolved.setup();
+    let paused = setup.with_faults(setup.faults.with(pause).expect("fault list should have room"));
+    let steps = |setup: Setup| {
+        let mut world = World::new(setup);
+        (0..).take_while(|_| world.step(&mut ())).count()
+    };
+    steps(setup).max(steps(paused))
+}
+
+/// Returns whether this sweep can afford to try every fault schedule of `run`. The cost grows with
+/// the cube of the steps, because a fault can start and end at each of them.
+pub fn is_affordable(run: &Resolved) -> bool {
+    sweep::includes_size(max_steps(run), 100)
 }

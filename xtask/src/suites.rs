@@ -1,0 +1,115 @@
+//! Runs the project’s test suites.
+
+use std::env;
+use std::time::Instant;
+
+use anyhow::{Result, ensure};
+use xshell::{Shell, cmd};
+
+use crate::command::{Suite, SuiteSelection};
+use crate::packages::MissingPrerequisite;
+use crate::step::{format_duration, run_tests, step};
+use crate::{browser, conformance, lint, site};
+
+const OTHER_COMMANDS: &str = "Other commands:
+  cargo xtask test --all          adds lints, every browser test and real servers
+  cargo xtask test --exhaustive   runs the sweeps on all of their inputs
+  cargo xtask hosts               tests the embed snippets in site generators
+  cargo xtask conformance --help  records real runs, or tries random faults";
+
+impl Suite {
+    /// Runs the suite. Returns the number of its tests, if it counts them.
+    fn run(self, sh: &Shell, selection: &SuiteSelection) -> Result<Option<usize>> {
+        let uncounted = |()| None;
+        match self {
+            Suite::Native => {
+                let sweeps = selection.exhaustive.then_some("--config=.cargo/sweeps.toml");
+                step("Native tests", || run_tests(cmd!(sh, "cargo test --locked {sweeps...}")))
+                    .map(Some)
+            }
+            Suite::Smoke => browser::smoke_test(sh).map(Some),
+            Suite::Lints => lint::run(sh).map(uncounted),
+            Suite::Dependencies => lint::check_dependencies(sh).map(uncounted),
+            Suite::Build => site::build(sh).map(uncounted),
+            Suite::Chromium => browser::test(sh, &[]).map(Some),
+            Suite::Engines => browser::test_engines(sh).map(Some),
+            Suite::Snippets => conformance::test_snippets(sh).map(uncounted),
+            Suite::Conformance => conformance::test(sh).map(uncounted),
+        }
+    }
+}
+
+/// Runs the selected suites, and prints a summary.
+pub fn run(sh: &Shell, selection: &SuiteSelection) -> Result<()> {
+    let suites = selection.suites();
+    ensure!(!suites.is_empty(), "--skip leaves no suite to run");
+    ensure!(
+        !selection.exhaustive || suites.contains(&Suite::Native),
+        "--exhaustive needs the suite `native`"
+    );
+    let is_ci = env::var("CI").is_ok_and(|value| value == "true");
+    let summary = run_each(suites, is_ci, |suite| suite.run(sh, selection))?;
+    println!("\n{summary}\n\n{OTHER_COMMANDS}");
+    Ok(())
+}
+
+/// Runs each suite and returns a summary. Stops at the first failure.
+fn run_each(
+    suites: impl IntoIterator<Item = Suite>,
+    is_ci: bool,
+    mut run: impl FnMut(Suite) -> Result<Option<usize>>,
+) -> Result<String> {
+    let (start, mut rows, mut has_skipped) = (Instant::now(), String::new(), false);
+    for suite in suites {
+        let began = Instant::now();
+        let result = match run(suite) {
+            Ok(count) => {
+                let tests = count.map(|count| format!("{count} tests ")).unwrap_or_default();
+                format!("{tests}passed in {}", format_duration(began.elapsed()))
+            }
+            Err(error) => {
+                has_skipped = true;
+                format!("SKIPPED: {}", error.downcast::<MissingPrerequisite>()?)
+            }
+        };
+        rows += &format!("\n  {:<13} {result}", format!("{suite:?}").to_lowercase());
+    }
+    ensure!(!(has_skipped && is_ci), "with CI=true, a suite must run or be named in --skip:{rows}");
+    Ok(format!("Finished in {}:{rows}", format_duration(start.elapsed())))
+}
+
+#[cfg(test)]
+mod tests {
+    use anyhow::bail;
+
+    use super::*;
+
+    const SUITES: [Suite; 2] = [Suite::Chromium, Suite::Engines];
+
+    fn fail_with_missing_tool(suite: Suite) -> Result<Option<usize>> {
+        Err(MissingPrerequisite(format!("get {suite:?}")).into())
+    }
+
+    #[test]
+    fn missing_prerequisite_skips_suite_and_continues() {
+        let summary = run_each(SUITES, false, fail_with_missing_tool).expect("no suite fails");
+        assert!(
+            summary.ends_with("get Chromium\n  engines       SKIPPED: get Engines"),
+            "{summary}"
+        );
+    }
+
+    #[test]
+    fn missing_prerequisite_fails_in_ci() {
+        assert!(run_each(SUITES, true, fail_with_missing_tool).is_err());
+        assert!(
+            run_each(SUITES, true, |_| Ok(Some(3)))
+                .is_ok_and(|text| text.contains("3 tests passed"))
+        );
+    }
+
+    #[test]
+    fn test_failure_is_not_treated_as_missing_prerequisite() {
+        assert!(run_each(SUITES, false, |_| bail!("a test failed")).is_err());
+    }
+}
