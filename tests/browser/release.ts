@@ -7,7 +7,7 @@ import { fileURLToPath } from "node:url";
 import sirv from "sirv";
 
 /** The directory of the built site. */
-export const DIST = fileURLToPath(new URL("../../dist/", import.meta.url));
+export const DIST = `${process.env.LOCK_SIMULATOR_SITE ?? fileURLToPath(new URL("../../dist", import.meta.url))}/`;
 
 /** A web server for the site, which tests can switch to another release. */
 export class Host {
