@@ -2,7 +2,7 @@
 
 use askama::Template;
 use locksim_analysis::{Run, explain};
-use locksim_check::adviser::{FindingId, advise};
+use locksim_check::adviser::{FindingId, assess, replay_with_settings};
 use locksim_check::query::CheckQuery;
 use locksim_check::symptoms::{SymptomInfo, symptom_info};
 use locksim_check::text::{FindingText, Report};
@@ -40,7 +40,7 @@ pub struct Fix {
     pub answer: Report,
     /// The warning about the symptom's risk, if it has one.
     pub warning: Option<String>,
-    /// The query of a run that repeats the symptom's example with the proposed settings. `None` if
+    /// The query of a run that repeats the symptom's example with the fix and the advice. `None` if
     /// the checker proposes no change.
     pub run_query: Option<String>,
     /// The query that opens this example in the checker.
@@ -51,13 +51,17 @@ impl Symptom {
     /// Runs the checker on the symptom's example and returns its advice.
     pub fn fix(&self) -> Fix {
         let query = CheckQuery { symptom: Some(self.id), ..CheckQuery::parse(self.check_query).0 };
-        let advice = advise(&query);
-        let settings = advice.recommended().unwrap_or(&advice.current);
+        let assessment = assess(&query);
+        let settings = assessment.after_fix();
         let risk =
             self.risk.and_then(|it| settings.finding(it)).map(|it| FindingText::of(it, settings));
-        let run = advice.replay(Query::parse(self.run_query).0.run());
+        let improved = assessment.advice.iter().fold(settings.query, |query, advice| {
+            query.with_value(advice.key, advice.query.lock.get(advice.key))
+        });
+        let run = (improved != query)
+            .then(|| replay_with_settings(Query::parse(self.run_query).0.run(), &improved));
         Fix {
-            answer: Report::of(&advice),
+            answer: Report::of(&assessment),
             warning: risk.map(|it| format!("{} {}", it.title(), it.explanation)),
             run_query: run.map(|it| it.print()),
             check_query: query.print(),
@@ -152,7 +156,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::WaiterGivesUp,
         cause: "The waiter ran out of retries while the holder was still working. node-redlock gives up after about 2 s, and redsync after about 5 s. Both report the same error if the lock is already gone when it is released.",
         run_query: "library=node-redlock&scenario=normal&work=3",
-        check_query: "library=node-redlock&work=3&acquire=8&protects=work",
+        check_query: "library=node-redlock&lease=5&work=3&acquire=8&protects=work",
         risk: None,
         incidents: &[],
         reports: &["mike-marcacci/node-redlock/issues/168", "mike-marcacci/node-redlock/issues/51"],
@@ -161,7 +165,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::JobRanTwice,
         cause: "The first instance finished and released the lock. The second instance’s timer fired slightly later and found the lock free. As a result, emails or invoices were sent twice even though the jobs never overlapped.",
         run_query: "library=shedlock&scenario=late&pause=2",
-        check_query: "library=shedlock&work=30&skew=2&protects=effect",
+        check_query: "library=shedlock&lease=10m&every=1h&work=30&skew=2&protects=effect",
         risk: None,
         incidents: &[],
         reports: &["lukas-krecan/ShedLock/issues/8", "lukas-krecan/ShedLock/issues/231"],
@@ -224,7 +228,7 @@ pub static SYMPTOMS: &[Symptom] = &[
         id: SymptomId::TwoHolders,
         cause: "Redis lost the key early, either because it had not been replicated before a failover or because the server’s clock jumped past its expiry time.",
         run_query: "service=redis&scenario=failover",
-        check_query: "service=redis&work=1&pause=1&protects=data",
+        check_query: "service=redis&lease=5&work=1&pause=1&protects=data",
         risk: Some(FindingId::LockLostInFailover),
         incidents: &["redbeat#163", "redis#416", "redlock-rb#36"],
         reports: &[],

@@ -75,7 +75,7 @@ fn model_components_are_independent_of_scenarios_and_each_other() {
 #[test]
 fn text_modules_do_not_run_model_or_read_events() {
     let runs = ["World", "Trace::of", "Outcome::of", "Run::of", "Limits::of", "Search::new"];
-    let analyses = ["advise", "diagnose", "explain", "next_step"];
+    let analyses = ["assess", "diagnose", "explain", "next_step"];
     let events = ["EventKind", "trace.events", "OutcomeTracker"];
     for path in
         ["crates/view/src/text", "crates/check/src/text", "crates/check/src/next_step/button.rs"]

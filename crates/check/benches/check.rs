@@ -1,7 +1,7 @@
 //! Measures how long the checker takes to produce a report: `cargo bench --bench check`.
 
 use divan::Bencher;
-use locksim_check::adviser::advise;
+use locksim_check::adviser::assess;
 use locksim_check::query::CheckQuery;
 use locksim_check::text::Report;
 
@@ -14,8 +14,8 @@ fn main() {
     "library=redisson&renew=off&lease=10&work=25&protects=effect",
     "library=redisson&work=40&pause=30&wait=10",
     "library=laravel&every=5m&work=40&wait=10m",
-    "library=shedlock&every=24h&work=20m&skew=5",
-    "library=node-redlock&renew=on&work=60&pause=2&wait=15",
+    "library=shedlock&lease=10m&every=24h&work=20m&skew=5",
+    "library=node-redlock&lease=5&renew=on&work=60&pause=2&wait=15",
     "library=curator&work=40&pause=30",
     "library=client-go&outage=60",
     "library=client-go&outage=60&wait=60",
@@ -26,5 +26,5 @@ fn main() {
 ])]
 fn report(bencher: Bencher, query: &str) {
     let query = CheckQuery::parse(query).0;
-    bencher.bench(|| Report::of(&advise(divan::black_box(&query))));
+    bencher.bench(|| Report::of(&assess(divan::black_box(&query))));
 }

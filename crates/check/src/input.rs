@@ -2,7 +2,9 @@
 
 use locksim_params::{KEYS, Key, Notice, keyword_enum, schema};
 
-use crate::query::{CheckQuery, KeySet, Setting, default_lock, keys_in};
+use crate::query::{
+    ALLOW_KEY, CheckQuery, KeySet, Setting, canonical, default_lock, has_effect, keys_in,
+};
 use crate::reader::{FoundLock, Reading};
 
 keyword_enum! {
@@ -14,6 +16,8 @@ keyword_enum! {
         Read = "read",
         /// The setting was left out, so its default applies.
         Default = "default",
+        /// The setting is made elsewhere, and its default is assumed.
+        Assumed = "assumed",
         /// The value is not known.
         Unknown = "unknown",
     }
@@ -31,18 +35,55 @@ pub struct Input {
 }
 
 impl Input {
-    /// Combines what was read with the query string `stated`, whose values take precedence.
+    /// Combines what was read with the lock's comment and with the query string `stated`. Each
+    /// takes precedence over the one before. A key that makes no difference produces a notice.
     pub fn new(found: Option<FoundLock>, stated: &str) -> (Input, Vec<Notice>) {
-        let keys = keys_in(stated);
-        let (query, mut notices) = match &found {
-            Some(lock) => CheckQuery::parse(&[&lock.query_string(keys), "&", stated].concat()),
-            None => CheckQuery::parse(stated),
-        };
-        // The user may name the library, to choose among those in the text.
-        notices.retain(|it| {
-            found.is_none() || *it != Notice::DuplicateKey { key: schema::LIBRARY.name }
-        });
+        let comment = found.as_ref().map_or("", |lock| &lock.comment);
+        let stated = Input::merge_pairs(comment, stated);
+        let keys = keys_in(&stated);
+        let read = found.as_ref().map(|lock| lock.query_string(keys)).unwrap_or_default();
+        let (query, mut notices) = CheckQuery::parse(&Input::merge_pairs(&read, &stated));
+        if notices.is_empty() {
+            notices = query
+                .ignored_keys(&stated)
+                .into_iter()
+                .map(|key| Notice::NoEffect { key })
+                .collect();
+        }
         (Input { query, stated: keys, found }.without_moved_lease(), notices)
+    }
+
+    /// Joins two query strings. For a key that both have, `overrides` applies.
+    pub fn merge_pairs(base: &str, overrides: &str) -> String {
+        retain_pairs(base, |name| !has_pair(overrides, name)) + "&" + overrides
+    }
+
+    /// Returns those of `pairs` that say something about `lock` that its text and its comment do not.
+    pub fn open_pairs(lock: &FoundLock, pairs: &str) -> String {
+        let read = lock.query();
+        let is_known = |key| {
+            (lock.kind.reads(key) || key == &schema::WORKLOAD && read.lock.workload.repeats())
+                && !read.unknown.contains(key)
+                && !read.assumed.contains(key)
+        };
+        let open = retain_pairs(pairs, |name| {
+            !has_pair(&lock.comment, name) && !keys_in(name).keys().any(is_known)
+        });
+        let ignored = Input::new(Some(lock.clone()), &open).0.query.ignored_keys(&open);
+        retain_pairs(&open, |name| !ignored.contains(&name))
+    }
+
+    /// Returns whether the user has stated a value that differs from the one in their text, so that
+    /// an edit of the text would be that of another lock.
+    pub fn contradicts_text(&self) -> bool {
+        self.found.as_ref().is_some_and(|lock| {
+            let read = lock.query();
+            let is_known = |key: &&Key| !read.unknown.contains(key) && lock.reading(key).is_some();
+            self.stated
+                .keys()
+                .filter(is_known)
+                .any(|key| read.lock.get(key) != self.query.lock.get(key))
+        })
     }
 
     /// Returns the input after the user has changed its query, by editing the setting `key` if any.
@@ -82,8 +123,8 @@ impl Input {
     /// Returns the input for a query that was not typed in field by field, such as that of a link.
     /// A setting counts as stated if the query string has it, and the text does not say the same.
     pub fn of_url(found: Option<FoundLock>, query_string: &str) -> (Input, Vec<Notice>) {
-        let (query, notices) = CheckQuery::parse(query_string);
-        let found = found.filter(|it| Some(it.library) == query.lock.library);
+        let (Input { query, .. }, notices) = Input::new(None, query_string.trim_start_matches('?'));
+        let found = found.filter(|lock| lock.kind.describes(&query.lock));
         let read = found.as_ref().map(FoundLock::query);
         let is_stated = |key: &&Key| match read
             .filter(|_| found.as_ref().is_some_and(|it| it.reading(key).is_some()))
@@ -99,25 +140,27 @@ impl Input {
     /// kept, and so are the user's answers for whatever the text leaves open.
     #[must_use]
     pub fn with_found(&self, lock: FoundLock) -> Input {
-        let read = lock.query();
+        // Requirements from a comment belong to that lock alone.
+        let previous = self.found.as_ref().map_or("", |lock| &lock.comment);
+        let requirements = self.query.requirements.pairs().collect::<Vec<String>>().join("&");
+        let own = retain_pairs(&requirements, |name| {
+            !has_pair(previous, name) && !has_pair(&lock.comment, name)
+        });
+        let Input { query: read, stated: commented, .. } = Input::new(Some(lock.clone()), &own).0;
         let is_same = self.found.as_ref().is_some_and(|it| {
-            (it.library, it.ordinal, &it.signature) == (lock.library, lock.ordinal, &lock.signature)
+            (it.kind, it.ordinal, &it.signature) == (lock.kind, lock.ordinal, &lock.signature)
         });
         let is_open = |key: &&Key| read.unknown.contains(key) || lock.reading(key).is_none();
         let is_kept = |key: &&Key| is_same && is_open(key) && !self.query.unknown.contains(key);
         let stated: KeySet = self.stated.keys().filter(is_kept).collect();
         let symptom = self.query.symptom.filter(|_| self.query.lock.library == read.lock.library);
-        let base = CheckQuery {
-            requirements: self.query.requirements,
-            symptom,
-            theme: self.query.theme,
-            ..read
-        };
+        let base = CheckQuery { symptom, theme: self.query.theme, ..read };
         let query = stated
             .keys()
             .chain([&schema::STORAGE])
+            .filter(|key| !commented.contains(key))
             .fold(base, |query, key| query.with_value(key, self.query.lock.get(key)));
-        Input { query, stated, found: Some(lock) }
+        Input { query, stated: commented.keys().fold(stated, KeySet::with), found: Some(lock) }
     }
 
     /// Returns the settings that the user has given, whether in a field or in their text.
@@ -132,7 +175,9 @@ impl Input {
         if self.found.is_none() {
             return format!("locksim check '{}'", self.query.print());
         }
-        let stated = self.stated.keys().filter(|it| self.source(it) == ValueSource::Stated);
+        let stated = self.stated.keys().filter(|key| {
+            self.source(key) == ValueSource::Stated && has_effect(&self.query.lock, key)
+        });
         let settings =
             stated.map(|it| format!("{}={}", it.name, it.kind.print(self.query.lock.get(it))));
         let pairs = settings.chain(self.query.requirements.pairs());
@@ -148,6 +193,7 @@ impl Input {
     pub fn source(&self, key: &Key) -> ValueSource {
         match self.reading(key) {
             _ if self.query.unknown.contains(key) => ValueSource::Unknown,
+            _ if self.query.assumed.contains(key) => ValueSource::Assumed,
             _ if self.stated.contains(key) => ValueSource::Stated,
             Some(_) => ValueSource::Read,
             None => ValueSource::Default,
@@ -168,4 +214,18 @@ impl Input {
         let workload = Setting::of(&schema::WORKLOAD, lock);
         [workload].into_iter().chain(self.query.settings().into_iter().filter(is_listed)).collect()
     }
+}
+
+fn pair_name(pair: &str) -> &str {
+    canonical(pair.split('=').next().unwrap_or_default())
+}
+
+/// Returns whether a query string sets `name`. Allowed findings add up, so they never count.
+fn has_pair(pairs: &str, name: &str) -> bool {
+    name != ALLOW_KEY && pairs.split('&').any(|pair| pair_name(pair) == name)
+}
+
+/// Returns a query string with only the pairs whose name `is_kept`.
+fn retain_pairs(pairs: &str, is_kept: impl Fn(&str) -> bool) -> String {
+    pairs.split('&').filter(|pair| is_kept(pair_name(pair))).collect::<Vec<&str>>().join("&")
 }

@@ -13,6 +13,7 @@
 
 pub mod adviser;
 pub mod diagram;
+mod finding_id;
 pub mod input;
 pub mod next_step;
 pub mod query;

@@ -2,7 +2,7 @@
 
 use locksim_params::library::SymptomId;
 
-use crate::adviser::FindingId;
+use crate::finding_id::FindingId;
 use crate::query::RequirementKey;
 
 /// A symptom that users observe when their lock fails.
@@ -16,13 +16,6 @@ pub struct SymptomInfo {
     pub other_messages: &'static [(&'static str, &'static str)],
     /// The possible causes, most common first.
     pub causes: &'static [Cause],
-}
-
-impl SymptomInfo {
-    /// Returns the finding that confirms the most common cause.
-    pub fn primary_cause(&self) -> Option<FindingId> {
-        self.causes.first()?.findings.first().copied()
-    }
 }
 
 /// A possible cause of a symptom.

@@ -37,6 +37,7 @@ const EXAMPLES: &str = "\
 Examples:
   locksim run service=zookeeper storage=fencing
   locksim run 'https://your.host/locks/?pause=3' --format svg > run.svg
+  locksim check .
   locksim check src/SyncJob.java work=45s
   locksim check library=redisson lease=10s renew=off work=25s
   locksim limits service=redis lease=60 work=40
@@ -58,9 +59,10 @@ enum Command {
     },
     /// Check lock settings against your requirements.
     ///
-    /// Reads the locks in source or configuration files, reports what is wrong with them, and
-    /// proposes better settings. Exits with status 0 without errors, 1 with errors, and 2 if the
-    /// input is invalid, has no lock, or lacks a value on which the answer depends.
+    /// Finds the locks in source or configuration files, says where they break, and proposes
+    /// durations. A comment above a lock states its requirements: `// locksim: work=45s wait=2m`.
+    /// Exits with status 1 if there are errors, or else with 2 if the input is invalid, has no lock,
+    /// or states a requirement that could not be checked.
     #[command(after_help = EXAMPLES)]
     Check(check::CheckArgs),
     /// Print a lock’s worst-case pause tolerance, outage tolerance and failover time.

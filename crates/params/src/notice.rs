@@ -46,6 +46,11 @@ pub enum Notice {
         /// The name of the URL parameter.
         key: &'static str,
     },
+    /// A setting makes no difference to the lock that is being checked.
+    NoEffect {
+        /// The name of the URL parameter.
+        key: &'static str,
+    },
     /// The URL sets both `storage` and its alias `fencing`, so `fencing` is ignored.
     FencingAliasIgnored,
     /// The storage check requires something that the lock service does not provide.
@@ -115,6 +120,7 @@ impl Notice {
             | Notice::InvalidFault { .. }
             | Notice::MissingFaultTarget { .. }
             | Notice::DuplicateKey { .. }
+            | Notice::NoEffect { .. }
             | Notice::FencingAliasIgnored
             | Notice::MapRemoved
             | Notice::InCompare(_)
@@ -140,6 +146,7 @@ impl Notice {
                 format!("The fault {entry} targets a client or server that is not in this run.")
             }
             Notice::DuplicateKey { key } => format!("Duplicate key: {key}."),
+            Notice::NoEffect { key } => format!("The key {key} has no effect with this library, workload and way of renewing."),
             Notice::FencingAliasIgnored => "Both storage and fencing are set.".into(),
             Notice::UnsupportedStorageCheck { storage, service } => {
                 let reason = match storage {
@@ -207,7 +214,7 @@ impl Notice {
             Notice::UnsupportedStorageCheck { .. } => Some("Storage accepts every write.".into()),
             Notice::InCompare(notice) => notice.fallback_message(),
             Notice::MapRemoved => Some("Showing only the run.".into()),
-            Notice::Omitted(_) => None,
+            Notice::NoEffect { .. } | Notice::Omitted(_) => None,
             Notice::TooLong => Some("Showing the default run.".into()),
         }
     }

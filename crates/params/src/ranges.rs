@@ -32,7 +32,7 @@ pub const LAG: RangeInclusive<Duration> = millis(0, 60_000);
 /// `chrony.conf(5)`).
 pub const SLEW: RangeInclusive<Ppm> = RangeInclusive::new(Ppm::new(1), Ppm::new(83_333));
 /// The allowed range of the delay between attempts to acquire the lock.
-pub const RETRY: RangeInclusive<Duration> = millis(50, 10_000);
+pub const RETRY: RangeInclusive<Duration> = millis(50, 60_000);
 /// The allowed range of a client's attempt limit. The model simulates every attempt.
 pub const TRIES: RangeInclusive<u32> = 1..=5_000;
 /// The allowed range of the time limit for acquiring the lock. The model simulates every attempt.

@@ -3,8 +3,7 @@
 use gloo_timers::callback::Timeout;
 use leptos::either::Either;
 use leptos::prelude::*;
-use locksim_check::text::QuestionText;
-use locksim_check::text::form::{CheckForm, FormField, Offer, SelectOption};
+use locksim_check::text::form::{CheckForm, FormField, Offer, SelectOption, main_requirement};
 
 use super::CheckState;
 use crate::app::browser;
@@ -12,15 +11,28 @@ use crate::app::browser;
 /// How long to wait after a keystroke before showing a validation error, in milliseconds.
 const ERROR_DELAY_MS: u32 = 900;
 
-/// All form fields, grouped into fieldsets.
+/// The field for the most useful requirement, which stands beside the answer.
 #[component]
-pub fn Fields(check: CheckState, questions: Signal<Vec<QuestionText>>) -> impl IntoView {
-    let form = Memo::new(move |_| CheckForm::of(&check.query.read()));
+pub fn MainField(check: CheckState) -> impl IntoView {
+    let key = Memo::new(move |_| main_requirement(&check.query.read()));
+    view! { <div class="main-field">{move || view! { <Field check input=FormField::Requirement(key.get()) /> }}</div> }
+}
+
+/// All other form fields, grouped into fieldsets.
+#[component]
+pub fn Fields(check: CheckState) -> impl IntoView {
+    let form = Memo::new(move |_| {
+        let query = check.query.get();
+        let mut form = CheckForm::of(&query);
+        form.requirements
+            .retain(|field| *field != FormField::Requirement(main_requirement(&query)));
+        form
+    });
     let group = move |inputs: fn(CheckForm) -> Vec<FormField>| {
         let key = |input: &FormField| {
             (input.key(), if let FormField::Setting(it) = input { it.name() } else { "" })
         };
-        view! { <For each=move || inputs(form.get()) key let:input><Field check input questions /></For> }
+        view! { <For each=move || inputs(form.get()) key let:input><Field check input /></For> }
     };
     // Expand the advanced settings if any of them is changed or invalid.
     let shows_advanced = move || {
@@ -34,14 +46,14 @@ pub fn Fields(check: CheckState, questions: Signal<Vec<QuestionText>>) -> impl I
     view! {
         <fieldset>
             <legend>"My lock"</legend>
-            <Field check input=FormField::Lock questions />
+            <Field check input=FormField::Lock />
             <Show when=move || check.has_input.get()>
                 {group(|it| it.lock)}
                 <details open=shows_advanced><summary>"More settings"</summary>{group(|it| it.advanced)}</details>
             </Show>
         </fieldset>
         <Show when=move || check.has_input.get()>
-            <fieldset><legend>"Requirements"</legend>{group(|it| it.requirements)}</fieldset>
+            <fieldset><legend>"Other requirements"</legend>{group(|it| it.requirements)}</fieldset>
             <fieldset><legend>"What it protects"</legend>{group(|it| it.protection)}</fieldset>
         </Show>
     }
@@ -49,19 +61,11 @@ pub fn Fields(check: CheckState, questions: Signal<Vec<QuestionText>>) -> impl I
 
 /// A form field with its label and validation error.
 #[component]
-fn Field(
-    check: CheckState,
-    input: FormField,
-    questions: Signal<Vec<QuestionText>>,
-) -> impl IntoView {
+fn Field(check: CheckState, input: FormField) -> impl IntoView {
     let (id, is_typing) = (["field-", input.key()].concat(), RwSignal::new(false));
     let label = move || input.label(&check.query.read());
-    let question = move || questions.get().into_iter().find(|it| it.key == input.key());
     let error = move || check.field_errors.read().get(input.key()).cloned();
-    let message = move || match error() {
-        Some(error) => (!is_typing.get()).then_some(error),
-        None => question().map(|it| it.text),
-    };
+    let message = move || error().filter(|_| !is_typing.get());
     // Clear a field's error when the field is removed, because the user can no longer correct it.
     on_cleanup(move || drop(check.field_errors.try_update(|it| it.remove(input.key()))));
     let control = match input.choices(&check.query.get_untracked()).is_empty() {
@@ -75,7 +79,7 @@ fn Field(
                 " " <small>{move || input.hint(&check.input())}</small>
             </label>
             {control}
-            <p class="problem" class:prompt=move || error().is_none() id=id + "-problem" aria-live="polite">{message}</p>
+            <p class="problem" id=id + "-problem" aria-live="polite">{message}</p>
             <OfferButton check input />
         </div>
     }

@@ -104,7 +104,7 @@ pub fn Plots(query: CheckQuery) -> impl IntoView {
             <summary>"Plot other lease durations"</summary>
             <Show when=move || replies.latest().is_some() fallback=move || view! { <p>{move || replies.status(PENDING_TEXT)}</p> }>
                 <div class="figures">{[RequirementKey::Pause, RequirementKey::FailoverTime].map(figure)}</div>
-                <p class="small">"The dot marks the recommended lease. Any renewal deadline is scaled with the lease."</p>
+                <p class="small">"The dot marks your lease, after any fix. Any renewal deadline is scaled with the lease."</p>
             </Show>
         </details>
     }

@@ -10,18 +10,18 @@ pub mod requests;
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use fields::Fields;
+use fields::{Fields, MainField};
 use leptos::prelude::*;
 use locksim_check::input::Input;
 use locksim_check::query::{CheckQuery, KeySet};
 use locksim_check::reader::FoundLock;
 use locksim_check::text::form::CheckForm;
 use paste::PasteBox;
-use report::{Causes, ReportView};
+use report::{Answer, Causes, Details};
 use requests::ReportRequest;
 
 use crate::app::browser;
-use crate::app::tasks::worker::WorkerResource;
+use crate::app::tasks::worker::{Response, WorkerResource};
 
 /// The placeholder for a report that is still being computed.
 const PENDING_TEXT: &str = "Checking …";
@@ -98,7 +98,7 @@ impl CheckState {
     /// about its library, which Back and Forward can change.
     fn input(self) -> Input {
         let query = self.query.get();
-        let found = self.found.get().filter(|it| Some(it.library) == query.lock.library);
+        let found = self.found.get().filter(|lock| lock.kind.describes(&query.lock));
         Input { query, stated: self.stated.get(), found }
     }
 
@@ -108,6 +108,13 @@ impl CheckState {
             self.stated.set(untrack(|| self.input()).given());
             return self.found.set(None);
         };
+        let mistakes = Input::new(input.found.clone(), "").1;
+        self.notices.set(
+            mistakes
+                .iter()
+                .map(|notice| format!("In your locksim comment: {}", notice.message()))
+                .collect(),
+        );
         self.found.set(input.found);
         self.update_query(input.query, Some("paste"));
         self.stated.set(input.stated);
@@ -147,30 +154,27 @@ pub fn CheckPage() -> impl IntoView {
     let request = Memo::new(move |_| check.valid_query().map(ReportRequest));
     let reports = WorkerResource::new(request);
     let current = Signal::derive(move || reports.current());
-    let headline = move || current.get().map(|it| it.reply.headline.title.clone());
-    let questions = Signal::derive(move || {
-        reports.latest().map(|it| it.reply.questions.clone()).unwrap_or_default()
-    });
-    let follow_headline = move |_| match questions.read().first() {
-        Some(question) => focus_field(&question.key),
-        None => scroll_to_report(),
-    };
+    let headline = move || current.get().map(|response| response.reply.headline());
+    let is_valid = move || request.read().is_some();
     let notice = |text: String| view! { <p class="notice">{text}</p> };
     view! {
         <PasteBox check />
         <div role="alert">{move || check.notices.get().into_iter().map(notice).collect_view()}</div>
         <div class="columns">
-            <form on:submit=|event| event.prevent_default()>
-                <Fields check questions />
-                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt line" on:click=follow_headline>{text} {move || questions.read().is_empty().then_some(" ↓")}</button> })}
-            </form>
             <section id="answer" tabindex="-1" aria-label="Result">
                 <p class="hidden" role="status">{headline}</p>
-                <Show when=move || request.read().is_some() fallback=move || view! { <ReportPlaceholder check /> }>
-                    <LatestReport check reports />
+                <Show when=is_valid fallback=move || view! { <ReportPlaceholder check /> }>
+                    <p class="progress" hidden=move || current.read().is_some()>{move || reports.status(PENDING_TEXT)}</p>
+                    <LatestReport reports let:response><Answer check response /></LatestReport>
                 </Show>
+                <Show when=move || check.has_input.get()><MainField check /></Show>
                 <Causes check current />
+                <Show when=is_valid><LatestReport reports let:response><Details check response /></LatestReport></Show>
             </section>
+            <form on:submit=|event| event.prevent_default()>
+                <Fields check />
+                {move || headline().map(|text| view! { <button type="button" class="sticky-headline txt line" on:click=|_| scroll_to_report()>{text} " ↑"</button> })}
+            </form>
         </div>
     }
 }
@@ -187,17 +191,15 @@ fn scroll_to_report() {
     }
 }
 
-/// The most recent report. It is grayed out and disabled if the input has changed since it was
-/// computed.
+/// A part of the most recent report. It is grayed out and disabled if the input has changed since it
+/// was computed.
 #[component]
-fn LatestReport(check: CheckState, reports: WorkerResource<ReportRequest>) -> impl IntoView {
+fn LatestReport<V: IntoView + 'static>(
+    reports: WorkerResource<ReportRequest>,
+    children: impl Fn(Arc<Response<ReportRequest>>) -> V + Send + 'static,
+) -> impl IntoView {
     let is_stale = Signal::derive(move || reports.current().is_none());
-    view! {
-        <p class="progress" hidden=move || !is_stale.get()>{move || reports.status(PENDING_TEXT)}</p>
-        <div aria-busy=move || is_stale.get().to_string() inert=is_stale>
-            {move || reports.latest().map(|response| view! { <ReportView check response /> })}
-        </div>
-    }
+    view! { <div aria-busy=move || is_stale.get().to_string() inert=is_stale>{move || reports.latest().map(&children)}</div> }
 }
 
 /// The placeholder that replaces the report while the form is empty or invalid.
@@ -209,7 +211,7 @@ fn ReportPlaceholder(check: CheckState) -> impl IntoView {
         <p class="lead">
             {move || match has_error() {
                 true => "The message at the field shows what is allowed. Your other values are unchanged.",
-                false => "We inject each fault at the worst possible time, report what your lock tolerates, and recommend what to change. Whatever you do not state stays unknown.",
+                false => "We inject each fault at the worst possible time, and show where your lock breaks. We check its timing, not your program.",
             }}
         </p>
         <p class="small">"Everything runs in your browser. The URL contains your values, but never any text you paste."</p>

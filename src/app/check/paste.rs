@@ -3,10 +3,11 @@
 use std::sync::Arc;
 
 use gloo_timers::callback::Timeout;
+use leptos::html::Textarea;
 use leptos::prelude::*;
-use locksim_check::reader::{FoundLock, read};
+use locksim_check::reader::{Document, FoundLock, read};
 use locksim_check::text::excerpt::{
-    ExcerptLine, Fragment, Mark, describe_found, describe_lock, excerpt,
+    EXAMPLES, Example, ExcerptLine, Fragment, Mark, describe_found, describe_lock, excerpt,
 };
 use locksim_check::text::lookup::{Match, look_up};
 
@@ -28,22 +29,33 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
         matches.set(Vec::new());
     };
     let interpret = move |text: String| {
-        let result = read(&text, None);
-        let (error, found) = (result.as_ref().err().copied(), result.unwrap_or_default());
-        let lookup = (error.is_none() && found.is_empty()).then(|| look_up(&text)).flatten();
+        let result = read(&text);
+        let (error, document) = (result.as_ref().err().copied(), result.unwrap_or_default());
+        let lookup =
+            (error.is_none() && document == Document::default()).then(|| look_up(&text)).flatten();
         // While the user edits their text, stay with the lock that they have chosen.
-        let previous = check.found.get_untracked().map(|it| (it.library, it.ordinal));
-        let same = found.iter().find(|it| Some((it.library, it.ordinal)) == previous);
+        let previous = check.found.get_untracked().map(|it| (it.kind, it.ordinal));
+        let same = document.locks.iter().find(|it| Some((it.kind, it.ordinal)) == previous);
+        // The answer for an earlier text must not pass for that of a lock that is not modeled.
+        if document.locks.is_empty() && previous.is_some() && !text.trim().is_empty() {
+            check.has_input.set(false);
+        }
         check.text.set(Arc::from(text));
-        check.select(same.or(found.first()).cloned());
+        check.select(same.or(document.locks.first()).cloned());
         status.set(match (&lookup, error) {
             (_, Some(error)) => error.to_string(),
             (Some(lookup), None) => lookup.message.clone(),
-            (None, None) => describe_found(&found),
+            (None, None) => describe_found(&document),
         });
-        locks.set(found);
+        locks.set(document.locks);
         matches.set(lookup.iter().flat_map(|it| it.matches.clone()).collect());
         lookup.filter(|it| it.is_certain).iter().flat_map(|it| &it.matches).for_each(choose);
+    };
+    let textarea = NodeRef::<Textarea>::new();
+    let paste_example = move |code: &str| {
+        textarea.get_untracked().inspect(|textarea| textarea.set_value(code));
+        interpret(code.into());
+        browser::focus("#answer");
     };
     let timer = StoredValue::new_local(None);
     let suggestion = move |it: Match| {
@@ -59,6 +71,7 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
             <label for="paste">"Paste your code, YAML or flags, or an error message"</label>
             <textarea
                 id="paste"
+                node_ref=textarea
                 rows="3"
                 placeholder="lock.tryLock(5, 30, TimeUnit.SECONDS)"
                 aria-describedby="paste-status"
@@ -72,6 +85,10 @@ pub fn PasteBox(check: CheckState) -> impl IntoView {
             ></textarea>
             <p class="small" id="paste-status" role="status">{status}</p>
             {move || matches.get().into_iter().map(suggestion).collect_view()}
+            <Show when=move || !check.has_input.get() && check.text.read().is_empty()>
+                <p class="small">"Or try an example:"</p>
+                {EXAMPLES.map(|Example { title, code }| view! { <button class="btn" on:click=move |_| paste_example(code)>{title}</button> })}
+            </Show>
             <LockChooser check locks />
             <Excerpt check />
         </div>

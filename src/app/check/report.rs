@@ -9,9 +9,10 @@ use locksim_check::query::CheckQuery;
 use locksim_check::symptoms::{Cause, symptom_info};
 use locksim_check::text::form::CheckForm;
 use locksim_check::text::{
-    Cell, CodeSnippet, FindingText, LinkedText, QuestionText, Recommendation, Report, Row,
+    AdviceText, Cell, CodeSnippet, FindingText, FixText, LinkedText, Report, Row, Unchecked,
 };
 use locksim_params::Keyword;
+use locksim_view::text::join_with_and;
 
 use super::fields::OfferButton;
 use super::figures::{Figures, Plots};
@@ -49,116 +50,100 @@ pub fn Causes(
     }
 }
 
-/// A complete report: the finding, the fix and its cost, then the table, the diagrams and the rest.
+/// The short answer: the worst error or where the lock breaks, and what was not checked.
 #[component]
-pub fn ReportView(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
+pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
     let (query, report) = (response.request.0, response.reply.clone());
-    let Report {
-        headline,
-        findings,
-        fixed,
-        questions,
-        relaxations,
-        proposed,
-        tradeoffs,
-        alternatives,
-        rows,
-        caveats,
-        figures,
-        caption,
-        ..
-    } = report.clone();
-    let is_error = |it: &FindingText| it.severity == Severity::Error;
-    let is_failure = findings.iter().any(is_error);
-    let (prominent, warnings): (Vec<FindingText>, _) =
-        findings.into_iter().partition(|it| is_error(it) || fixed.contains(&it.id));
-    let (also_fixed, other_errors): (Vec<FindingText>, _) = prominent
+    let (headline, error) =
+        (report.headline(), report.findings_of(Severity::Error).next().cloned());
+    let limits = report
+        .limits
         .into_iter()
-        .filter(|it| headline.finding.as_ref() != Some(&it.id))
-        .partition(|it| fixed.contains(&it.id));
-    let advised = proposed.as_deref().map_or(query, |it| CheckQuery::parse(it).0);
-    let columns = if proposed.is_some() { &["current", "proposed"][..] } else { &["current"] };
-    let question = move |question| view! { <QuestionItem check query question /> };
-    let (is_complete, example, assumptions) =
-        (questions.is_empty(), report.example_code.clone(), report.assumptions.clone());
+        .map(|LinkedText { text, .. }| text)
+        .filter(|text| *text != headline);
+    let sentences: Vec<String> = limits.chain(report.results).chain(report.condition).collect();
+    let scope = (!report.rows.is_empty()).then_some(" Only timing was checked.");
     view! {
-        <h2 class:failing=is_failure>{headline.title}</h2>
-        <p>{headline.explanation}</p>
-        {(!is_complete).then(|| view! { <ul class="questions">{questions.into_iter().map(question).collect_view()}</ul> })}
-        <Alternatives check title="Choose an alternative" links=relaxations />
-        <Changes check report />
-        {(!tradeoffs.is_empty()).then(|| view! { <h3>"Trade-offs"</h3><ul>{tradeoffs.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul> })}
-        <Alternatives check title="Alternatives" links=alternatives />
-        {(!also_fixed.is_empty()).then(|| view! { <h3>"What else this fixes"</h3><Findings findings=also_fixed /> })}
-        {(!other_errors.is_empty()).then(|| view! { <h3>"Other errors in your current settings"</h3><Findings findings=other_errors /> })}
-        {(!rows.is_empty()).then(|| view! {
-            <RequirementsTable rows columns />
-            <p class="small">
-                "Each number links to its run. "
-                {proposed.map(|query| view! { <CheckLink check query class="" text="Check the proposed settings".into() /> })}
-            </p>
-            {caveats.into_iter().map(|it| view! { <p class="small">{it}</p> }).collect_view()}
-        })}
-        {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=query.drawn_resource() /> })}
-        {(!warnings.is_empty()).then(|| view! { <details><summary>"Warnings (" {warnings.len()} ")"</summary><Findings findings=warnings /></details> })}
-        {example.filter(|it| it.is_code).map(|it| view! { <details><summary>"Complete example"</summary><Snippet code=CodeSnippet::new(&it.provenance, &it.text) /></details> })}
-        {(is_complete && advised.lock.profile().expires()).then(|| view! { <Plots query=advised /> })}
-        {is_complete.then(|| view! {
-            <details>
-                <summary>"Run this check in CI"</summary>
-                {move || view! { <Snippet code=CodeSnippet::new("Fails on an error. With --deny-warnings, also on any warning that you do not --allow", &check.input().command()) /> }}
-                <p class="small">"To install the command, run " <code>"cargo install --locked --path crates/cli"</code> " in a clone of this project."</p>
-            </details>
-            <details>
-                <summary>"Assumptions"</summary>
-                <ul>{assumptions.into_iter().map(|it| view! { <li>{it}</li> }).collect_view()}</ul>
-                <p><a href="conformance.html">"How the model compares with real runs"</a></p>
-            </details>
-        })}
+        <h2 class:failing=error.is_some()>{headline}</h2>
+        {error.map(|error| view! { <p>{error.explanation}</p> })}
+        <p>{sentences.join(" ")} {scope}</p>
+        {report.unchecked.into_iter().map(|entry| view! { <UncheckedItem check query entry /> }).collect_view()}
     }
 }
 
-/// Other queries to check, as buttons.
+/// The rest of a report: the fix, the diagrams, the other findings, the advice and folded sections.
 #[component]
-fn Alternatives(check: CheckState, title: &'static str, links: Vec<LinkedText>) -> impl IntoView {
-    let link = move |LinkedText { text, query }| {
-        query.map(|query| view! { <CheckLink check query class="btn" text /> })
+pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
+    let (query, report) = (response.request.0, &response.reply);
+    let findings_of = |severity| report.findings_of(severity).cloned();
+    let section = |title: &'static str, findings: Vec<FindingText>| {
+        (!findings.is_empty()).then(|| view! { <h3>{title}</h3><Findings findings /> })
     };
-    (!links.is_empty()).then(|| view! { <div class="alternatives"><h3>{title}</h3>{links.into_iter().map(link).collect_view()}</div> })
+    let notes: Vec<FindingText> = findings_of(Severity::Note).collect();
+    let Report { fix, conflict, advice, rows, figures, caption, example_code, assumptions, .. } =
+        report.clone();
+    let fixed = fix.as_ref().map_or(query, |fix| CheckQuery::parse(&fix.query).0);
+    let columns = if fix.is_some() { &["now", "after the fix"][..] } else { &["now"] };
+    let has_plots = report.unchecked.is_empty() && fixed.lock.profile().expires();
+    view! {
+        {fix.map(|fix| view! { <Fix check fix /> })}
+        {conflict.map(|text| view! { <h3>"No fix"</h3><p>{text}</p> })}
+        {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=query.drawn_resource() /> })}
+        {section("Other errors", findings_of(Severity::Error).skip(1).collect())}
+        {section("Warnings", findings_of(Severity::Warning).collect())}
+        {(!advice.is_empty()).then(|| view! { <h3>"Advice"</h3><ul class="advice">{advice.into_iter().map(|advice| view! { <AdviceItem check advice /> }).collect_view()}</ul> })}
+        {(!notes.is_empty()).then(|| view! { <details><summary>"Notes (" {notes.len()} ")"</summary><Findings findings=notes /></details> })}
+        {(!rows.is_empty()).then(|| view! { <details><summary>"All limits"</summary><RequirementsTable rows columns /><p class="small">"Each number links to its run."</p></details> })}
+        {example_code.filter(|example| example.is_code).map(|example| view! { <details><summary>"Tested example"</summary><Snippet code=CodeSnippet::new(&example.provenance, &example.text) /></details> })}
+        {has_plots.then(|| view! { <Plots query=fixed /> })}
+        <details>
+            <summary>"Run this check in CI"</summary>
+            {move || view! { <Snippet code=CodeSnippet::new("Fails on an error, or if a requirement cannot be checked", &check.input().command()) /> }}
+            <p class="small">"To install the command, run " <code>"cargo install --locked --path crates/cli"</code> " in a clone of this project."</p>
+        </details>
+        <details>
+            <summary>"Assumptions"</summary>
+            <ul>{assumptions.into_iter().map(|text| view! { <li>{text}</li> }).collect_view()}</ul>
+            <p><a href="conformance.html">"How the model compares with real runs"</a></p>
+        </details>
+    }
 }
 
-/// A missing value, as a button that leads to its field.
+/// What was not checked, with a button that leads to the field of the missing value.
 #[component]
-fn QuestionItem(check: CheckState, query: CheckQuery, question: QuestionText) -> impl IntoView {
-    CheckForm::of(&query).find(&question.key).map(|input| {
+fn UncheckedItem(check: CheckState, query: CheckQuery, entry: Unchecked) -> impl IntoView {
+    let buttons = entry.key.and_then(|key| CheckForm::of(&query).find(&key)).map(|input| {
         view! {
-            <li>
-                <button class="txt line" on:click=move |_| focus_field(input.key())>"Enter “" {input.label(&query)} "”"</button>
-                " " <OfferButton check input />
-            </li>
+            <button class="txt line" on:click=move |_| focus_field(input.key())>"Enter “" {input.label(&query)} "”"</button>
+            " " <OfferButton check input />
         }
-    })
-}
-
-/// The recommended steps, as edits of the pasted text where possible.
-#[component]
-fn Changes(check: CheckState, report: Report) -> impl IntoView {
-    let found = Memo::new(move |_| check.input().found);
-    let steps = Memo::new(move |_| match found.get() {
-        Some(lock) => report.clone().with_edits(&check.text.read(), &lock).recommendations,
-        None => report.recommendations.clone(),
     });
-    let step = |Recommendation { title, explanation, code, .. }| {
-        view! {
-            <li>
-                <p><b>{title}</b></p>
-                {code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
-                <p>{explanation}</p>
-            </li>
-        }
-    };
-    move || {
-        (!steps.read().is_empty()).then(|| view! { <ol class="changes">{steps.get().into_iter().map(step).collect_view()}</ol> })
+    view! { <p class="unchecked">{entry.text} " " {buttons}</p> }
+}
+
+/// The fix and its cost, as a diff of the pasted text where possible.
+#[component]
+fn Fix(check: CheckState, fix: FixText) -> impl IntoView {
+    let FixText { title, costs, query, removes, .. } = fix.clone();
+    let edited = Memo::new(move |_| fix.clone().with_diff(&check.text.read(), &check.input()));
+    view! {
+        <div class="fix">
+            <h3>"Fix: " {title}</h3>
+            {move || edited.get().code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
+            <p>{move || edited.read().notes.join(" ")}</p>
+            {(!costs.is_empty()).then(|| view! { <p><b>"Cost. "</b> {costs.join(" ")}</p> })}
+            <p class="small">"This removes " {join_with_and(&removes)} ". " <CheckLink check query text="Check the new settings" /></p>
+        </div>
+    }
+}
+
+#[component]
+fn AdviceItem(check: CheckState, advice: AdviceText) -> impl IntoView {
+    view! {
+        <li>
+            <p><b>{advice.title}</b> " " {advice.explanation} " " {advice.query.map(|query| view! { <CheckLink check query text="Check this design" /> })}</p>
+            {advice.example.map(|code| view! { <Snippet code /> })}
+        </li>
     }
 }
 
@@ -178,7 +163,7 @@ fn Findings(findings: Vec<FindingText>) -> impl IntoView {
 
 /// A link that loads other settings into the checker without reloading the page.
 #[component]
-fn CheckLink(check: CheckState, query: String, class: &'static str, text: String) -> impl IntoView {
+fn CheckLink(check: CheckState, query: String, text: &'static str) -> impl IntoView {
     let href = format!("?{query}");
     let open = move |event: web_sys::MouseEvent| {
         if browser::is_plain_click(&event) {
@@ -187,7 +172,7 @@ fn CheckLink(check: CheckState, query: String, class: &'static str, text: String
             scroll_to_report();
         }
     };
-    view! { <a class=class href=href on:click=open>{text}</a> }
+    view! { <a href=href on:click=open>{text}</a> }
 }
 
 /// A code snippet, displayed as a diff if it replaces existing lines. The button copies the new

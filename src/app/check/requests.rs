@@ -1,6 +1,6 @@
 //! The requests that the checker page sends to the web worker.
 
-use locksim_check::adviser::{LeaseTradeoff, advise, lease_tradeoffs};
+use locksim_check::adviser::{LeaseTradeoff, assess, lease_tradeoffs};
 use locksim_check::query::CheckQuery;
 use locksim_check::text::Report;
 
@@ -23,7 +23,7 @@ impl Request for ReportRequest {
     }
 
     fn reply(query_string: &str) -> Report {
-        Report::of(&advise(&CheckQuery::parse(query_string).0))
+        Report::of(&assess(&CheckQuery::parse(query_string).0))
     }
 }
 

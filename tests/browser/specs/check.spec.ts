@@ -35,7 +35,7 @@ test("a pasted log line or problem description finds its symptom", async ({ page
   await expect(page.locator(".incidents > li[hidden]")).toHaveCount(0);
 });
 
-test("an error message leads from the home page to the watchdog and an idempotency key", async ({ page, context }) => {
+test("an error message leads from the home page to a longer lease and an idempotency key", async ({ page, context }) => {
   const errors = collectErrors(page);
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
@@ -52,15 +52,35 @@ test("an error message leads from the home page to the watchdog and an idempoten
   await expect(headline(page)).toHaveText("Your lock expires 15 s before your work is done.");
   await expect(page).toHaveURL(new RegExp(`\\?${REDISSON}&symptom=lock-not-owned$`));
   await expect(page.locator(".causes .likely")).toHaveText(/The work took longer/);
-  await expect(page.locator(".changes > li b").last()).toContainText("idempotency key");
-  await page.locator(".changes > li").first().getByRole("button", { name: "Copy" }).click();
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(".lock()");
-  await page.getByRole("link", { name: "Check the proposed settings" }).click();
-  await expect(headline(page)).toHaveText(/^Your settings meet your requirements, but/);
+  await expect(page.locator(".advice b").last()).toContainText("idempotency key");
+  await page.locator(".fix").getByRole("button", { name: "Copy" }).click();
+  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(".lock(40000, TimeUnit.MILLISECONDS)");
+  await page.getByRole("link", { name: "Check the new settings" }).click();
+  await expect(headline(page)).toHaveText(/^Two holders can overlap if work and pauses exceed 39.9/);
   await expect(page.locator("#answer")).toBeFocused();
   await page.goBack();
   await expect(field(page, "leaseTime")).toHaveValue("10000");
   expect(errors).toEqual([]);
+});
+
+for (const name of ["A Redis lock", "A ShedLock job", "A Kubernetes leader"]) {
+  test(`the example “${name}” is drawn at once, beside the field for the next value`, async ({ page }) => {
+    await page.goto("check.html");
+    await page.getByRole("button", { name }).click();
+    await expect(paste(page)).not.toHaveValue("");
+    await expect(page.getByRole("img", { name: /^Timeline: How it fails/ })).toBeVisible();
+    await expect(page.locator("#answer").getByRole("textbox")).toBeInViewport();
+  });
+}
+
+test("pasted text is in no request and in no storage", async ({ page }) => {
+  const sent: string[] = [];
+  page.on("request", (request) => sent.push(request.url() + request.postData()));
+  await page.goto("check.html");
+  await paste(page).fill(`// locksim: work=45s\n${JOBS}`);
+  await expect(page.locator(".fix ins")).toContainText("secret");
+  sent.push(page.url(), await page.evaluate(() => JSON.stringify([localStorage, sessionStorage, history.state])));
+  expect(sent.join()).not.toContain("secret");
 });
 
 const JOBS = `@Scheduled(fixedDelay = 60_000)
@@ -84,14 +104,14 @@ test("a pasted configuration gets its fix as an edit, on the first screen of the
     'lockAtLeastFor = "PT10S"',
   ]);
   await expect(field(page, "lockAtMostFor read from line 2")).toHaveValue("PT30S");
-  await page.getByRole("button", { name: "How long does your work take" }).click();
-  await page.keyboard.type("45");
+  await expect(headline(page)).toHaveText("Two runs can overlap if work and pauses exceed 29.9 s.");
+  await field(page, "Longest work").fill("45");
   await page.getByRole("button", { name: /Your lock expires 15.s before/ }).click();
-  await expect(page.locator(".changes ins")).toHaveText(
-    '@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT1M")',
+  await expect(page.locator(".fix ins")).toHaveText(
+    '@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT10S")',
   );
-  await expect(page.locator(".changes ins")).toBeInViewport({ ratio: 1 });
-  await expect(page.getByText("Your job can run more than once every")).toBeVisible();
+  await expect(page.locator(".fix ins")).toBeInViewport({ ratio: 1 });
+  await expect(page.getByText("If the job must run only once every")).toBeVisible();
   expect(page.url()).not.toContain("secret");
   expect(await axeViolations(page)).toEqual([]);
   expect(await scrollsHorizontally(page)).toBe(false);
@@ -101,21 +121,21 @@ test("each lock in a text can be chosen, and a fallback is offered but not assum
   await page.goto("check.html?work=45");
   await paste(page).fill(JOBS);
   await page.getByRole("button", { name: "ShedLock, line 6" }).click();
-  await expect(headline(page)).toHaveText("What is the value of lockAtMostFor?");
+  await expect(headline(page)).toHaveText("This lock was not checked.");
   await expect(field(page, "lockAtMostFor unknown")).toHaveValue("");
   await page
     .locator("#answer")
     .getByRole("button", { name: /Use the fallback, 20.min/ })
     .click();
   await expect(field(page, "lockAtMostFor stated")).toHaveValue("PT20M");
-  await expect(headline(page)).toHaveText(/^Your settings meet your requirements, but a late instance/);
+  await expect(headline(page)).toHaveText(/^Two runs can overlap/);
 });
 
 test("hostile or oversized text is shown as text or rejected with a message", async ({ page }) => {
   const errors = collectErrors(page);
   await page.goto("check.html?work=45");
   await paste(page).fill(`redis.lock('<img src=x onerror=alert(1)>${"y".repeat(5_000)}', timeout=5)`);
-  await expect(page.locator(".changes ins")).toContainText("<img src=x");
+  await expect(page.locator(".fix ins")).toContainText("<img src=x");
   await expect(page.locator("main img")).toHaveCount(0);
   expect(await scrollsHorizontally(page)).toBe(false);
   await paste(page).fill("x".repeat(2 ** 20 + 1));
@@ -129,12 +149,12 @@ test("a symptom shows its figure and opens the checker with its values on a phon
   const entry = page.locator("#leader-election-lost");
   await expect(entry).toContainText("client-go");
   await expect(entry.getByRole("img")).not.toHaveJSProperty("naturalWidth", 0);
-  const fix = (await entry.getByText(/^Fix\./).textContent())!.replace("Fix. ", "");
+  const fix = (await entry.getByText(/^Fix:/).textContent())!;
   await entry.getByRole("link", { name: "Check it with your own values" }).click();
-  await expect(field(page, "RenewDeadline")).toBeInViewport();
-  await page.getByRole("button", { name: /can make your leader step down/ }).click({ timeout: 20_000 });
+  await expect(headline(page)).toHaveText(/can make your leader step down/, { timeout: 20_000 });
+  await expect(field(page, "Longest outage")).toBeInViewport();
   await expect(page.locator("#answer")).toBeInViewport();
-  await expect(page.locator(".changes b").first()).toHaveText(fix);
+  await expect(page.locator(".fix h3")).toHaveText(fix);
 });
 
 test("a library can be found by keyboard, and switching to it keeps the requirements", async ({ page }) => {
@@ -150,7 +170,7 @@ test("a library can be found by keyboard, and switching to it keeps the requirem
     .locator("#answer")
     .getByRole("button", { name: /Use the default/ })
     .click();
-  await expect(page.locator(".changes")).toContainText("onOneServer()");
+  await expect(page.locator("#answer")).toContainText("outlasts 40 s of work");
 });
 
 test("an invalid value shows an error at its field, keeps other values and blocks the result", async ({ page }) => {
@@ -189,7 +209,7 @@ test("typing is not blocked by a slow check, and a stale result is never shown a
     await field(page, "Longest outage").fill(outage);
     await expect(page.locator("body")).toHaveAttribute("data-asked", new RegExp(`outage=${outage}&`));
     await expect(page.getByText("Checking …").first()).toBeVisible();
-    await expect(page.locator("#answer [inert] h2")).toHaveText(/^No errors, but/);
+    await expect(page.locator("#answer [inert] h2")).toHaveText(/^The leader can lose/);
   }
   await page.evaluate(() => dispatchEvent(new Event("go")));
   await expect(headline(page)).toHaveText("An outage of 60 s can make your leader step down.", { timeout: 20_000 });
@@ -209,12 +229,13 @@ test("the form works before the worker loads, and a worker failure is reported",
   await expect(headline(page)).toHaveText("Your lock expires 15 s before your work is done.");
 });
 
-test("conflicting requirements offer alternatives, and a limit links to its run", async ({ page }) => {
+test("conflicting requirements get the best achievable value, and a limit links to its run", async ({ page }) => {
   test.slow();
   await openChecker(page, "library=redisson&work=40&pause=30&wait=20&protects=work");
-  await expect(page.locator(".alternatives a")).toHaveCount(3);
-  await page.locator(".alternatives a").first().click();
-  await expect(page.locator(".changes")).toContainText("setLockWatchdogTimeout");
+  await expect(page.getByText(/The fastest failover takes/)).toBeVisible();
+  await field(page, "Max failover time").fill("2m");
+  await expect(page.locator(".fix")).toContainText("setLockWatchdogTimeout");
+  await page.getByText("All limits").click();
   await page.getByRole("row", { name: "Pause tolerance" }).getByRole("link").first().click();
   await expect(page).toHaveURL(/\/\?library=redisson.*faults=pause:A:[\d.]+:18\.7/);
   await expect(caption(page)).toHaveText("Nothing is lost.");
@@ -242,7 +263,7 @@ for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
     await openChecker(
       page,
-      colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&every=24h&work=20m&outage=5",
+      colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&lease=10m&every=24h&work=20m&outage=5",
     );
     await page.locator("details").evaluateAll((all) => {
       for (const details of all) details.setAttribute("open", "");

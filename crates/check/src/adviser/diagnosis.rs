@@ -1,83 +1,90 @@
 //! Measures one set of settings, and turns the measurements into findings.
 
 use locksim_model::limits::{NoLimit, has_too_many_renewals};
-use locksim_model::{Duration, Setup};
-use locksim_params::{Key, Keyword, schema};
+use locksim_model::{Duration, Outcome, Setup};
+use locksim_params::library::syntax::Unmodeled;
+use locksim_params::{Key, Resolved, Scenario, schema};
 use locksim_view::Resource;
 
-use super::evidence::{Evidence, measure_protection, worst_case_run};
-use super::finding::{Finding, FindingId};
+use super::coverage::{SkipReason, depends_on, skip_reason};
+use super::evidence::{Evidence, failing_run, measure_protection};
+use super::finding::Finding;
 use super::requirement::{Measurement, RequiredValues, Requirement};
-use super::risks::{concurrent_work, risks};
-use super::sizing::SLOW_FAILOVER;
-use crate::query::{CheckQuery, RequirementKey, Store};
-use crate::symptoms::symptom_info;
+use super::risks::risks;
+use super::rounding::round_up;
+use super::tuning::outlasts_release;
+use crate::finding_id::{FindingId, Severity};
+use crate::query::{CheckQuery, RequirementKey, Store, differs_from_default};
 
-/// An unknown value on which the answer depends.
-#[derive(Clone, Copy, PartialEq, Debug)]
-pub enum Question {
-    /// A lock setting.
-    Setting(&'static Key),
-    /// A requirement.
-    Requirement(RequirementKey),
-}
-
-impl Question {
-    /// Returns the name of the URL parameter that answers the question.
-    pub fn key(self) -> &'static str {
-        match self {
-            Question::Setting(key) => key.name,
-            Question::Requirement(key) => key.keyword(),
-        }
-    }
-}
+/// The time for which a crashed holder can block the lock without a warning.
+const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
 
 /// What is known about one set of settings.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Diagnosis {
     /// The settings and the requirements.
     pub query: CheckQuery,
-    /// The values to ask for. If there are any, the diagnosis has only what holds regardless.
-    pub questions: Vec<Question>,
-    /// The findings, starting with the worst.
+    /// The findings that the user has not allowed, starting with the worst.
     pub findings: Vec<Finding>,
-    /// One measurement for each requirement that applies to the lock.
+    /// The requirements that were checked. One that applies to the lock or that the user has stated
+    /// is either here or in `skipped`.
     pub measurements: Vec<(Requirement, Measurement)>,
+    /// The requirements that were not checked.
+    pub skipped: Vec<(Requirement, SkipReason)>,
     /// Whether a single fault can corrupt the protected data or repeat the side effect. `None` if
-    /// the lock is not known to protect either.
+    /// the lock is not known to protect either, or if that was not checked.
     pub protection: Option<Measurement>,
-    /// How long two clients work at the same time in the run of [`FindingId::WorkAfterLockLoss`].
-    pub concurrent_work: Option<Duration>,
+    /// What a fix must achieve.
+    pub(super) required: RequiredValues,
 }
 
 impl Diagnosis {
     /// Measures the lock in `query`, without looking for better settings.
     pub fn of(query: &CheckQuery) -> Diagnosis {
-        let questions = query.missing_settings().map(Question::Setting).collect();
         let mut diagnosis = Diagnosis {
             query: *query,
-            questions,
             findings: Vec::new(),
             measurements: Vec::new(),
+            skipped: Vec::new(),
             protection: None,
-            concurrent_work: None,
+            required: RequiredValues::of(query),
         };
-        if diagnosis.questions.is_empty() {
-            diagnosis.measure();
-        } else if query.lacks_work() {
-            diagnosis.questions.push(Question::Requirement(RequirementKey::Work));
+        Requirement::ALL.iter().for_each(|requirement| diagnosis.measure(*requirement));
+        diagnosis.findings = diagnosis.errors();
+        if diagnosis.can_simulate() {
+            diagnosis.protection =
+                query.is_protected().map(|is_met| measure_protection(query, is_met));
+            let warnings = diagnosis.warnings();
+            diagnosis.findings.extend(warnings.into_iter().chain(risks(query, diagnosis.required)));
         }
+        let allowed =
+            diagnosis.findings.extract_if(.., |finding| query.allowed.contains(finding.id));
+        let accepted = allowed.filter(|finding| finding.id.severity() == Severity::Error);
+        diagnosis.required = accepted
+            .filter_map(|finding| finding.requirement)
+            .fold(diagnosis.required, RequiredValues::waiving);
+        diagnosis.findings.sort_by_key(|finding| (finding.severity, finding.id as usize));
         diagnosis
     }
 
-    /// Returns the measurement for `requirement`, or `None` if it does not apply to this lock.
+    /// Returns the measurement for `requirement`, or `None` if it was not checked.
     pub fn measurement(&self, requirement: Requirement) -> Option<&Measurement> {
-        self.measurements.iter().find(|(it, _)| *it == requirement).map(|(_, it)| it)
+        self.measurements.iter().find(|entry| entry.0 == requirement).map(|entry| &entry.1)
+    }
+
+    /// Returns the limit for `requirement`, if it was checked and is a duration.
+    pub fn limit(&self, requirement: Requirement) -> Option<Duration> {
+        self.measurement(requirement)?.limit.duration.ok()
     }
 
     /// Returns the finding of this kind, if there is one.
     pub fn finding(&self, id: FindingId) -> Option<&Finding> {
-        self.findings.iter().find(|it| it.id == id)
+        self.findings.iter().find(|finding| finding.id == id)
+    }
+
+    /// Returns the errors and warnings.
+    pub fn problems(&self) -> impl Iterator<Item = &Finding> {
+        self.findings.iter().filter(|finding| finding.severity != Severity::Note)
     }
 
     /// Returns whether any finding is an error.
@@ -85,79 +92,117 @@ impl Diagnosis {
         self.findings.iter().any(Finding::is_error)
     }
 
-    fn fails(&self, requirement: Requirement) -> bool {
+    /// Returns whether the user has stated a value for `requirement`.
+    pub fn is_stated(&self, requirement: Requirement) -> bool {
+        requirement.key().is_some_and(|key| self.query.requirements.get(key).is_some())
+    }
+
+    /// Returns whether a stated requirement was not checked, or is missed only by assumed values.
+    pub fn is_incomplete(&self) -> bool {
+        let uncertain =
+            self.findings.iter().filter(|finding| finding.severity != finding.id.severity());
+        let skipped = self.skipped.iter().map(|(requirement, _)| *requirement);
+        let mut open = skipped.chain(uncertain.filter_map(|finding| finding.requirement));
+        open.any(|requirement| self.is_stated(requirement))
+            || self.query.is_protected().is_some() && self.protection.is_none()
+    }
+
+    /// Returns the assumed settings on which the result for `requirement` depends.
+    pub fn assumptions(&self, requirement: Requirement) -> impl Iterator<Item = &'static Key> {
+        let query = &self.query;
+        query.assumed.keys().filter(move |key| {
+            (key.is_relevant)(&query.lock) && depends_on(query, requirement, key)
+        })
+    }
+
+    /// Returns a run in which the work or a pause clearly exceeds its limit.
+    pub fn breaking_run(&self, requirement: Requirement) -> Option<Resolved> {
+        let lock = self.query.run();
+        let lease = self.limit(requirement)?.max(lock.setup().profile().finite_lease());
+        let duration = round_up(lease * 3 / 2);
+        let required = if requirement == Requirement::Work {
+            RequiredValues { work: Some(duration), ..self.required }
+        } else {
+            // A pause during the work shows the harm, while the worst one may only cost the lock.
+            let paused =
+                lock.edit(|params| (params.scenario, params.pause) = (Scenario::Pause, duration));
+            if Outcome::of(*paused.setup()).is_unsafe() {
+                return Some(paused);
+            }
+            RequiredValues { pause: Some(duration), ..self.required }
+        };
+        failing_run(requirement, &lock, required)?.resolved().copied()
+    }
+
+    /// Returns whether the model knows how a holder keeps and loses this lock.
+    pub(super) fn can_simulate(&self) -> bool {
+        skip_reason(&self.query, Requirement::Pause).is_none()
+            && !has_too_many_renewals(self.query.run().setup())
+    }
+
+    pub(super) fn fails(&self, requirement: Requirement) -> bool {
         self.measurement(requirement).is_some_and(Measurement::fails)
     }
 
-    fn measure(&mut self) {
-        let query = self.query;
-        let (lock, required) = (query.run(), RequiredValues::of(&query));
-        let is_known = |it: &Requirement| match it {
-            Requirement::Attempts => {
-                ![&schema::TRIES, &schema::MAX_WAIT].iter().any(|it| query.unknown.contains(it))
-            }
-            Requirement::Outage => !query.unknown.contains(&schema::ABORT),
-            _ => true,
+    fn measure(&mut self, requirement: Requirement) {
+        let query = &self.query;
+        let applies = requirement.key().map_or_else(
+            || requirement.applies_to(query.run().setup()),
+            |key| query.is_applicable(key),
+        );
+        let result = match skip_reason(query, requirement) {
+            _ if !applies && !self.is_stated(requirement) => return,
+            Some(reason) => Err(reason),
+            None if applies => self.try_measure(requirement),
+            None => Err(SkipReason::NotApplicable),
         };
-        let applicable = Requirement::ALL
-            .iter()
-            .copied()
-            .filter(|it| it.applies_to(lock.setup()))
-            .filter(is_known);
-        self.measurements = applicable.map(|it| (it, required.measure(it, &lock))).collect();
-        self.questions = self.missing_requirements(required).map(Question::Requirement).collect();
-        if self.questions.contains(&Question::Requirement(RequirementKey::Work)) {
-            let needs_work = [Requirement::Work, Requirement::Pause, Requirement::Outage];
-            self.measurements.retain(|(it, _)| !needs_work.contains(it));
+        match result {
+            Ok(measurement) => self.measurements.push((requirement, measurement)),
+            Err(reason) => {
+                self.skipped.push((requirement, reason));
+                self.required = self.required.waiving(requirement);
+            }
         }
-        self.findings = self.errors(required);
-        if self.questions.is_empty() && !has_too_many_renewals(lock.setup()) {
-            self.protection = query.is_protected().map(|it| measure_protection(&query, it));
-            let warnings = self.warnings(required);
-            self.findings.extend(warnings.into_iter().chain(risks(&query, required)));
-            let partition = self.finding(FindingId::WorkAfterLockLoss).and_then(|it| it.evidence);
-            self.concurrent_work = partition.and_then(|it| concurrent_work(it.resolved()?));
-        }
-        self.findings.sort_by_key(|it| it.id.rank());
     }
 
-    /// Returns the requirements without which there is no answer.
-    fn missing_requirements(
-        &self,
-        required: RequiredValues,
-    ) -> impl Iterator<Item = RequirementKey> + use<> {
-        let (query, lock) = (&self.query, self.query.run());
-        let has_work_limit =
-            self.measurement(Requirement::Work).is_some_and(|it| it.limit.duration.is_ok());
-        // Work that ends before the first renewal tolerates more, and needs no renewal at all.
-        let brief = RequiredValues { work: Some(Duration::ZERO), ..required };
-        let depends_on_work = |it: Requirement| self.fails(it) && !brief.measure(it, &lock).fails();
-        let needs_work = required.work.is_none()
-            && query.is_applicable(RequirementKey::Work)
-            && (query.lacks_work()
-                || has_work_limit
-                || [Requirement::Pause, Requirement::Outage].into_iter().any(depends_on_work));
-        let blames_outage = query.symptom.is_some_and(|it| {
-            symptom_info(it).primary_cause() == Some(FindingId::OutageNotTolerated)
-        });
-        let needs_outage = blames_outage && required.outage.is_none();
-        [(RequirementKey::Work, needs_work), (RequirementKey::Outage, needs_outage)]
-            .into_iter()
-            .filter_map(|(key, is_needed)| is_needed.then_some(key))
+    fn try_measure(&self, requirement: Requirement) -> Result<Measurement, SkipReason> {
+        let (query, lock, required) = (&self.query, self.query.run(), self.required);
+        let measurement = required.measure(requirement, &lock);
+        let depends_on_work = || {
+            // Work that ends before the first renewal tolerates more.
+            let brief = RequiredValues { work: Some(Duration::ZERO), ..required };
+            if query.lacks_work() && lock.setup().profile().expires() {
+                !measurement.fails()
+            } else {
+                measurement.fails() && !brief.measure(requirement, &lock).fails()
+            }
+        };
+        let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
+        if measurement.limit.duration == Err(NoLimit::Unknown) {
+            Err(SkipReason::UnknownLimit)
+        } else if is_fault && required.work.is_none() && depends_on_work() {
+            Err(SkipReason::UnknownWork)
+        } else {
+            Ok(measurement)
+        }
     }
 
-    fn errors(&self, required: RequiredValues) -> Vec<Finding> {
+    fn errors(&self) -> Vec<Finding> {
         let lock = self.query.run();
-        if has_too_many_renewals(lock.setup()) {
-            let evidence = Some(Evidence::WithUrl(lock.to_custom()));
-            return vec![Finding { id: FindingId::TooManyRenewals, requirement: None, evidence }];
-        }
-        let failing = self.measurements.iter().filter(|(_, it)| it.fails());
+        let failing = self.measurements.iter().filter(|(_, measurement)| measurement.fails());
         let findings = failing.filter_map(|&(requirement, measurement)| {
+            let id = self.error_id(requirement, &measurement, lock.setup())?;
+            // client-go rejects a deadline that outlasts the lease, whatever its retry period.
+            let is_certain = if requirement == Requirement::LibraryRules {
+                self.assumptions(requirement).all(|key| key == &schema::INTERVAL)
+            } else {
+                self.assumptions(requirement).next().is_none()
+            };
             Some(Finding {
-                id: self.error_id(requirement, &measurement, lock.setup())?,
+                id,
+                severity: if is_certain { Severity::Error } else { Severity::Warning },
                 requirement: Some(requirement),
-                evidence: Some(worst_case_run(requirement, &lock, required)),
+                evidence: failing_run(requirement, &lock, self.required),
             })
         });
         findings.collect()
@@ -176,7 +221,7 @@ impl Diagnosis {
             pause.is_some_and(|it| it.limit.duration == Err(NoLimit::Impossible));
         Some(match requirement {
             Requirement::LibraryRules => FindingId::InvalidSettings,
-            Requirement::Pause | Requirement::Outage | Requirement::Skew
+            Requirement::Pause | Requirement::Outage
                 if self.fails(Requirement::Work) && fails_anyway =>
             {
                 return None;
@@ -198,71 +243,80 @@ impl Diagnosis {
                 FindingId::LockNeverExpires
             }
             Requirement::FailoverTime => FindingId::FailoverTooSlow,
+            // A program whose settings are rejected never starts.
+            Requirement::Partition if self.fails(Requirement::LibraryRules) => return None,
             Requirement::Partition => FindingId::SplitBrain,
         })
     }
 
-    /// Returns the warnings that follow from the measurements.
-    fn warnings(&self, required: RequiredValues) -> Vec<Finding> {
-        let (query, lock) = (&self.query, self.query.run());
+    /// Returns the warnings and notes that follow from the measurements.
+    fn warnings(&self) -> Vec<Finding> {
+        let (query, lock, required) = (&self.query, self.query.run(), self.required);
         let about = |id, requirement, required| Finding {
-            id,
             requirement: Some(requirement),
-            evidence: Some(worst_case_run(requirement, &lock, required)),
+            ..Finding::new(id, failing_run(requirement, &lock, required))
         };
-        let limit = |it| self.measurement(it).and_then(|it| it.limit.duration.ok());
-        let low_margin = (!self.has_errors())
-            .then(|| required.first_without_margin(&lock))
-            .flatten()
-            .map(|requirement| {
-                let padded = required.with_margin();
-                let shown = about(
-                    FindingId::LowMargin,
-                    padded.first_unmet(&lock).unwrap_or(requirement),
-                    padded,
-                );
-                Finding { requirement: Some(requirement), ..shown }
-            });
-        // A daily job waits a day for its next run anyway, which is not the lock's doing.
-        let period = required.longest_gap.or(lock.setup().workload.period()).unwrap_or_default();
-        let is_slow = required.failover_time.is_none()
-            && limit(Requirement::FailoverTime)
-                .is_some_and(|it| it.saturating_sub(period) > SLOW_FAILOVER + SLOW_FAILOVER / 100);
-        let is_late = !self.fails(Requirement::Partition)
-            && limit(Requirement::Partition).is_some_and(|it| !it.is_zero());
-        let unprotected = self.protection.and_then(|it| {
-            let id = match query.requirements.protects? {
-                Resource::Data if query.requirements.store == Some(Store::Row) => {
-                    FindingId::LockNotNeeded
-                }
-                _ if !it.fails() => return None,
-                Resource::Data | Resource::Work => FindingId::UnfencedWrites,
-                Resource::Effect => FindingId::NotIdempotent,
-            };
-            let evidence =
-                it.witness().map_or(Evidence::WithoutUrl(it.limit.witness), Evidence::WithUrl);
-            Some(Finding { id, requirement: None, evidence: Some(evidence) })
-        });
-        let slow =
-            is_slow.then(|| about(FindingId::SlowFailover, Requirement::FailoverTime, required));
-        let late =
-            is_late.then(|| about(FindingId::LateStepDown, Requirement::Partition, required));
-        let long_wait = self.can_wait_consume_lease().then_some(Finding {
-            id: FindingId::WaitConsumesLease,
-            requirement: None,
-            evidence: None,
-        });
-        [low_margin, unprotected, slow, late, long_wait].into_iter().flatten().collect()
+        let tight =
+            self.findings.is_empty().then(|| required.first_without_margin(&lock)).flatten();
+        let low_margin =
+            tight.map(|tight| about(FindingId::LowMargin, tight, required.with_margin()));
+        let is_in_time =
+            self.measurement(Requirement::Partition).is_some_and(|overlap| !overlap.fails());
+        let is_late = is_in_time && self.limit(Requirement::Partition) != Some(Duration::ZERO);
+        let has_slow_release = is_in_time
+            && query.unmodeled.contains(Unmodeled::OwnClient)
+            && !outlasts_release(&lock);
+        [
+            low_margin,
+            self.missing_protection(),
+            self.is_failover_slow()
+                .then(|| about(FindingId::SlowFailover, Requirement::FailoverTime, required)),
+            is_late.then(|| about(FindingId::LateStepDown, Requirement::Partition, required)),
+            has_slow_release.then(|| Finding::new(FindingId::SlowRelease, None)),
+            self.can_wait_consume_lease().then(|| Finding::new(FindingId::WaitConsumesLease, None)),
+        ]
+        .into_iter()
+        .flatten()
+        .collect()
+    }
+
+    /// Returns whether a crash blocks the lock for over an hour and for several runs of a job,
+    /// although the user has not chosen that: it is the default, or far more than the work needs.
+    fn is_failover_slow(&self) -> bool {
+        let (lock, required) = (&self.query.lock, self.required);
+        let period =
+            required.longest_gap.or(self.query.run().setup().workload.period()).unwrap_or_default();
+        let blocked =
+            self.limit(Requirement::FailoverTime).unwrap_or_default().saturating_sub(period);
+        let is_chosen = required
+            .work
+            .map_or(differs_from_default(lock, &schema::LEASE), |work| blocked < work * 4);
+        required.failover_time.is_none()
+            && !is_chosen
+            && blocked > SLOW_FAILOVER.max(period * 2) * 101 / 100
+    }
+
+    fn missing_protection(&self) -> Option<Finding> {
+        let (protection, requirements) = (self.protection?, self.query.requirements);
+        let id = match requirements.protects? {
+            Resource::Data if requirements.store == Some(Store::Row) => FindingId::LockNotNeeded,
+            _ if !protection.fails() => return None,
+            Resource::Data | Resource::Work => FindingId::UnfencedWrites,
+            Resource::Effect => FindingId::NotIdempotent,
+        };
+        Some(Finding::new(id, Some(Evidence::of(&protection.base, protection.limit.witness))))
     }
 
     /// Returns whether the library counts a wait against the lease, and the longest wait leaves too
     /// little of it for the stated pause.
     fn can_wait_consume_lease(&self) -> bool {
         let query = &self.query;
-        let wait = self.measurement(Requirement::Attempts).and_then(|it| it.limit.duration.ok());
+        let wait = query.lock.tries.map(|tries| query.lock.retry * u64::from(tries - 1));
         let pause = query.required_value(RequirementKey::Pause).unwrap_or_default();
         query.counts_wait_against_lease()
-            && !query.unknown.contains(&schema::TRIES)
+            && [&schema::TRIES, &schema::RETRY]
+                .iter()
+                .all(|key| !query.lacks(key) && !query.assumed.contains(key))
             && wait.is_none_or(|it| it + pause >= query.lock.lease)
     }
 }

@@ -3,12 +3,14 @@
 
 use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, with_skew};
 use locksim_model::{
-    ClientId, ClientSetup, OutageMode, Outcome, Setup, StorageCheck, StorageCheckKind,
+    ClientId, ClientSetup, Duration, EventKind, OutageMode, Outcome, OutcomeClass, Property, Setup,
+    StorageCheck, StorageCheckKind, Time, Trace,
 };
 use locksim_params::{Params, Resolved, Scenario};
 use locksim_view::Resource;
 
 use super::requirement::{Measurement, RequiredValues, Requirement};
+use super::rounding::SECOND;
 use crate::query::{CheckQuery, with_scenario_of};
 
 /// The number of seeds to try when searching for the longest overlap of two leaders.
@@ -47,11 +49,7 @@ impl Evidence {
 }
 
 /// Returns the run that tests `requirement` with the worst-case timing for these settings.
-pub fn worst_case_run(
-    requirement: Requirement,
-    lock: &Resolved,
-    required: RequiredValues,
-) -> Evidence {
+fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredValues) -> Evidence {
     let base = required.base_run(lock);
     let (run, workload) = (*base.setup(), base.setup().workload);
     let work = run.max_work_duration();
@@ -71,13 +69,19 @@ pub fn worst_case_run(
         // free.
         Requirement::Work if let Some(period) = workload.period() => {
             let skew = (run.profile().finite_lease() + work) / 2;
+            if run.profile().is_once_per_period() {
+                return Evidence::of(
+                    &base,
+                    with_skew(&run, Duration::ZERO)
+                        .with_start(ClientId::B, Time::ZERO + SECOND / 10)
+                        .with_work(work),
+                );
+            }
             let default_skew = run.clients[ClientId::B].start.since(run.clients[ClientId::A].start);
             with_skew(&run, if skew < period { skew } else { default_skew }).with_work(work)
         }
-        Requirement::Attempts if Outcome::of(run).dropped.is_empty() => {
-            return Evidence::WithUrl(crash());
-        }
-        Requirement::LibraryRules | Requirement::Work | Requirement::Attempts => run,
+        Requirement::Attempts => run.with_work(required.acquire_time.unwrap_or(work)),
+        Requirement::LibraryRules | Requirement::Work => run,
         Requirement::Period => witness().with_work(work.min(workload.min_hold() / 4)),
         Requirement::Skew => {
             let late = required.late_start().unwrap_or_default();
@@ -91,9 +95,10 @@ pub fn worst_case_run(
             let mode = required.measure(requirement, lock).outage_mode.unwrap_or(OutageMode::Hang);
             disrupted(Disruption::Outage(mode), required.outage.unwrap_or_default())
         }
-        // A job's worst case depends on when the timers fire, which the crash scenario leaves out.
-        Requirement::FailoverTime if run.profile().has_lease() && workload.period().is_none() => {
-            return Evidence::WithUrl(crash().edit(|params| params.tries = None));
+        Requirement::FailoverTime if run.profile().has_lease() && !run.profile().expires() => {
+            return Evidence::WithUrl(
+                crash().edit(|params| (params.tries, params.max_wait) = (None, None)),
+            );
         }
         Requirement::FailoverTime => {
             let failover = required.measure(requirement, lock);
@@ -102,6 +107,45 @@ pub fn worst_case_run(
         Requirement::Partition => with_max_leader_overlap(witness().with_work(work)),
     };
     Evidence::of(&base, setup)
+}
+
+/// Returns a run that shows how `lock` misses `requirement`, or `None` if its worst case is one
+/// that no run reaches.
+pub fn failing_run(
+    requirement: Requirement,
+    lock: &Resolved,
+    required: RequiredValues,
+) -> Option<Evidence> {
+    let evidence = worst_case_run(requirement, lock, required);
+    let outcome = Outcome::of(Setup { check: StorageCheck::Unchecked, ..*evidence.setup() });
+    let is_shown = match requirement {
+        Requirement::LibraryRules => false,
+        Requirement::Attempts => !outcome.dropped.is_empty(),
+        Requirement::Period => outcome.missed > 0,
+        Requirement::Skew => outcome.duplicates > 0,
+        Requirement::Partition => Property::WorkOverlap.occurred_in(&outcome),
+        Requirement::FailoverTime => {
+            outcome.is_stuck()
+                || required
+                    .failover_time
+                    .is_none_or(|max| takeover_time(evidence.setup()).is_none_or(|time| time > max))
+        }
+        Requirement::Work | Requirement::Pause | Requirement::Outage => {
+            outcome.class() != OutcomeClass::Safe || has_abort(evidence.setup())
+        }
+    };
+    is_shown.then_some(evidence)
+}
+
+fn has_abort(run: &Setup) -> bool {
+    Trace::of(*run).events.iter().any(|event| matches!(event.kind, EventKind::Aborted { .. }))
+}
+
+/// Returns the time from the first crash in `run` until a client acquires the lock, if one does.
+fn takeover_time(run: &Setup) -> Option<Duration> {
+    let mut events = Trace::of(*run).events.into_iter();
+    let crash = events.find(|event| matches!(event.kind, EventKind::Crashed))?;
+    Some(events.find(|event| matches!(event.kind, EventKind::Acquired { .. }))?.at.since(crash.at))
 }
 
 /// Returns `run` with the seed that maximizes the overlap of the two leaders.

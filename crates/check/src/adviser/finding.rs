@@ -1,170 +1,29 @@
-//! The things that the checker can find wrong with a lock.
-
-use locksim_params::{Key, keyword_enum, schema};
-use serde::{Deserialize, Serialize};
+//! One thing that is wrong with a lock.
 
 use super::evidence::Evidence;
 use super::requirement::Requirement;
-
-/// How serious a finding is.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Severity {
-    /// A stated requirement is missed, or the lock is broken whatever the requirements.
-    Error,
-    /// A risk that the lock's owner may accept.
-    Warning,
-}
-
-keyword_enum! {
-    /// The kind of a finding, from the worst to the mildest. Each variant's string is its stable
-    /// ID, which is also the heading of its section in `docs/findings.md`.
-    FindingId {
-        /// The library rejects or overrides the settings.
-        InvalidSettings = "invalid-settings",
-        /// The lock renews too often to be simulated.
-        TooManyRenewals = "too-many-renewals",
-        /// Clients share the pooled connection that holds the lock.
-        SharedConnection = "shared-connection",
-        /// The lease is not renewed, and expires during the work.
-        LeaseShorterThanWork = "lease-shorter-than-work",
-        /// The lease expires between renewals.
-        RenewalTooSlow = "renewal-too-slow",
-        /// A crashed holder blocks the lock forever.
-        LockNeverExpires = "lock-never-expires",
-        /// A waiter whose session has expired acquires the lock anyway.
-        StaleCandidate = "stale-candidate",
-        /// The minimum hold blocks the next scheduled run.
-        HoldLongerThanPeriod = "hold-longer-than-period",
-        /// The stated scheduler skew or pause makes a job run twice.
-        SkewNotTolerated = "skew-not-tolerated",
-        /// The stated pause costs the holder its lock.
-        PauseNotTolerated = "pause-not-tolerated",
-        /// The stated outage costs the holder its lock.
-        OutageNotTolerated = "outage-not-tolerated",
-        /// A partitioned leader steps down too late.
-        SplitBrain = "split-brain",
-        /// Failover takes longer than the stated limit.
-        FailoverTooSlow = "failover-too-slow",
-        /// A waiter gives up before the stated time.
-        AcquireTimeoutTooShort = "acquire-timeout-too-short",
-        /// The database can protect the data without a distributed lock.
-        LockNotNeeded = "lock-not-needed",
-        /// Storage accepts a write from a client that has lost the lock.
-        UnfencedWrites = "unfenced-writes",
-        /// A side effect can happen twice.
-        NotIdempotent = "not-idempotent",
-        /// The library counts a wait for the lock against its lease, and a wait can use it up.
-        WaitConsumesLease = "wait-consumes-lease",
-        /// A requirement is met with less than the safety margin.
-        LowMargin = "low-margin",
-        /// Nothing stops another instance from repeating a job that has finished.
-        JobCanRepeat = "job-can-repeat",
-        /// Each client judges the lock's expiry by its own clock.
-        ClientClocks = "client-clocks",
-        /// A client can release another client's lock.
-        UncheckedRelease = "unchecked-release",
-        /// A client can renew a lock that it no longer owns.
-        UncheckedRenewal = "unchecked-renewal",
-        /// The lock is released before the write is committed.
-        ReleaseBeforeCommit = "release-before-commit",
-        /// A crashed holder blocks the lock for more than an hour.
-        SlowFailover = "slow-failover",
-        /// A waiter gives up while the holder is still working.
-        WaiterGivesUp = "waiter-gives-up",
-        /// A job takes longer than its period.
-        SkippedJobs = "skipped-jobs",
-        /// The work runs in a child process that outlives the lock holder.
-        OrphanedChildProcess = "orphaned-child-process",
-        /// The service loses the lock when it restarts or fails over.
-        LockLostInFailover = "lock-lost-in-failover",
-        /// A partitioned holder keeps working after it has lost the lock.
-        WorkAfterLockLoss = "work-after-lock-loss",
-        /// A partitioned leader steps down slightly late, whatever its settings.
-        LateStepDown = "late-step-down",
-        /// A leader steps down as soon as its requests are refused.
-        StepDownOnDisconnect = "step-down-on-disconnect",
-        /// A holder whose work hangs keeps the lock.
-        HungHolder = "hung-holder",
-    }
-}
-
-impl FindingId {
-    /// Returns the finding's severity.
-    pub fn severity(self) -> Severity {
-        if self.rank() < FindingId::LockNotNeeded.rank() {
-            Severity::Error
-        } else {
-            Severity::Warning
-        }
-    }
-
-    /// Returns a sort key that puts the worst finding first.
-    pub(super) fn rank(self) -> usize {
-        self as usize
-    }
-
-    /// Returns the settings that the finding is about, starting with the most specific.
-    pub fn keys(self) -> Vec<&'static Key> {
-        match self {
-            FindingId::TooManyRenewals | FindingId::RenewalTooSlow => {
-                vec![&schema::INTERVAL, &schema::LEASE]
-            }
-            FindingId::SplitBrain => vec![&schema::DEADLINE, &schema::SHUTDOWN, &schema::LEASE],
-            FindingId::PauseNotTolerated | FindingId::OutageNotTolerated => {
-                vec![&schema::DEADLINE, &schema::RENEW_THRESHOLD, &schema::LEASE]
-            }
-            FindingId::StaleCandidate => vec![&schema::RECHECK],
-            FindingId::HoldLongerThanPeriod
-            | FindingId::SkewNotTolerated
-            | FindingId::JobCanRepeat => {
-                vec![&schema::HOLD, &schema::EVERY]
-            }
-            FindingId::AcquireTimeoutTooShort
-            | FindingId::WaiterGivesUp
-            | FindingId::WaitConsumesLease => {
-                vec![&schema::MAX_WAIT, &schema::TRIES]
-            }
-            FindingId::SkippedJobs => vec![&schema::EVERY],
-            FindingId::InvalidSettings
-            | FindingId::LeaseShorterThanWork
-            | FindingId::LockNeverExpires
-            | FindingId::FailoverTooSlow
-            | FindingId::LowMargin
-            | FindingId::SlowFailover => vec![&schema::LEASE],
-            FindingId::SharedConnection
-            | FindingId::LockNotNeeded
-            | FindingId::UnfencedWrites
-            | FindingId::NotIdempotent
-            | FindingId::ClientClocks
-            | FindingId::UncheckedRelease
-            | FindingId::UncheckedRenewal
-            | FindingId::ReleaseBeforeCommit
-            | FindingId::OrphanedChildProcess
-            | FindingId::LockLostInFailover
-            | FindingId::WorkAfterLockLoss
-            | FindingId::LateStepDown
-            | FindingId::StepDownOnDisconnect
-            | FindingId::HungHolder => Vec::new(),
-        }
-    }
-}
+use crate::finding_id::{FindingId, Severity};
 
 /// One thing that is wrong with a lock.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Finding {
     /// The kind of the finding.
     pub id: FindingId,
+    /// The severity of its kind, or a lower one if the finding is not certain.
+    pub severity: Severity,
     /// The requirement whose limit the finding is about, if any.
     pub requirement: Option<Requirement>,
-    /// A run that shows the finding. `None` only for what is not modeled: a child process, and a wait
-    /// that consumes the lease.
+    /// A run that shows the finding, if there is one.
     pub evidence: Option<Evidence>,
 }
 
 impl Finding {
+    pub(super) fn new(id: FindingId, evidence: Option<Evidence>) -> Finding {
+        Finding { id, severity: id.severity(), requirement: None, evidence }
+    }
+
     /// Returns whether the finding is an error.
     pub fn is_error(&self) -> bool {
-        self.id.severity() == Severity::Error
+        self.severity == Severity::Error
     }
 }

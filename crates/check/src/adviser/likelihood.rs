@@ -3,7 +3,7 @@
 use serde::{Deserialize, Serialize};
 
 use super::diagnosis::Diagnosis;
-use super::finding::FindingId;
+use crate::finding_id::FindingId;
 use crate::query::RequirementKey;
 use crate::symptoms::{Cause, symptom_info};
 
@@ -40,7 +40,9 @@ pub fn likelihoods(diagnosis: &Diagnosis) -> Vec<Likelihood> {
     let likelihood = |cause: &Cause| match cause.depends_on {
         _ if cause.findings.is_empty() => Likelihood::Unknown,
         _ if cause.findings.iter().any(|it| diagnosis.finding(*it).is_some()) => Likelihood::Likely,
-        _ if !diagnosis.questions.is_empty() => Likelihood::MissingInput,
+        key if diagnosis.skipped.iter().any(|(requirement, _)| requirement.key() == key) => {
+            Likelihood::MissingInput
+        }
         // If the work alone outlasts the lease, the lock is lost with or without this fault.
         Some(RequirementKey::Pause | RequirementKey::Outage) if work_fails => Likelihood::Unknown,
         Some(key) if is_open(key) => Likelihood::MissingInput,

@@ -2,74 +2,65 @@
 //!
 //! Settings *meet* the requirements if they pass each [`Requirement`] with worst-case timing. They
 //! *have a safety margin* if they still pass when the work, pause, skew and outage last 50% longer.
-//! A value that the user has not stated is never assumed: its limit is reported as a fact, or the
-//! adviser asks for it. The checker page, `locksim check`, the symptoms page and the next-step
-//! button all take their numbers from this module.
+//! A *fix* changes only durations and counts, and anything else is [`Advice`]. The checker page,
+//! `locksim check`, the symptoms page and the next-step button take their numbers from this module.
 //!
 //! ```
-//! use locksim_check::adviser::{FindingId, Verdict, advise};
+//! use locksim_check::adviser::{FindingId, assess};
 //! use locksim_check::query::CheckQuery;
 //!
-//! let advice = advise(&CheckQuery::parse("library=redis-py&lease=30&work=40").0);
-//! assert_eq!(advice.current.findings[0].id, FindingId::LeaseShorterThanWork);
-//! let proposed = advice.proposed.expect("the requirements do not conflict").query;
-//! assert_eq!(proposed.print(), "library=redis-py&lease=60&work=40");
-//! assert_eq!(advise(&proposed).verdict(), Verdict::Keep);
+//! let assessment = assess(&CheckQuery::parse("library=redis-py&lease=30&work=40").0);
+//! assert_eq!(assessment.current.findings[0].id, FindingId::LeaseShorterThanWork);
+//! let fixed = assessment.proposed.expect("a longer lease is enough").query;
+//! assert_eq!(fixed.print(), "library=redis-py&lease=60&work=40");
+//! assert!(!assess(&fixed).current.has_errors());
 //! ```
 
+mod advice;
 mod conflict;
+mod coverage;
 mod diagnosis;
 mod evidence;
 mod finding;
 mod likelihood;
 mod propose;
-mod remedies;
 mod requirement;
 mod risks;
 mod rounding;
 mod sizing;
-mod strategy;
 mod tradeoff;
+mod tuning;
+mod waiting;
 
-pub use conflict::{BestValue, Conflict, Relaxation};
-pub use diagnosis::{Diagnosis, Question};
-pub use evidence::Evidence;
-pub use finding::{Finding, FindingId, Severity};
+pub use advice::Advice;
+pub use conflict::Conflict;
+pub use coverage::SkipReason;
+pub use diagnosis::Diagnosis;
+pub use evidence::{Evidence, replay_with_settings};
+pub use finding::Finding;
 pub use likelihood::{Likelihood, likelihoods};
-use locksim_model::{Duration, OutageMode, StorageCheckKind};
-use locksim_params::{Params, Resolved, keyword_enum};
-use locksim_view::Resource;
+use locksim_model::{Duration, OutageMode};
+use locksim_params::{Params, Resolved, schema};
 use propose::propose;
 use requirement::RequiredValues;
-pub use requirement::{Measurement, Requirement};
-pub use strategy::{drift_tolerance, step_down_timeout};
+pub use requirement::{Measurement, Requirement, effective_settings};
 pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
+pub use tuning::drift_tolerance;
 
+pub use crate::finding_id::{FindingId, Severity};
 use crate::query::{CheckQuery, Setting, changed_settings};
-
-keyword_enum! {
-    /// What the user should do with the settings. Whether that is urgent depends on the findings.
-    Verdict {
-        /// The current settings need no change.
-        Keep = "keep",
-        /// The checker proposes different settings.
-        Change = "change",
-        /// No settings meet all requirements.
-        Conflict = "conflict",
-        /// The answer depends on a value that is unknown.
-        Incomplete = "incomplete",
-    }
-}
 
 /// The result of checking a lock.
 #[derive(Clone, PartialEq, Debug)]
-pub struct Advice {
+pub struct Assessment {
     /// The diagnosis of the current settings.
     pub current: Diagnosis,
-    /// The diagnosis of the proposed settings, or `None` if no change is proposed.
+    /// The diagnosis of the settings after the fix, or `None` if there is no fix.
     pub proposed: Option<Diagnosis>,
-    /// The conflicting requirements, if no settings meet them all.
+    /// The best that durations achieve, if none meet the requirements.
     pub conflict: Option<Conflict>,
+    /// The changes of design, which add to the fix or replace it.
+    pub advice: Vec<Advice>,
 }
 
 /// A run that shows a finding.
@@ -79,24 +70,23 @@ pub struct Example {
     pub finding: Finding,
     /// The run with the current settings.
     pub current: Resolved,
-    /// The same run with the proposed settings, if they remove the finding.
+    /// The same run after the fix, if that removes the finding.
     pub proposed: Option<Resolved>,
 }
 
-/// Checks the lock in `query` against its requirements and proposes settings.
-pub fn advise(query: &CheckQuery) -> Advice {
-    let current = Diagnosis::of(query);
-    if !current.questions.is_empty() {
-        return Advice { current, proposed: None, conflict: None };
+/// Checks the lock in `query` against its requirements, and looks for a fix and for advice.
+pub fn assess(query: &CheckQuery) -> Assessment {
+    let mut assessment = Assessment {
+        current: Diagnosis::of(query),
+        proposed: None,
+        conflict: None,
+        advice: Vec::new(),
+    };
+    if assessment.current.problems().next().is_some() {
+        assessment.find_fix();
+        assessment.find_advice();
     }
-    let protected = with_storage_check(query);
-    let proposed = propose(&protected.run(), RequiredValues::of(query))
-        .map(|it| with_settings_from(protected, it.params()));
-    Advice {
-        current,
-        conflict: proposed.is_none().then(|| Conflict::of(query)),
-        proposed: proposed.filter(|it| it != query).as_ref().map(Diagnosis::of),
-    }
+    assessment
 }
 
 /// Adds the 50% safety margin to `duration` and rounds the result up, for example to derive a
@@ -105,127 +95,137 @@ pub fn round_up_with_margin(duration: Duration) -> Duration {
     rounding::round_up(requirement::with_margin(duration))
 }
 
-/// Returns `run` with the lock settings that the checker proposes for the requirements of
-/// [`CheckQuery::of_run`]. The storage check is left unchanged.
+/// Returns `run` with lock settings that meet the requirements of [`CheckQuery::of_run`]. The
+/// simulator knows all of its clients' code, so these include advice, but no storage check.
 pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
-    let query = CheckQuery::of_run(run);
+    let original = CheckQuery::of_run(run);
+    let mut required = RequiredValues::of(&original);
+    // A pause delays a job's timer too.
+    required.skew = required.skew.or(required.pause.map(|_| Duration::ZERO));
     // Unlike a stated outage, the run's outage has a known form.
-    let is_refused = run
-        .setup()
-        .faults
-        .iter()
-        .any(|it| OutageMode::from_kind(it.kind).is_some_and(|it| it != OutageMode::Hang));
-    let required = RequiredValues::of(&query);
-    let required = if is_refused {
-        required
-    } else {
-        RequiredValues { outage_modes: &[OutageMode::Hang], ..required }
-    };
-    // If the requirements conflict, accept a slower failover so that the lock still tolerates the
-    // run's faults.
-    let lock = propose(&query.run(), required)
-        .or_else(|| Some(conflict::relax_failover_time(&query)?.lock))?;
-    let settings = changed_settings(query.run().params(), lock.params());
-    Some(run.edit(|params| {
-        settings.iter().for_each(|setting| params.set(setting.key, setting.value(lock.params())));
-    }))
+    let mut modes = run.setup().faults.iter().filter_map(|fault| OutageMode::from_kind(fault.kind));
+    if modes.all(|mode| mode == OutageMode::Hang) {
+        required.outage_modes = &[OutageMode::Hang];
+    }
+    let follow = |query, id| Advice::for_finding(id, &query).map_or(query, |advice| advice.query);
+    let safeguards = [
+        FindingId::SharedConnection,
+        FindingId::ClientClocks,
+        FindingId::StaleCandidate,
+        FindingId::UncheckedRelease,
+        FindingId::UncheckedRenewal,
+        FindingId::ReleaseBeforeCommit,
+    ];
+    let query = safeguards.into_iter().fold(original, follow);
+    let redesigned = follow(
+        query,
+        if query.lock.workload.is_leader() {
+            FindingId::SplitBrain
+        } else {
+            FindingId::JobCanRepeat
+        },
+    );
+    let alternatives =
+        [query, redesigned].into_iter().flat_map(|query| Advice::alternatives(&query));
+    let designs: Vec<CheckQuery> =
+        [query, redesigned].into_iter().chain(alternatives.map(|advice| advice.query)).collect();
+    let first_fix = |required| designs.iter().find_map(|design| propose(&design.run(), required));
+    // Otherwise, accept a slower failover so that the lock still tolerates the run's faults.
+    let lock = first_fix(required).unwrap_or_else(|| Conflict::of(&query.run(), required).lock);
+    let is_tolerant = required.waiving(Requirement::FailoverTime).is_met_by(&lock);
+    is_tolerant.then(|| run.edit(|params| copy_changes(&original.run(), &lock, params)))
 }
 
-/// Returns `query` with a storage check that protects its resource, or unchanged if it needs none
-/// or no check helps.
-fn with_storage_check(query: &CheckQuery) -> CheckQuery {
-    let with = |storage, fence_reads| CheckQuery {
-        lock: Params { storage, fence_reads, ..query.lock },
-        ..*query
-    };
-    let current = query.lock;
-    let candidates = match query.requirements.protects {
-        None | Some(Resource::Work) => return *query,
-        Some(Resource::Effect) => {
-            [Some(with(StorageCheckKind::IdempotencyKey, current.fence_reads)), None]
-        }
-        // If the data is in the lock's own database, the write can share its transaction.
-        Some(Resource::Data) if query.shares_database() => {
-            [Some(with(StorageCheckKind::Transaction, current.fence_reads)), None]
-        }
-        Some(Resource::Data) => [
-            (current.storage == StorageCheckKind::Fencing)
-                .then(|| with(StorageCheckKind::Fencing, true)),
-            Some(with(StorageCheckKind::Conditional, current.fence_reads)),
-        ],
-    };
-    let mut all = [*query].into_iter().chain(candidates.into_iter().flatten());
-    all.find(|it| it.is_protected() == Some(true)).unwrap_or(*query)
+/// Makes the changes that lead from `before` to `after` in `target` too.
+fn copy_changes(before: &Resolved, after: &Resolved, target: &mut Params) {
+    for setting in changed_settings(before.params(), after.params()) {
+        target.set(setting.key, setting.value(after.params()));
+    }
 }
 
-/// Returns `query` with the lock settings of `run`. The storage check, the work duration and all
-/// unknown settings are left unchanged.
-fn with_settings_from(query: CheckQuery, run: &Params) -> CheckQuery {
-    let Params { storage, work, .. } = query.lock;
-    let mut lock = Params { storage, work, ..*run };
-    query.unknown.keys().for_each(|key| lock.set(key, query.lock.get(key)));
-    CheckQuery { lock, ..query }
-}
-
-impl Advice {
-    /// Returns what the user should do with the settings.
-    pub fn verdict(&self) -> Verdict {
-        match (&self.proposed, &self.conflict) {
-            _ if !self.current.questions.is_empty() => Verdict::Incomplete,
-            (_, Some(_)) => Verdict::Conflict,
-            (Some(_), None) => Verdict::Change,
-            (None, None) => Verdict::Keep,
+impl Assessment {
+    fn find_fix(&mut self) {
+        let (current, query) = (&self.current, self.current.query);
+        let is_unchecked = |requirement| current.skipped.iter().any(|entry| entry.0 == requirement);
+        // Without the work, nobody knows whether a new or shorter lease would outlast it.
+        let is_blind = query.lacks_work() && current.fails(Requirement::FailoverTime)
+            || [Requirement::LibraryRules, Requirement::Partition].into_iter().any(is_unchecked);
+        if is_blind || !current.can_simulate() {
+            return;
         }
+        let Some(lock) = propose(&query.run(), current.required) else {
+            let is_missed =
+                current.problems().any(|finding| finding.id.severity() == Severity::Error);
+            self.conflict = is_missed.then(|| Conflict::of(&query.run(), current.required));
+            return;
+        };
+        let changes = changed_settings(query.run().params(), lock.params());
+        if changes.is_empty() || changes.iter().any(|setting| query.lacks(setting.key)) {
+            return;
+        }
+        let mut fixed = query;
+        copy_changes(&query.run(), &lock, &mut fixed.lock);
+        fixed.assumed =
+            changes.iter().fold(query.assumed, |keys, setting| keys.without(setting.key));
+        let proposed = Diagnosis::of(&fixed);
+        let is_new_error =
+            |finding: &Finding| finding.is_error() && current.finding(finding.id).is_none();
+        let helps = current.problems().any(|finding| proposed.finding(finding.id).is_none());
+        self.proposed = (helps && !proposed.findings.iter().any(is_new_error)).then_some(proposed);
     }
 
-    /// Returns the diagnosis of the settings to use, whether proposed or current. Returns `None` if
-    /// the requirements conflict or a value is missing.
-    pub fn recommended(&self) -> Option<&Diagnosis> {
-        self.proposed.as_ref().or((self.verdict() == Verdict::Keep).then_some(&self.current))
+    fn find_advice(&mut self) {
+        let (current, remaining) = (&self.current, self.after_fix());
+        // A job's lease and its minimum hold are best chosen together.
+        let is_wanted = |finding: &&Finding| {
+            finding.severity != Severity::Note
+                || finding.id == FindingId::JobCanRepeat && self.proposed.is_some()
+        };
+        let findings = remaining.findings.iter().filter(is_wanted);
+        let mut advice: Vec<Advice> = findings
+            .filter_map(|finding| Advice::for_finding(finding.id, &remaining.query))
+            .collect();
+        // Stepping down sooner is an alternative to a longer lease.
+        let split_brain = self
+            .fixed_findings()
+            .find(|finding| matches!(finding.id, FindingId::SplitBrain | FindingId::SlowRelease));
+        advice.extend(
+            split_brain.and_then(|finding| Advice::for_finding(finding.id, &current.query)),
+        );
+        if self.conflict.is_some() {
+            let has_fix =
+                |advice: &Advice| propose(&advice.query.run(), current.required).is_some();
+            advice.extend(Advice::alternatives(&current.query).find(has_fix));
+        }
+        advice.sort_by_key(|advice| advice.key == &schema::STORAGE);
+        self.advice = advice;
     }
 
-    /// Removes the findings that the user accepts, and the proposal too if none remain.
-    pub fn allow(&mut self, ids: &[FindingId]) {
-        for diagnosis in [&mut self.current].into_iter().chain(&mut self.proposed) {
-            diagnosis.findings.retain(|it| !ids.contains(&it.id));
-        }
-        if !ids.is_empty() && self.current.findings.is_empty() {
-            (self.proposed, self.conflict) = (None, None);
-        }
+    /// Returns the diagnosis of the settings after the fix, or of the current ones if there is none.
+    pub fn after_fix(&self) -> &Diagnosis {
+        self.proposed.as_ref().unwrap_or(&self.current)
     }
 
-    /// Returns the settings to change, starting with the storage check.
+    /// Returns the settings that the fix changes.
     pub fn changes(&self) -> Vec<Setting> {
-        let changes = |it: &Diagnosis| changed_settings(&self.current.query.lock, &it.query.lock);
-        self.proposed.as_ref().map(changes).unwrap_or_default()
+        changed_settings(&self.current.query.lock, &self.after_fix().query.lock)
     }
 
-    /// Returns the findings that the proposal removes, starting with the worst.
+    /// Returns the errors and warnings that the fix removes, starting with the worst.
     pub fn fixed_findings(&self) -> impl Iterator<Item = &Finding> {
-        self.current.findings.iter().filter(|it| {
-            self.proposed.as_ref().is_some_and(|proposed| proposed.finding(it.id).is_none())
-        })
+        self.current.problems().filter(|finding| self.after_fix().finding(finding.id).is_none())
     }
 
-    /// Returns the run that best shows the advice: that of the worst finding that the proposal
-    /// removes, or else that of the worst finding.
+    /// Returns the run of the worst error that has one.
     pub fn example(&self) -> Option<Example> {
-        let is_fixed = |it: &Finding| self.fixed_findings().any(|fixed| fixed.id == it.id);
-        let with_run = self
-            .current
-            .findings
-            .iter()
-            .filter_map(|it| Some((*it, *it.evidence.as_ref()?.resolved()?)));
-        let (finding, current) = with_run.min_by_key(|(it, _)| !is_fixed(it))?;
-        Some(Example {
-            finding,
-            current,
-            proposed: self.replay(&current).filter(|_| is_fixed(&finding)),
+        self.current.findings.iter().filter(|finding| finding.is_error()).find_map(|&finding| {
+            let current = *finding.evidence?.resolved()?;
+            let fix = self.proposed.as_ref().filter(|fix| fix.finding(finding.id).is_none());
+            Some(Example {
+                finding,
+                current,
+                proposed: fix.map(|fix| replay_with_settings(&current, &fix.query)),
+            })
         })
-    }
-
-    /// Replays `run` with the proposed settings. Returns `None` if no change is proposed.
-    pub fn replay(&self, run: &Resolved) -> Option<Resolved> {
-        self.proposed.as_ref().map(|it| evidence::replay_with_settings(run, &it.query))
     }
 }

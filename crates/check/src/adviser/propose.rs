@@ -1,80 +1,52 @@
-//! Searches for settings that meet the requirements. Candidates are evaluated by running the model,
-//! not by a formula.
-//!
-//! The search first applies the fixes that do not depend on the lease. If that is not enough, it
-//! sizes each usual [`Strategy`], and prefers a result that lowers no tolerance, then one with the
-//! safety margin, and then the one with the fewest changes. Last resorts are tried only for an error.
+//! Finds durations and counts that meet the requirements, within the mechanism that the lock has.
+//! Candidates are evaluated by running the model, not by a formula.
 
-use locksim_params::{Resolved, schema};
+use locksim_params::Resolved;
 
-use super::remedies::with_basic_remedies;
 use super::requirement::{RequiredValues, Requirement};
 use super::sizing::{Goal, size};
-use super::strategy::Strategy;
-use crate::query::{Setting, changed_settings, default_lock};
+use super::tuning::{Tuning, outlasts_release};
+use super::waiting::with_hold_and_attempts;
 
-/// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no settings
-/// meet the requirements.
+/// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
+/// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
-    let mut best = with_basic_remedies(lock, required);
-    if !required.is_met_by(&best) {
-        best = best_usual(&best, required).or_else(|| {
-            let goal = Goal::with_margin(required).keeping(&best);
-            let mut sized =
-                Strategy::last_resorts(best, required).into_iter().filter_map(|it| size(&it, goal));
-            sized.find(|it| required.is_met_by(it))
-        })?;
+    let mut best = with_hold_and_attempts(lock, required);
+    if !required.is_met_by(&best) || !outlasts_release(&best) {
+        let mut tunings = Tuning::new(best).escalations().into_iter();
+        best = tunings.find_map(|tuning| resize(tuning, required))?;
     }
     // Each iteration increases the safety margin. Repeat until nothing improves, so that checking
-    // the proposal again does not produce a different proposal.
+    // the fix again does not produce another.
     while !required.is_met_with_margin_by(&best)
-        && let Some(next) = best_usual(&best, required)
+        && let Some(next) = resize(Tuning::new(best), required)
         && has_more_margin(&next, &best, required)
-        && lowered_tolerances(&best, &next, required).next().is_none()
+        && !lowers_tolerance(&best, &next, required)
     {
         best = next;
     }
     Some(best)
 }
 
-/// Returns the best settings among the usual strategies that meet the requirements.
-fn best_usual(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
-    let (goal, mut ranked) = (Goal::with_margin(required), Vec::new());
-    let careful = goal.keeping(lock);
-    for strategy in Strategy::usual(*lock, required) {
-        let sized = size(&strategy, if strategy.keeps_tolerances { careful } else { goal });
-        let Some(it) = sized.filter(|it| required.is_met_by(it)) else { continue };
-        let is_harmful =
-            strategy.keeps_tolerances && lowered_tolerances(lock, &it, required).next().is_some();
-        let rank = (is_harmful, !required.is_met_with_margin_by(&it), change_count(lock, &it));
-        if rank <= (false, false, 1) {
-            return Some(it);
-        }
-        ranked.push((rank, it));
-    }
-    ranked.into_iter().min_by_key(|(rank, _)| *rank).map(|(_, it)| it)
-}
-
-/// Returns the number of settings that the user has to change.
-fn change_count(from: &Resolved, to: &Resolved) -> usize {
-    let (from, to) = (from.params(), to.params());
-    let is_new_default = |it: &&Setting| {
-        **it != Setting::of(it.key, from)
-            && it.key == &schema::LEASE
-            && to.lease == default_lock(to.library, to.service).lease
+/// Returns the settings of `tuning` that meet the requirements. A leader whose lease has to grow
+/// gets a shorter retry period too, if that saves a fifth of the failover time.
+fn resize(tuning: Tuning, required: RequiredValues) -> Option<Resolved> {
+    let goal = Goal::with_margin(required).keeping(&tuning.lock);
+    let sized = |tuning: Tuning| size(&tuning, goal).filter(|lock| required.is_met_by(lock));
+    let failover = |lock: &Resolved| {
+        required.measure(Requirement::FailoverTime, lock).limit.duration.unwrap_or_default()
     };
-    changed_settings(from, to).iter().filter(|it| !is_new_default(it)).count()
+    let lock = sized(tuning)?;
+    let has_grown = lock.params().workload.is_leader() && lock.params().lease > tuning.lease();
+    let eager = tuning.with_shorter_intervals().next().filter(|_| has_grown);
+    let eager = eager.and_then(|eager| sized(Tuning::new(eager.with_lease(eager.lease()))));
+    Some(eager.filter(|eager| failover(eager) * 5 < failover(&lock) * 4).unwrap_or(lock))
 }
 
-/// Returns the tolerances that are lower with `to` than with `from`.
-fn lowered_tolerances(
-    from: &Resolved,
-    to: &Resolved,
-    required: RequiredValues,
-) -> impl Iterator<Item = Requirement> {
-    Requirement::TOLERANCES.into_iter().filter(move |&it| {
-        let rank = |lock| required.measure(it, lock).limit.rank();
-        it.applies_to(from.setup()) && rank(to) < rank(from)
+fn lowers_tolerance(from: &Resolved, to: &Resolved, required: RequiredValues) -> bool {
+    Requirement::TOLERANCES.into_iter().any(|tolerance| {
+        let rank = |lock| required.measure(tolerance, lock).limit.rank();
+        tolerance.applies_to(from.setup()) && rank(to) < rank(from)
     })
 }
 

@@ -9,7 +9,8 @@ use locksim_model::limits::{
 use locksim_model::{Duration, JobTrigger, OutageMode, Setup};
 use locksim_params::{Resolved, keyword_enum, ranges};
 
-use crate::query::{CheckQuery, RequirementKey};
+use super::rounding::SECOND;
+use crate::query::{CheckQuery, KeywordSet, RequirementKey};
 
 /// The kinds of outage that the outage tolerance covers. No setting helps if a server loses its
 /// locks, so that is a finding of its own.
@@ -24,7 +25,7 @@ keyword_enum! {
         /// The holder keeps the lock until its work is done.
         Work = "work",
         /// A waiter keeps trying for long enough.
-        Attempts = "tries",
+        Attempts = "acquire",
         /// A job's minimum hold time ends before the next scheduled run.
         Period = "period",
         /// An instance that starts late, because of scheduler skew or a pause, does not repeat a job.
@@ -36,7 +37,7 @@ keyword_enum! {
         /// Another client takes over soon enough after a crash.
         FailoverTime = "wait",
         /// A partitioned leader steps down before its successor takes over.
-        Partition = "cut",
+        Partition = "partition",
     }
 }
 
@@ -135,6 +136,8 @@ pub struct RequiredValues {
     pub failover_time: Option<Duration>,
     /// The gap of an irregular schedule within which the failover time must be met.
     pub longest_gap: Option<Duration>,
+    /// The requirements that cannot be checked, or whose errors the user accepts.
+    pub waived: KeywordSet<Requirement>,
 }
 
 /// Adds the safety margin to `duration`, without exceeding the longest supported fault duration.
@@ -155,7 +158,24 @@ impl RequiredValues {
             acquire_time: query.required_value(RequirementKey::AcquireTime),
             failover_time: query.required_value(RequirementKey::FailoverTime),
             longest_gap: query.longest_gap,
+            waived: KeywordSet::EMPTY,
         }
+    }
+
+    /// Returns these values without `requirement`.
+    pub fn waiving(mut self, requirement: Requirement) -> RequiredValues {
+        match requirement {
+            Requirement::Attempts => self.acquire_time = None,
+            Requirement::Pause => self.pause = None,
+            Requirement::Outage => self.outage = None,
+            Requirement::FailoverTime => self.failover_time = None,
+            Requirement::Work => self.work = None,
+            Requirement::LibraryRules
+            | Requirement::Period
+            | Requirement::Skew
+            | Requirement::Partition => {}
+        }
+        RequiredValues { waived: self.waived.with([requirement]), ..self }
     }
 
     /// Adds the safety margin to the work, pause, skew and outage.
@@ -169,9 +189,11 @@ impl RequiredValues {
         }
     }
 
-    /// Returns how late an instance of a job can start. A pause delays its timer too.
+    /// Returns how late an instance of a job can start, if its skew is stated. A pause delays its
+    /// timer too.
     pub fn late_start(self) -> Option<Duration> {
-        [self.skew, self.pause].into_iter().flatten().reduce(|skew, pause| skew + pause)
+        let skew = self.skew.filter(|_| !self.waived.contains(Requirement::Skew))?;
+        Some(skew + self.pause.unwrap_or_default())
     }
 
     /// Returns the first requirement for which `lock` lacks the safety margin. Tries adding the
@@ -204,17 +226,32 @@ impl RequiredValues {
     }
 
     /// Returns the run of `lock` with the required work duration. If that is unknown, a holder that
-    /// renews works through several renewals, so that the limits hold for any duration.
+    /// renews works through several renewals, so that the limits hold for any duration. Any other
+    /// holder does no work, so that a failure is certain for any duration.
     pub fn base_run(self, lock: &Resolved) -> Resolved {
+        let lock = &effective_settings(lock);
         let setup = lock.setup();
         let work = match self.work {
             _ if setup.workload.kind().is_leader() => None,
             None if setup.has_renewals() => {
                 Some((setup.profile().finite_lease() * 2).min(*ranges::WORK.end()))
             }
+            None if setup.profile().expires() => Some(Duration::ZERO),
             work => work,
         };
         work.map_or(*lock, |work| lock.edit(|params| params.work = work)).to_custom()
+    }
+
+    /// Returns `base` with a lease that lasts for as long as its holder has no rival. With a key per
+    /// period, nobody takes an expired lock before the next run is due.
+    fn exclusive_run(self, base: &Resolved) -> Setup {
+        let (run, profile) = (*base.setup(), base.setup().profile());
+        let is_extended = profile.is_once_per_period() && profile.expires() && !run.has_renewals();
+        let Some(period) = run.workload.period().filter(|_| is_extended) else { return run };
+        let lease = profile.granted_lease;
+        let next_run =
+            lease.round_up(period).saturating_sub(self.skew.unwrap_or_default() + SECOND);
+        Setup { service: run.service.with_lease(lease.max(next_run)), ..run }
     }
 
     /// Checks `lock` against one requirement, with worst-case timing.
@@ -223,11 +260,12 @@ impl RequiredValues {
         if let Some(gap) = self.longest_gap.filter(|_| requirement == Requirement::FailoverTime) {
             base = base.edit(|it| it.every = gap);
         }
-        let run = base.setup();
+        let is_tolerance = Requirement::TOLERANCES.contains(&requirement);
+        let run = &if is_tolerance { self.exclusive_run(&base) } else { *base.setup() };
         let mut outage_mode = None;
-        let limit = match requirement {
+        let mut limit = match requirement {
             Requirement::LibraryRules => {
-                pass_fail_limit(base.params().rule_violation().is_none(), *run)
+                pass_fail_limit(lock.params().rule_violation().is_none(), *run)
             }
             _ if has_too_many_renewals(run) => {
                 Limit { duration: Err(NoLimit::Unknown), witness: *run }
@@ -249,6 +287,9 @@ impl RequiredValues {
             Requirement::FailoverTime => failover_time(run),
             Requirement::Partition => leader_overlap(run),
         };
+        if run != base.setup() {
+            limit.witness.service = base.setup().service;
+        }
         let required = self.value_for(requirement, run);
         let is_met = match required {
             Some(max) if requirement.is_upper_bound() => {
@@ -267,7 +308,7 @@ impl RequiredValues {
             Requirement::Attempts | Requirement::Skew | Requirement::Outage => {
                 self.value_for(*requirement, lock.setup()).is_some()
             }
-            _ => true,
+            _ => !self.waived.contains(*requirement),
         };
         let mut all = Requirement::ALL.iter().copied().filter(|it| it.applies_to(lock.setup()));
         all.find(|requirement| can_fail(requirement) && self.measure(*requirement, lock).fails())
@@ -287,7 +328,7 @@ impl RequiredValues {
     /// result is approximate because shorter faults are not tested, and a shorter fault can be
     /// worse if it ends during a reconnect.
     pub fn is_tolerated_by(self, lock: &Resolved) -> bool {
-        let run = *self.base_run(lock).setup();
+        let run = self.exclusive_run(&self.base_run(lock));
         let survives =
             |disruption, duration| ToleranceSearch::new(&run, disruption).tolerates(duration);
         let survives_outage = |outage: Duration| {
@@ -325,6 +366,14 @@ impl RequiredValues {
     pub fn durations(self) -> [Duration; 4] {
         [self.work, self.pause, self.skew, self.outage].map(Option::unwrap_or_default)
     }
+}
+
+/// Returns the settings that the library really uses, if it adjusts invalid ones.
+pub fn effective_settings(lock: &Resolved) -> Resolved {
+    let adjust = lock.params().library().and_then(|library| library.adjust);
+    adjust
+        .filter(|_| lock.params().rule_violation().is_some())
+        .map_or(*lock, |adjust| lock.edit(adjust))
 }
 
 /// Returns whether a limit shows that the lock is broken, whatever the user requires.

@@ -7,15 +7,17 @@ use locksim_model::{
     OutageMode, Outcome, Property, ReleaseMode, ReleaseTiming, RenewMode, Route, Setup, Start,
     StorageCheckKind, Target, Time, Trace, WorkloadKind,
 };
+use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Params, Resolved, Scenario, ranges, schema};
 use locksim_view::text::library::child_process_caveat;
 
+use super::advice::rate_limiting_hold;
 use super::evidence::Evidence;
-use super::finding::{Finding, FindingId};
-use super::remedies::rate_limiting_hold;
-use super::requirement::RequiredValues;
+use super::finding::Finding;
+use super::requirement::{RequiredValues, Requirement};
 use super::rounding::SECOND;
-use crate::query::{CheckQuery, is_configurable};
+use crate::finding_id::{FindingId, Severity};
+use crate::query::{CheckQuery, differs_from_default, is_configurable};
 
 const A: ClientId = ClientId::A;
 const B: ClientId = ClientId::B;
@@ -31,7 +33,10 @@ const SHARED_LOCK: &[Property] = &[
 
 /// Returns the risks of the lock in `query`.
 pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
-    let base = required.base_run(&query.run()).edit(|it| it.storage = StorageCheckKind::Unchecked);
+    let base = required.base_run(&query.run()).edit(|params| {
+        params.storage = StorageCheckKind::Unchecked;
+        params.recheck &= !query.lacks(&schema::RECHECK);
+    });
     let lock = Scenarios { query, required, base };
     let runs = [
         (FindingId::StaleCandidate, lock.stale_candidate()),
@@ -48,13 +53,36 @@ pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
         (FindingId::HungHolder, lock.hang()),
     ];
     let shown = runs.into_iter().filter_map(|(id, run)| Some((id, Some(Evidence::WithUrl(run?)))));
-    let orphan = child_process_caveat(&query.lock).map(|_| (FindingId::OrphanedChildProcess, None));
-    shown.chain(orphan).map(|(id, evidence)| Finding { id, requirement: None, evidence }).collect()
+    let has_orphan = child_process_caveat(&query.lock).is_some()
+        && !query.unmodeled.contains(Unmodeled::Watchdog);
+    let finding = |(id, evidence)| {
+        let finding = Finding::new(id, evidence);
+        if may_be_handled(id, query) {
+            Finding { severity: Severity::Note, ..finding }
+        } else {
+            finding
+        }
+    };
+    shown
+        .chain(has_orphan.then_some((FindingId::OrphanedChildProcess, None)))
+        .map(finding)
+        .collect()
 }
 
-/// Returns the longest time for which two clients work at the same time in `run`, if they ever do.
-pub fn concurrent_work(run: &Resolved) -> Option<Duration> {
-    Run::of(run).longest_concurrent_work().map(|it| it.span.duration())
+/// Returns whether a risk depends on code that we cannot see, or on what the user intends.
+fn may_be_handled(id: FindingId, query: &CheckQuery) -> bool {
+    let lock = &query.lock;
+    match id {
+        FindingId::StaleCandidate => query.lacks(&schema::RECHECK),
+        FindingId::ClientClocks => query.lacks(&schema::DB_TIME),
+        // Many jobs poll for work, and can safely run again.
+        FindingId::JobCanRepeat => query.is_protected() != Some(false) && query.symptom.is_none(),
+        // Whoever chooses a limit expects a waiter to reach it.
+        FindingId::WaiterGivesUp => [&schema::TRIES, &schema::MAX_WAIT]
+            .iter()
+            .any(|key| differs_from_default(lock, key) || query.assumed.contains(key)),
+        _ => false,
+    }
 }
 
 /// Returns `run` if it shows one of these violations.
@@ -94,10 +122,9 @@ impl Scenarios<'_> {
         Params { scenario, pause: pause.min(*ranges::PAUSE.end()), ..self.params() }
     }
 
-    /// Returns `Some` if the user has chosen the setting `key`, and it `is_unsafe`.
+    /// Returns `Some` if the user can change the setting `key`, and it `is_unsafe`.
     fn has_unsafe(&self, key: &Key, is_unsafe: bool) -> Option<()> {
-        (is_unsafe && is_configurable(&self.query.lock, key) && !self.query.unknown.contains(key))
-            .then_some(())
+        (is_unsafe && is_configurable(self.base.params(), key)).then_some(())
     }
 
     /// Returns a single update with one fault, in which B waits for as long as it takes.
@@ -129,12 +156,14 @@ impl Scenarios<'_> {
 
     fn repeated_job(&self) -> Option<Resolved> {
         let (params, period) = (self.params(), self.setup().workload.period()?);
-        let is_exposed = match params.schedule {
-            JobTrigger::Cron => params.hold.is_zero() && self.required.late_start().is_none(),
-            JobTrigger::FixedRate | JobTrigger::FixedDelay => {
-                params.hold < rate_limiting_hold(period)
-            }
-        };
+        let is_known = !self.query.lacks(&schema::HOLD) && !self.query.lacks(&schema::SCHEDULE);
+        let is_exposed = is_known
+            && match params.schedule {
+                JobTrigger::Cron => params.hold.is_zero() && self.required.late_start().is_none(),
+                JobTrigger::FixedRate | JobTrigger::FixedDelay => {
+                    params.hold < rate_limiting_hold(period)
+                }
+            };
         let is_idempotent = self.query.lock.storage == StorageCheckKind::IdempotencyKey;
         let late = match params.schedule {
             JobTrigger::Cron => (SECOND * 2).min(period / 2),
@@ -145,7 +174,8 @@ impl Scenarios<'_> {
     }
 
     fn fast_clock(&self) -> Option<Resolved> {
-        self.has_unsafe(&schema::DB_TIME, !self.params().db_time)?;
+        let is_sql = !self.query.unmodeled.contains(Unmodeled::Provider);
+        self.has_unsafe(&schema::DB_TIME, is_sql && !self.params().db_time)?;
         let jump = Fault::new(FaultKind::ClockJump, Target::Client(B), Extent::By(self.lease()));
         if_violates(self.update_with(jump.with_start(Start::At(Time::ZERO))), SHARED_LOCK)
     }
@@ -206,10 +236,8 @@ impl Scenarios<'_> {
         let params = self.params();
         // A client that makes a single attempt is meant to give up.
         let waits = params.tries != Some(1) && params.max_wait != Some(Duration::ZERO);
-        let is_known = self.required.work.is_some()
-            && ![&schema::TRIES, &schema::MAX_WAIT]
-                .iter()
-                .any(|it| self.query.unknown.contains(it));
+        let is_known =
+            self.required.work.is_some() && !self.required.waived.contains(Requirement::Attempts);
         let is_open = self.required.acquire_time.is_none() && !params.workload.repeats();
         (waits && is_known && is_open && self.setup().profile().has_bounded_wait())
             .then(|| !Outcome::of(*self.setup()).dropped.is_empty())?
@@ -247,7 +275,9 @@ impl Scenarios<'_> {
             true => Params { faults, ..self.params() },
             false => Params { faults, tries: None, max_wait: None, ..self.params() },
         };
-        is_exposed.then(|| run.resolve()).filter(|it| concurrent_work(it).is_some())
+        is_exposed
+            .then(|| run.resolve())
+            .filter(|run| Run::of(run).longest_concurrent_work().is_some())
     }
 
     /// The outage is too short for the lease or the renewal deadline to be the cause.

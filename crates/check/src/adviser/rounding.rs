@@ -103,11 +103,6 @@ pub fn round_up(duration: Duration) -> Duration {
     round.passing_suffix(|it| it >= duration).first().copied().unwrap_or(duration)
 }
 
-/// Rounds `duration` down to a value in `FINE_SCALE`. Durations under one second become zero.
-pub fn round_down(duration: Duration) -> Duration {
-    DurationGrid::fine(SECOND).longest_passing(|it| it <= duration).unwrap_or_default()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,21 +1,18 @@
-//! Chooses the durations for one [`Strategy`].
+//! Chooses the durations for one [`Tuning`].
 
 use locksim_model::{Duration, Setup};
 use locksim_params::{Resolved, schema};
 
 use super::requirement::{RequiredValues, Requirement};
 use super::rounding::{DurationGrid, SECOND};
-use super::strategy::{Strategy, configurable_deadline, with_deadline};
-use crate::query::{Setting, default_lock, is_configurable};
+use super::tuning::{Tuning, configurable_deadline, with_deadline};
+use crate::query::{Setting, is_configurable};
 
 /// The maximum number of candidates to check against all requirements. The full check is slow, so a
 /// quick test filters the candidates first.
 const MAX_EXACT_CHECKS: usize = 6;
 
-/// The failover time above which the checker warns, if the user has stated no limit.
-pub const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
-
-/// What a proposal must achieve, and what it should achieve if possible.
+/// What a fix must achieve, and what it should achieve if possible.
 #[derive(Clone, Copy)]
 pub struct Goal {
     required: RequiredValues,
@@ -57,7 +54,7 @@ impl Goal {
     }
 
     fn is_reached_by(&self, lock: &Resolved) -> bool {
-        // The minimum hold does not depend on the strategy, so its margin is no reason to go on.
+        // The minimum hold does not depend on the tuning, so its margin is no reason to go on.
         let margin = RequiredValues { skew: None, ..self.margin };
         let has_margin = |requirement| !margin.measure(requirement, lock).fails();
         self.seems_reached_by(lock)
@@ -67,45 +64,41 @@ impl Goal {
     }
 }
 
-/// Returns the settings of `strategy` that come closest to `goal` within the required failover
+/// Returns the settings of `tuning` that come closest to `goal` within the required failover
 /// time. They may miss other requirements.
-pub fn size(strategy: &Strategy, goal: Goal) -> Option<Resolved> {
-    let (required, current) = (goal.required, strategy.lease().finite());
+pub fn size(tuning: &Tuning, goal: Goal) -> Option<Resolved> {
+    let (required, current) = (goal.required, tuning.lease().finite());
     let is_too_slow = required.failover_time.is_some()
-        && current.is_none_or(|it| !required.meets_failover_time(&strategy.with_lease(it)));
+        && current.is_none_or(|it| !required.meets_failover_time(&tuning.with_lease(it)));
     let from = current.unwrap_or_default();
-    if !is_too_slow && let Some(lock) = shortest(strategy, goal, DurationGrid::coarse, from) {
-        return Some(trim(
-            strategy,
-            goal,
-            with_default_lease(strategy, goal, lock).unwrap_or(lock),
-        ));
+    if !is_too_slow && let Some(lock) = shortest(tuning, goal, DurationGrid::coarse, from) {
+        return Some(trim(tuning, goal, lock));
     }
-    let widest = strategy.fit(strategy.with_lease(longest_lease(strategy, required)?))?;
+    let widest = tuning.fit(tuning.with_lease(longest_lease(tuning, required)?))?;
     let goal = goal.limited_to(&widest);
     // A lease that has to shrink stays as long as it can, but one that grows stops when it must.
-    let shorter = (!is_too_slow).then(|| shortest(strategy, goal, DurationGrid::fine, from));
-    Some(trim(strategy, goal, shorter.flatten().unwrap_or(widest)))
+    let shorter = (!is_too_slow).then(|| shortest(tuning, goal, DurationGrid::fine, from));
+    Some(trim(tuning, goal, shorter.flatten().unwrap_or(widest)))
 }
 
-/// Returns the settings of `strategy` with the shortest lease that reaches `goal`, from `min` up.
+/// Returns the settings of `tuning` with the shortest lease that reaches `goal`, from `min` up.
 pub fn shortest(
-    strategy: &Strategy,
+    tuning: &Tuning,
     goal: Goal,
     scale: fn(Duration) -> DurationGrid,
     min: Duration,
 ) -> Option<Resolved> {
-    let lease = Setting::of(&schema::LEASE, strategy.lock.params());
-    let max = max_useful_lease(strategy.lock.setup(), goal)
+    let lease = Setting::of(&schema::LEASE, tuning.lock.params());
+    let max = max_useful_lease(tuning.lock.setup(), goal)
         .min(goal.required.failover_time.unwrap_or(Duration::FOREVER));
-    let with = |it| strategy.fit(strategy.with_lease(it));
+    let with = |it| tuning.fit(tuning.with_lease(it));
     let passes = |it| {
-        let keeps_hold = |it: &Resolved| it.params().hold == strategy.lock.params().hold;
+        let keeps_hold = |it: &Resolved| it.params().hold == tuning.lock.params().hold;
         with(it).is_some_and(|it| keeps_hold(&it) && goal.seems_reached_by(&it))
     };
     let mut grid = scale(lease.step()).starting_at(min).up_to(max.max(min));
-    if strategy.is_exact {
-        grid = DurationGrid::around(*grid.passing_suffix(passes).first()?, strategy.resolution())
+    if tuning.is_exact {
+        grid = DurationGrid::around(*grid.passing_suffix(passes).first()?, tuning.resolution())
             .starting_at(min);
     }
     let candidates = grid.passing_suffix(passes).iter().take(MAX_EXACT_CHECKS);
@@ -116,43 +109,29 @@ pub fn shortest(
 }
 
 /// Returns the longest useful lease that the required failover time allows.
-fn longest_lease(strategy: &Strategy, required: RequiredValues) -> Option<Duration> {
-    let lease = Setting::of(&schema::LEASE, strategy.lock.params());
-    let setup = strategy.lock.setup();
+fn longest_lease(tuning: &Tuning, required: RequiredValues) -> Option<Duration> {
+    let lease = Setting::of(&schema::LEASE, tuning.lock.params());
+    let setup = tuning.lock.setup();
     let Some(max) = required.failover_time else {
         return Some(max_useful_lease(setup, Goal::with_margin(required)));
     };
-    let fits = |it| required.meets_failover_time(&strategy.with_lease(it));
+    let fits = |it| required.meets_failover_time(&tuning.with_lease(it));
     let scale = if setup.profile().has_lease() { DurationGrid::fine } else { DurationGrid::coarse };
     let round = scale(lease.step()).up_to(max).longest_passing(fits);
-    match strategy.is_exact {
-        true => DurationGrid::around(round.unwrap_or_default(), strategy.resolution())
+    match tuning.is_exact {
+        true => DurationGrid::around(round.unwrap_or_default(), tuning.resolution())
             .up_to(max)
             .longest_passing(fits),
         false => round,
     }
 }
 
-/// Returns `lock` with the library's default lease, if the lease has to change anyway and the
-/// default is good enough.
-fn with_default_lease(strategy: &Strategy, goal: Goal, lock: Resolved) -> Option<Resolved> {
-    let params = lock.params();
-    params.library_field(&schema::LEASE).filter(|it| it.has_default)?;
-    let default = default_lock(params.library, params.service).lease;
-    let is_candidate = params.lease != strategy.lock.params().lease
-        && params.lease < default
-        && default < SLOW_FAILOVER;
-    let candidate = is_candidate
-        .then(|| strategy.with_schedule(strategy.lock.edit(|it| it.lease = default)))?;
-    strategy.fit(candidate).filter(|it| goal.is_reached_by(it))
-}
-
 /// Undoes as much of the changes to the renewal schedule as `goal` allows.
-pub fn trim(strategy: &Strategy, goal: Goal, mut lock: Resolved) -> Resolved {
-    let original = strategy.lock.params();
+pub fn trim(tuning: &Tuning, goal: Goal, mut lock: Resolved) -> Resolved {
+    let original = tuning.lock.params();
     let seems_good = |it: &Resolved| {
         it.params().rule_violation().is_none()
-            && strategy.keeps_drift_tolerance(it)
+            && tuning.keeps_drift_tolerance(it)
             && goal.seems_reached_by(it)
     };
     let is_good = |it: &Resolved| seems_good(it) && goal.is_reached_by(it);
@@ -169,11 +148,10 @@ pub fn trim(strategy: &Strategy, goal: Goal, mut lock: Resolved) -> Resolved {
         candidates.map(|it| with(*it)).find(is_good)
     };
     if lock.params().interval != original.interval {
-        let restored = strategy.fit(lock.edit(|it| it.interval = original.interval));
+        let restored = tuning.fit(lock.edit(|it| it.interval = original.interval));
         lock = restored.filter(is_good).unwrap_or(lock);
     }
-    if let Some((from, to)) =
-        configurable_deadline(&strategy.lock).zip(configurable_deadline(&lock))
+    if let Some((from, to)) = configurable_deadline(&tuning.lock).zip(configurable_deadline(&lock))
     {
         let restored = Some(lock.edit(|it| it.deadline = original.deadline));
         let shorter = || (from < to).then(|| shrink(from, to, &|it| with_deadline(&lock, it)))?;

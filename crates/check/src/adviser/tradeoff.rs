@@ -5,7 +5,7 @@ use locksim_model::limits::{has_too_many_renewals, pause_tolerance};
 use locksim_params::Resolved;
 
 use super::requirement::{RequiredValues, Requirement};
-use super::strategy::with_lease;
+use super::tuning::with_lease;
 use crate::query::CheckQuery;
 
 /// The pause tolerance and failover time that result from one lease duration.

@@ -7,13 +7,14 @@ mod requirements;
 mod setting;
 mod url;
 
-pub use key_set::KeySet;
+pub use key_set::{KeySet, KeywordSet};
 use locksim_model::{
     Duration, FaultKind, JobTrigger, OutageMode, ServiceKind, StorageCheckKind, StorageGuarantee,
     WorkloadKind,
 };
+use locksim_params::library::syntax::Unmodeled;
 use locksim_params::library::{LibraryId, NoteTopic, SymptomId};
-use locksim_params::schema::{self, KEYS, name};
+use locksim_params::schema::{self, KEYS};
 use locksim_params::{
     Key, Params, Query, RenewalChoice, Resolved, Scenario, StartTimes, ThemeChoice, Value, presets,
     ranges,
@@ -21,9 +22,11 @@ use locksim_params::{
 use locksim_view::Resource;
 pub use requirements::{PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Store};
 pub use setting::{
-    Setting, changed_settings, differs_from_default, is_configurable, relevant_settings,
+    Setting, changed_settings, differs_from_default, has_effect, is_configurable, relevant_settings,
 };
-pub use url::{LONGEST_GAP_KEY, UNKNOWN, keys_in};
+pub use url::{ALLOW_KEY, ASSUMED, LONGEST_GAP_KEY, UNKNOWN, UNMODELED_KEY, canonical, keys_in};
+
+use crate::finding_id::FindingId;
 
 /// The maximum failover time that [`CheckQuery::of_run`] requires of a lock without a lease.
 const KEEPALIVE_FAILOVER_TIME: Duration = Duration::from_secs(60);
@@ -60,6 +63,13 @@ pub struct CheckQuery {
     pub lock: Params,
     /// The settings whose values are not known. In `lock`, they have their defaults.
     pub unknown: KeySet,
+    /// The settings that are made elsewhere, and are checked on the condition that they have their
+    /// defaults.
+    pub assumed: KeySet,
+    /// What the lock has that the model does not.
+    pub unmodeled: KeywordSet<Unmodeled>,
+    /// The findings that the user accepts.
+    pub allowed: KeywordSet<FindingId>,
     /// The longest time between two runs of a job with an irregular schedule. The period in `lock`
     /// is then the shortest.
     pub longest_gap: Option<Duration>,
@@ -95,6 +105,9 @@ impl CheckQuery {
         CheckQuery {
             lock: without_scenario(&lock),
             unknown: KeySet::default(),
+            assumed: KeySet::default(),
+            unmodeled: KeywordSet::EMPTY,
+            allowed: KeywordSet::EMPTY,
             longest_gap: None,
             requirements: Requirements::default(),
             symptom: None,
@@ -141,15 +154,17 @@ impl CheckQuery {
                 period => period.filter(|_| has_crash).map(|it| (it * 2).min(*ranges::FAULT.end())),
             },
         };
-        CheckQuery { requirements, ..CheckQuery::of_lock(*params) }
+        let query = CheckQuery { requirements, ..CheckQuery::of_lock(*params) };
+        query.with_settings(query.lock)
     }
 
     /// Switches to another lock, keeping the requirements and all settings that describe the user's
     /// system rather than the lock.
     #[must_use]
     pub fn with_lock(self, lock: Params) -> CheckQuery {
+        let CheckQuery { requirements, symptom, theme, .. } = self;
         let old_defaults = default_lock(self.lock.library, self.lock.service);
-        let mut next = CheckQuery { lock, unknown: KeySet::default(), ..self };
+        let mut next = CheckQuery { requirements, symptom, theme, ..CheckQuery::of_lock(lock) };
         // Keep the workload only if the user chose it, that is, if it is not the default single
         // update.
         if self.lock.workload.repeats() && next.supported_workloads().contains(&self.lock.workload)
@@ -184,7 +199,16 @@ impl CheckQuery {
     pub fn with_value(self, key: &Key, value: Value) -> CheckQuery {
         let mut lock = self.lock;
         lock.set(key, value);
-        CheckQuery { unknown: self.unknown.without(key), ..self.with_settings(lock) }
+        let mut next = self.with_settings(lock);
+        // A lock that becomes a job has no period yet.
+        if lock.workload.is_scheduled() && !self.lock.workload.is_scheduled() {
+            next.unknown = next.unknown.with(&schema::EVERY);
+        }
+        CheckQuery {
+            unknown: next.unknown.without(key),
+            assumed: self.assumed.without(key),
+            ..next
+        }
     }
 
     /// Returns the settings that describe the lock, starting with the job's period.
@@ -194,43 +218,15 @@ impl CheckQuery {
         period.into_iter().chain(relevant_settings(lock)).collect()
     }
 
-    /// Returns the unknown settings that apply to this lock.
-    pub fn unknown_settings(&self) -> impl Iterator<Item = Setting> + use<> {
-        let (lock, unknown) = (self.lock, self.unknown);
-        let applies = move |it: &Setting| {
-            it.field.is_some() || it.key != &schema::RECHECK || lock.library.is_none()
-        };
-        let workload = Setting::of(&schema::WORKLOAD, &lock);
-        [workload]
-            .into_iter()
-            .chain(self.settings().into_iter().filter(applies))
-            .filter(move |it| unknown.contains(it.key))
+    /// Returns whether the setting `key` can make a difference to this check.
+    fn uses(&self, key: &Key) -> bool {
+        let fences = key == &schema::FENCE_READS && self.lock.storage == StorageCheckKind::Fencing;
+        fences || [&schema::SERVICE, &schema::STORAGE].contains(&key) || has_effect(&self.lock, key)
     }
 
-    /// Returns the unknown switches that have no downside, and should therefore be on.
-    pub fn unknown_safeguards(&self) -> impl Iterator<Item = &'static Key> + use<> {
-        let keys = self.unknown_settings().map(|it| it.key);
-        keys.filter(|key| [name::DB_TIME, name::RECHECK].contains(&key.name))
-    }
-
-    /// Returns the query with its [`CheckQuery::unknown_safeguards`] turned on.
-    #[must_use]
-    pub fn with_safeguards(self) -> CheckQuery {
-        self.unknown_safeguards()
-            .fold(self, |query, key| query.with_value(key, Value::Switch(true)))
-    }
-
-    /// Returns the unknown settings on which the limits depend. The others each decide a single
-    /// finding, which is then left open.
-    pub fn missing_settings(&self) -> impl Iterator<Item = &'static Key> + use<> {
-        let (is_job, Requirements { pause, outage, acquire_time, .. }) =
-            (self.lock.workload.is_scheduled(), self.requirements);
-        self.unknown_settings().map(|it| it.key).filter(move |key| match key.name {
-            name::DB_TIME | name::NODES | name::MANAGER | name::RECHECK => false,
-            name::TRIES | name::MAX_WAIT => is_job || acquire_time.is_some(),
-            name::ABORT => pause.is_some() || outage.is_some(),
-            _ => true,
-        })
+    /// Returns whether the setting `key` applies to this lock and has no known value.
+    pub fn lacks(&self, key: &Key) -> bool {
+        self.unknown.contains(key) && (key.is_relevant)(&self.lock)
     }
 
     /// Replaces the lock settings. Settings that do not apply to the new lock are reset to their
@@ -247,6 +243,12 @@ impl CheckQuery {
         };
         if next.supports_storage_check(lock.storage) {
             next.lock.storage = lock.storage;
+        }
+        let defaults = default_lock(lock.library, lock.service);
+        for key in lock_keys() {
+            if next.lock.get(key) != defaults.get(key) && !next.uses(key) {
+                next.lock.set(key, defaults.get(key));
+            }
         }
         next
     }
@@ -310,7 +312,12 @@ impl CheckQuery {
     /// The model supports idempotency keys only for jobs. Other workloads use a conditional write,
     /// which has the same effect. For example, if two clients try to pay the same invoice, storage
     /// rejects the second payment.
+    ///
+    /// A job whose period is unknown becomes a single update, so that no period is made up.
     pub fn run(&self) -> Resolved {
+        if self.lacks(&schema::EVERY) {
+            return self.update_run();
+        }
         let storage = match (self.drawn_resource(), self.lock.storage) {
             (Resource::Effect, StorageCheckKind::IdempotencyKey)
                 if !self.lock.workload.is_scheduled() =>
@@ -347,10 +354,7 @@ impl CheckQuery {
                 self.lock.workload.is_scheduled() && self.lock.schedule == JobTrigger::Cron
             }
             RequirementKey::AcquireTime => {
-                let is_bounded = self.lock.tries.is_some() || self.lock.max_wait.is_some();
-                let is_open =
-                    [&schema::TRIES, &schema::MAX_WAIT].iter().any(|it| self.unknown.contains(it));
-                !self.lock.workload.repeats() && (is_bounded || is_open)
+                !self.lock.workload.repeats() && (schema::TRIES.is_relevant)(&self.lock)
             }
             RequirementKey::Pause | RequirementKey::Outage | RequirementKey::FailoverTime => true,
         }
@@ -368,7 +372,5 @@ impl CheckQuery {
             && self.requirements.work.is_none()
             && lock.setup().profile().has_lease()
             && !lock.setup().has_renewals()
-            && !self.unknown.contains(&schema::RENEW)
-            && !(self.unknown.contains(&schema::LEASE) && self.lock.renew == RenewalChoice::On)
     }
 }

@@ -3,7 +3,7 @@
 use locksim_model::Duration;
 use locksim_params::library::Field;
 use locksim_params::schema::{self, name};
-use locksim_params::{KEYS, Key, Params, Value};
+use locksim_params::{KEYS, Key, Params, Value, ValueKind};
 
 use super::{default_lock, lock_keys};
 
@@ -24,11 +24,6 @@ impl PartialEq for Setting {
 }
 
 impl Setting {
-    /// Returns whether the setting belongs to the storage check rather than to the lock.
-    pub fn is_storage_check(&self) -> bool {
-        [&schema::STORAGE, &schema::FENCE_READS].contains(&self.key)
-    }
-
     /// Returns the setting that corresponds to `key` in `lock`.
     pub fn of(key: &'static Key, lock: &Params) -> Setting {
         Setting { key, field: lock.library_field(key) }
@@ -50,9 +45,11 @@ impl Setting {
         self.field.map_or(finest, |it| it.unit.resolution().max(finest))
     }
 
-    /// Returns whether leaving the setting out has a meaning. Every job has its own schedule.
+    /// Returns whether leaving the setting out has a meaning. Every job has its own schedule, and
+    /// only a library can have a default lease.
     pub fn has_default(&self) -> bool {
-        self.key != &schema::EVERY && self.field.is_none_or(|it| it.has_default)
+        let is_own = [&schema::EVERY, &schema::LEASE].contains(&self.key);
+        self.field.map_or(!is_own, |field| field.has_default)
     }
 
     /// Returns the increment to which proposed values of this duration setting are rounded.
@@ -65,7 +62,7 @@ impl Setting {
 pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
     // The form has dedicated fields for these parameters.
     let excluded = [name::SERVICE, name::WORKLOAD, name::EVERY, name::STORAGE, name::FENCE_READS];
-    let keys = lock_keys().filter(|key| (key.is_relevant)(lock) && !excluded.contains(&key.name));
+    let keys = lock_keys().filter(|key| !excluded.contains(&key.name) && has_effect(lock, key));
     let mut all: Vec<Setting> = keys.map(|key| Setting::of(key, lock)).collect();
     let fields = lock.library().map_or(&[][..], |it| it.fields);
     all.sort_by_key(|it| fields.iter().position(|field| field.key == it.key).unwrap_or(usize::MAX));
@@ -76,12 +73,9 @@ pub fn relevant_settings(lock: &Params) -> Vec<Setting> {
 /// uses for it in `to`.
 pub fn changed_settings(from: &Params, to: &Params) -> Vec<Setting> {
     let settings = relevant_settings(to);
-    let lock_keys = KEYS.iter().copied().filter(|key| settings.iter().any(|it| it.key == *key));
-    let keys = [&schema::STORAGE, &schema::FENCE_READS].into_iter().chain(lock_keys);
-    // The same lease can move to another option, as from Redisson's lease time to its watchdog.
-    let is_replaced = |it: &Setting| it.key == &schema::LEASE && *it != Setting::of(it.key, from);
-    let differs = |it: &Setting| it.value(from) != it.value(to) || is_replaced(it);
-    keys.map(|key| Setting::of(key, to)).filter(differs).collect()
+    let in_order =
+        KEYS.iter().filter_map(|key| settings.iter().find(|setting| setting.key == *key));
+    in_order.copied().filter(|setting| setting.value(from) != setting.value(to)).collect()
 }
 
 /// Returns whether the parameter `key` differs from the library's or service's default.
@@ -111,4 +105,17 @@ pub fn is_configurable(lock: &Params, key: &Key) -> bool {
     };
     (key.is_relevant)(lock)
         && (lock.library_field(key).is_some() || is_standard || differs_from_default(lock, key))
+}
+
+/// Returns whether the value of `key` can make a difference to this lock.
+pub fn has_effect(lock: &Params, key: &Key) -> bool {
+    let values = match key.kind {
+        ValueKind::Switch => vec![Value::Switch(false), Value::Switch(true)],
+        ValueKind::Choice(keywords) => keywords.iter().map(|word| Value::Keyword(word)).collect(),
+        _ => return (key.is_relevant)(lock),
+    };
+    let run = lock.resolve();
+    let differs = |value| run.edit(|params| params.set(key, value)).setup() != run.setup();
+    (key.is_relevant)(lock)
+        && (lock.library_field(key).is_some() || values.into_iter().any(differs))
 }

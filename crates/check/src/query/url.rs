@@ -9,7 +9,7 @@ use locksim_params::{
 };
 
 use super::{
-    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, Requirements, STORE_KEY, Store, default_lock,
+    CheckQuery, KeySet, PROTECTS_KEY, RequirementKey, STORE_KEY, Setting, Store, default_lock,
     lock_keys,
 };
 
@@ -19,11 +19,20 @@ pub const LONGEST_GAP_KEY: &str = "longest-gap";
 /// The value of a lock setting that is not known.
 pub const UNKNOWN: &str = "unknown";
 
+/// The value of a lock setting in [`CheckQuery::assumed`].
+pub const ASSUMED: &str = "assumed";
+
+/// The name of the URL parameter for [`CheckQuery::unmodeled`].
+pub const UNMODELED_KEY: &str = "unmodeled";
+
+/// The name of the URL parameter for [`CheckQuery::allowed`].
+pub const ALLOW_KEY: &str = "allow";
+
 /// The name of the URL parameter for [`CheckQuery::symptom`].
 const SYMPTOM_KEY: &str = "symptom";
 
 /// Returns the name that the checker uses for a URL parameter, which may be an older alias.
-fn canonical(name: &str) -> &str {
+pub fn canonical(name: &str) -> &str {
     Scope::Requirement.canonical(Scope::Key.canonical(name))
 }
 
@@ -38,7 +47,72 @@ fn parse_keyword<T: Keyword>(parser: &mut QueryParser, key: &'static str, text: 
     T::from_keyword(parser.parse_extra_key(key, &ValueKind::Choice(T::KEYWORDS), text)?.keyword()?)
 }
 
+/// Parses a comma-separated list of the keywords of `T`.
+fn parse_keywords<T: Keyword>(parser: &mut QueryParser, key: &'static str, text: &str) -> Vec<T> {
+    let parse = |word| {
+        let allowed = || ValueKind::Choice(T::KEYWORDS).describe_allowed();
+        let notice = || Notice::invalid_value(key, word, allowed(), String::new());
+        T::from_keyword(word).ok_or_else(|| parser.notices.push(notice())).ok()
+    };
+    text.split(',').filter_map(parse).collect()
+}
+
 impl CheckQuery {
+    /// Returns the keys in the query string `stated` that make no difference to this lock.
+    pub fn ignored_keys(&self, stated: &str) -> Vec<&'static str> {
+        let is_ignored = |key: &&Key| {
+            !(self.uses(key) || self.unknown.contains(key) || self.assumed.contains(key))
+        };
+        let has_unused_gap = self.longest_gap.is_none() && stated.contains(LONGEST_GAP_KEY);
+        let settings = keys_in(stated).keys().filter(is_ignored).map(|key| key.name);
+        settings.chain(has_unused_gap.then_some(LONGEST_GAP_KEY)).collect()
+    }
+
+    /// Parses one `name=value` pair, into `parser` if it is the value of a lock setting.
+    fn parse_pair(&mut self, parser: &mut QueryParser, name: &str, value: &str) {
+        let current = canonical(name);
+        let is_named = |key: &&Key| key.name == current;
+        let setting = lock_keys().find(is_named);
+        let is_open = |key: &&Key| [UNKNOWN, ASSUMED].contains(&value) && *key != &schema::SERVICE;
+        if let Some(key) = setting.filter(is_open) {
+            parser.mark_seen(key.name);
+            let set = if value == UNKNOWN { &mut self.unknown } else { &mut self.assumed };
+            *set = set.with(key);
+        } else if let Some(key) =
+            setting.or([&schema::LIBRARY, &schema::THEME].into_iter().find(is_named))
+        {
+            parser.parse_key(key, value);
+        } else if let Some(key) = RequirementKey::from_keyword(current) {
+            let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, value);
+            self.requirements = self.requirements.with(key, parsed.and_then(Value::duration));
+        } else {
+            match current {
+                LONGEST_GAP_KEY => {
+                    let gap = parser.parse_extra_key(LONGEST_GAP_KEY, &RequirementKey::KIND, value);
+                    self.longest_gap = gap.and_then(Value::duration);
+                }
+                PROTECTS_KEY => {
+                    self.requirements.protects = parse_keyword(parser, PROTECTS_KEY, value)
+                }
+                STORE_KEY => self.requirements.store = parse_keyword(parser, STORE_KEY, value),
+                SYMPTOM_KEY => self.symptom = parse_keyword(parser, SYMPTOM_KEY, value),
+                ALLOW_KEY => {
+                    self.allowed = self.allowed.with(parse_keywords(parser, ALLOW_KEY, value))
+                }
+                UNMODELED_KEY => {
+                    self.unmodeled =
+                        self.unmodeled.with(parse_keywords(parser, UNMODELED_KEY, value))
+                }
+                _ => parser.notices.push(Notice::unknown_key(name)),
+            }
+        }
+    }
+
+    /// Returns whether a query string must have the setting `key`, because it has no default.
+    fn requires(&self, key: &'static Key) -> bool {
+        (key.is_relevant)(&self.lock) && !Setting::of(key, &self.lock).has_default()
+    }
+
     /// Parses a query string. A parameter with an invalid value keeps its default and produces a
     /// notice.
     pub fn parse(text: &str) -> (CheckQuery, Vec<Notice>) {
@@ -57,35 +131,11 @@ impl CheckQuery {
         let mut parser = QueryParser::new(
             default_lock(library, service.unwrap_or(Params::default().service)).into(),
         );
-        let (mut requirements, mut symptom) = (Requirements::default(), None);
-        let (mut unknown, mut longest_gap) = (KeySet::default(), None);
+        let mut check = CheckQuery::of_lock(parser.query.params);
         for (name, value) in pairs().filter(|(name, value)| !name.is_empty() || !value.is_empty()) {
-            let current = canonical(&name);
-            let is_named = |key: &&Key| key.name == current;
-            let setting = lock_keys().find(is_named);
-            if let Some(key) = setting.filter(|it| value == UNKNOWN && *it != &schema::SERVICE) {
-                parser.mark_seen(key.name);
-                unknown = unknown.with(key);
-            } else if let Some(key) =
-                setting.or([&schema::LIBRARY, &schema::THEME].into_iter().find(is_named))
-            {
-                parser.parse_key(key, &value);
-            } else if let Some(key) = RequirementKey::from_keyword(current) {
-                let parsed = parser.parse_extra_key(key.keyword(), &RequirementKey::KIND, &value);
-                requirements = requirements.with(key, parsed.and_then(Value::duration));
-            } else if current == LONGEST_GAP_KEY {
-                let parsed = parser.parse_extra_key(LONGEST_GAP_KEY, &RequirementKey::KIND, &value);
-                longest_gap = parsed.and_then(Value::duration);
-            } else if current == PROTECTS_KEY {
-                requirements.protects = parse_keyword(&mut parser, PROTECTS_KEY, &value);
-            } else if current == STORE_KEY {
-                requirements.store = parse_keyword(&mut parser, STORE_KEY, &value);
-            } else if current == SYMPTOM_KEY {
-                symptom = parse_keyword(&mut parser, SYMPTOM_KEY, &value);
-            } else {
-                parser.notices.push(Notice::unknown_key(&name));
-            }
+            check.parse_pair(&mut parser, &name, &value);
         }
+        let requirements = check.requirements;
         let implied = requirements.store.and_then(|it| it.resources().first().copied());
         if let Some((store, protects)) = requirements.store.zip(requirements.protects)
             && !store.resources().contains(&protects)
@@ -97,7 +147,7 @@ impl CheckQuery {
             let notice = Notice::invalid_value(STORE_KEY, store.keyword(), allowed, String::new());
             parser.notices.push(notice);
         }
-        let requirements = requirements.protecting(requirements.protects.or(implied));
+        check.requirements = requirements.protecting(requirements.protects.or(implied));
         if let Some(library) = library.map(LibraryId::spec).filter(|it| Some(it.service) != service)
         {
             let allowed =
@@ -114,19 +164,20 @@ impl CheckQuery {
             std::mem::replace(&mut parser.query.params.storage, StorageCheckKind::Unchecked);
         parser.validate();
         let QueryParser { query, mut notices, .. } = parser;
-        let mut check = CheckQuery {
-            lock: *query.params.resolve().params(),
-            unknown,
-            longest_gap: longest_gap
-                .filter(|it| *it > query.params.every && query.params.workload.is_scheduled()),
-            requirements,
-            symptom,
-            theme: query.view.theme,
-        };
-        match check.supports_storage_check(storage) {
-            true => check.lock.storage = storage,
-            false => notices
-                .push(Notice::UnsupportedStorageCheck { storage, service: check.lock.service }),
+        let lock = *query.params.resolve().params();
+        (check.lock, check.theme) = (lock, query.view.theme);
+        check.longest_gap.take_if(|gap| *gap <= lock.every || !lock.workload.is_scheduled());
+        if check.supports_storage_check(storage) {
+            check.lock.storage = storage;
+        } else {
+            notices.push(Notice::UnsupportedStorageCheck { storage, service: lock.service });
+        }
+        for key in [&schema::LEASE, &schema::EVERY] {
+            if check.requires(key) && (check.assumed.contains(key) || !keys_in(text).contains(key))
+            {
+                (check.unknown, check.assumed) =
+                    (check.unknown.with(key), check.assumed.without(key));
+            }
         }
         (check, notices)
     }
@@ -143,9 +194,9 @@ impl CheckQuery {
         };
         let settings = lock_keys().filter_map(|key| match (key.get)(&current) {
             _ if self.unknown.contains(key) => Some(pair(key.name, UNKNOWN)),
-            value => {
-                (value != (key.get)(&defaults)).then(|| pair(key.name, &key.kind.print(value)))
-            }
+            _ if self.assumed.contains(key) => Some(pair(key.name, ASSUMED)),
+            value => (value != (key.get)(&defaults) || self.requires(key))
+                .then(|| pair(key.name, &key.kind.print(value))),
         });
         let gap = self
             .longest_gap
@@ -160,7 +211,9 @@ impl CheckQuery {
             .into_iter()
             .chain(settings)
             .chain(gap)
+            .chain(self.unmodeled.pair(UNMODELED_KEY))
             .chain(self.requirements.pairs())
+            .chain(self.allowed.pair(ALLOW_KEY))
             .chain(keywords)
             .collect::<Vec<_>>()
             .join("&")

@@ -72,12 +72,21 @@ pub fn definition(source: &Source, qualifier: Qualifier, used_at: usize) -> Defi
         [(at, Role::Assignment(value))] if is_visible(source, *at, qualifier, used_at) => {
             match is_overridable(source, *at) {
                 true => Definition::Fallback(value.clone()),
-                false => Definition::Constant { value: value.clone(), is_shared },
+                false => Definition::Constant {
+                    value: value.clone(),
+                    is_shared: is_shared || is_exported(source, *at),
+                },
             }
         }
         [(_, Role::Input(Some(value)))] => Definition::Fallback(value.clone()),
         _ => Definition::Variable,
     }
+}
+
+/// Returns whether a declaration is meant for other files too.
+fn is_exported(source: &Source, name: usize) -> bool {
+    has_modifier(source, name, &["public", "export"])
+        || source.dialect == Dialect::Go && source.at(name).starts_with(char::is_uppercase)
 }
 
 /// Returns whether a name such as `MINUTE` or `fiveSeconds` would be a lie with another value.

@@ -1,12 +1,12 @@
 //! Applies proposed settings to the user's own text.
 //!
-//! Each change is verified by reading the edited text again. A change that cannot be made that way
-//! is left to the user, who gets a [`fragment`] instead.
+//! Each change is verified by reading the edited text again. If one cannot be made that way,
+//! there is no edit at all, because a part of a fix may do harm.
 
 use std::ops::Range;
 
 use locksim_params::library::syntax::{Dialect, Place, Template, ValueSyntax};
-use locksim_params::{Key, Params, Value, schema};
+use locksim_params::{Key, Params, Value};
 use similar::{Algorithm, DiffOp, capture_diff_slices};
 
 use super::evaluate::{Scalar, parse_number};
@@ -20,10 +20,8 @@ use super::values::{bare_unit, interpret, sibling_arguments};
 pub struct Edit {
     /// The whole edited text.
     pub text: String,
-    /// The settings that were changed in it.
-    pub keys: Vec<&'static Key>,
-    /// The [`fragment`] of each other setting, if it suits the text.
-    pub fragments: Vec<String>,
+    /// The Go packages that an edited excerpt has to import. A whole file gets its imports.
+    pub missing_imports: Vec<&'static str>,
     /// The lines that differ from the original.
     pub hunks: Vec<Hunk>,
 }
@@ -42,31 +40,33 @@ pub struct Hunk {
 /// A range of bytes, and the text that replaces it.
 type Replacement = (Range<usize>, String);
 
-/// Changes the settings `keys` of `lock` in `text` to their values in `proposed`, as far as that is
-/// possible without affecting any other setting or lock.
-pub fn edit(text: &str, lock: &FoundLock, proposed: &Params, keys: &[&'static Key]) -> Edit {
-    let mut edited =
-        Edit { text: text.into(), keys: Vec::new(), fragments: Vec::new(), hunks: Vec::new() };
-    // Renewal comes first, because it decides which option sets the lease.
-    let (first, rest): (Vec<_>, Vec<_>) = keys.iter().partition(|it| **it == &schema::RENEW);
-    for key in first.into_iter().chain(rest) {
-        let Some(scan) = Scan::new(&edited.text, lock.library.spec()) else { break };
+/// Changes the settings `keys` of `lock` in `text` to their values in `proposed`. Returns `None`
+/// unless all of them can be changed without affecting any other setting or lock.
+pub fn edit(
+    text: &str,
+    lock: &FoundLock,
+    proposed: &Params,
+    keys: &[&'static Key],
+) -> Option<Edit> {
+    let mut edited = keys.iter().try_fold(text.to_string(), |text, key| {
+        let scan = Scan::new(&text, lock.kind).filter(|scan| lock.ordinal < scan.locks.len())?;
         let editor = Editor { scan: &scan, lock: lock.ordinal, key, proposed };
-        let mut attempts = editor.attempts().into_iter();
-        let Some(text) = attempts.find_map(|it| editor.verified(it, lock)) else {
-            // The remaining values would be wrong for the old way of renewing.
-            if key == &schema::RENEW { break } else { continue }
-        };
-        edited.text = text;
-        edited.keys.push(key);
+        editor.attempts().into_iter().find_map(|attempt| editor.verified(attempt, lock))
+    })?;
+    let mut missing_imports = Vec::new();
+    for (usage, path) in [("* time.", "\"time\""), ("ptr.To(", "\"k8s.io/utils/ptr\"")] {
+        if edited.contains(usage) && !text.contains(usage) && !text.contains(path) {
+            let newline = if text.contains("\r\n") { "\r\n" } else { "\n" };
+            if let Some(at) = edited.find("\nimport (") {
+                edited.insert_str(at + "\nimport (".len(), &format!("{newline}\t{path}"));
+            } else if let Some(at) = edited.find("\nimport ") {
+                edited.insert_str(at + 1, &format!("import {path}{newline}"));
+            } else {
+                missing_imports.push(path);
+            }
+        }
     }
-    if let Some(scan) = Scan::new(text, lock.library.spec()) {
-        let rest = keys.iter().filter(|it| !edited.keys.contains(it));
-        let templates = rest.filter_map(|key| template_for(&scan.source, key, proposed));
-        edited.fragments = templates.map(|it| render(it, proposed)).collect();
-    }
-    edited.hunks = diff(text, &edited.text);
-    edited
+    Some(Edit { hunks: diff(text, &edited), text: edited, missing_imports })
 }
 
 /// Returns the smallest piece of code that sets `key` to its value in `lock`, if there is one.
@@ -133,7 +133,6 @@ impl Editor<'_, '_> {
         let claims = self.scan.claims(self.lock, self.key);
         let changes = match &claims[..] {
             [(it, _)] if !(it.option.is_editable)(self.proposed) => Vec::new(),
-            [(it, _)] if it.option.key != Some(self.key) => vec![self.remove_argument(it)],
             [(it, _)] => {
                 vec![self.scale(it), self.rewrite(it), self.change_time_unit(it), self.replace(it)]
             }
@@ -148,20 +147,12 @@ impl Editor<'_, '_> {
         let is_local =
             replacements.iter().all(|(it, _)| scope.start <= it.start && it.end <= scope.end);
         let text = apply(self.source().text, replacements);
-        let after = Scan::new(&text, original.library.spec())?;
-        let is_client_wide = self.scan.locks.len() > 1
-            && template(self.key, self.proposed).is_some_and(|it| it.place == Place::Elsewhere)
-            && self.scan.options_of(Some(self.lock)).all(|it| it.option.key != Some(self.key));
+        let after = Scan::new(&text, original.kind)?;
         let is_right = |index: usize| {
             let (mut expected, actual) =
                 (self.scan.found_lock(index).query(), after.found_lock(index).query());
-            if index != self.lock {
-                return expected == actual || is_client_wide;
-            }
-            expected = expected.with_value(self.key, self.proposed.get(self.key));
-            // Without a lease time, the lease is another setting, which may be unknown.
-            if self.key == &schema::RENEW {
-                return actual.lock.renewal() == self.proposed.renewal();
+            if index == self.lock {
+                expected = expected.with_value(self.key, self.proposed.get(self.key));
             }
             expected == actual
         };
@@ -224,9 +215,10 @@ impl Editor<'_, '_> {
         match (occurrence.option.value, old, value) {
             (ValueSyntax::Attempts, _, Value::Number(it)) => Some(it.to_string()),
             (ValueSyntax::Retries, _, Value::Number(it)) => Some(it.saturating_sub(1).to_string()),
-            (ValueSyntax::Retries, ..) => Some("-1".into()),
             (_, Scalar::Number(_) | Scalar::Null, _) => bare(),
-            (_, Scalar::Duration(_), _) if source.dialect == Dialect::Go => field(),
+            (_, Scalar::Duration(_), _) if source.dialect == Dialect::Go => {
+                field().or_else(|| Some(whole(self.seconds()?)? + " * time.Second"))
+            }
             (_, Scalar::Duration(_), _) if source.dialect == Dialect::Java => {
                 Some(format!("Duration.ofSeconds({})", whole(self.seconds()?)?))
             }
@@ -280,18 +272,6 @@ impl Editor<'_, '_> {
         })
     }
 
-    /// Removes a duration argument whose presence implies the setting, and its unit if unused.
-    fn remove_argument(&self, occurrence: &Occurrence) -> Option<Vec<Replacement>> {
-        let unit = sibling_arguments(self.source(), occurrence).pop()?;
-        let [argument, unit] = [&occurrence.value, &unit].map(|it| self.source().bytes(it));
-        let end = match self.time_unit_arguments(occurrence).count() {
-            0 => return None,
-            1 => unit.end,
-            _ => unit.start,
-        };
-        Some(vec![(argument.start..end, String::new())])
-    }
-
     /// Adds a setting that the text does not have.
     fn insert(&self) -> Option<Vec<Replacement>> {
         let (source, site) = (self.source(), &self.scan.locks[self.lock]);
@@ -307,10 +287,6 @@ impl Editor<'_, '_> {
             (Place::Property(index), Some(call)) => self.add_property(call, index, &code),
             (Place::WholeCall, Some(call)) if call.arguments.is_empty() => {
                 self.replacing(&call.tokens, code)
-            }
-            (Place::Chained, Some(call)) => {
-                let end = source.bytes(&call.tokens).end;
-                (end..end, code)
             }
             (Place::NextLine, _) => {
                 let mut siblings = self.scan.options_of(Some(self.lock));

@@ -140,7 +140,9 @@ impl<'a> Evaluator<'_, 'a> {
         let symbol = self.source.at(operator);
         let right = self.expression(operator + 1..tokens.end)?;
         if matches!(symbol, "??" | "||" | "or") {
-            return Some(Evaluated { is_fallback: true, ..right });
+            let is_set = |left: &Evaluated| matches!(left.value, Number(number) if number != 0.0);
+            let left = self.expression(tokens.start..operator).filter(is_set);
+            return left.or(Some(Evaluated { is_fallback: true, ..right }));
         }
         let left = self.expression(tokens.start..operator)?;
         let value = match (left.value, symbol, right.value) {

@@ -1,21 +1,19 @@
 //! Attributes the options in a text to its locks, and turns each lock into a query.
 
-use std::fmt;
 use std::ops::Range;
 
-use locksim_model::Duration;
-use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, ValueSyntax};
-use locksim_params::library::{LibraryId, LibrarySpec};
-use locksim_params::{Key, Keyword, Value, schema};
+use locksim_model::{Duration, ServiceKind};
+use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, ValueSyntax};
+use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
+use locksim_params::{Key, Keyword, Params, Value, schema};
 
 use super::evaluate::evaluate;
-use super::sites::{LockSite, Occurrence, find_locks, find_options};
-use super::source::{LexerRules, Source};
+use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options, receiver};
+use super::source::{Kind, LexerRules, Source, file_dialect};
 use super::values::{OptionValue, interpret};
-use crate::query::{CheckQuery, KeySet, LONGEST_GAP_KEY, UNKNOWN};
-
-/// The longest text that is read, in bytes.
-pub const MAX_TEXT_LEN: usize = 1 << 20;
+use crate::query::{
+    ASSUMED, CheckQuery, KeySet, KeywordSet, LONGEST_GAP_KEY, UNKNOWN, UNMODELED_KEY,
+};
 
 /// The largest number of locks in one text.
 pub const MAX_LOCKS: usize = 100;
@@ -27,36 +25,57 @@ const MAX_OCCURRENCES: usize = 8;
 /// Any further call may be.
 const MAX_EVALUATIONS: usize = 200;
 
-/// The reason that a text cannot be read at all.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum ReadError {
-    /// The text is longer than [`MAX_TEXT_LEN`].
-    TooLong,
-    /// The text has more than [`MAX_LOCKS`] locks.
-    TooManyLocks,
+/// A library, or another way to write a lock, that the reader knows.
+#[derive(Clone, Copy, Debug)]
+pub struct LockKind {
+    /// The library, or `None` for a hand-written Redis lock.
+    pub library: Option<LibraryId>,
+    pub(super) syntax: &'static ConfigSyntax,
 }
 
-impl fmt::Display for ReadError {
-    fn fmt(&self, formatter: &mut fmt::Formatter) -> fmt::Result {
-        match self {
-            ReadError::TooLong => write!(formatter, "The text is longer than 1 MB."),
-            ReadError::TooManyLocks => {
-                write!(formatter, "The text has more than {MAX_LOCKS} locks.")
-            }
-        }?;
-        write!(formatter, " Keep only the part that configures your lock.")
+impl PartialEq for LockKind {
+    fn eq(&self, other: &LockKind) -> bool {
+        std::ptr::eq(self.syntax, other.syntax)
+    }
+}
+
+impl LockKind {
+    pub(super) fn all() -> impl Iterator<Item = LockKind> {
+        let libraries = LibrarySpec::all()
+            .map(|spec| LockKind { library: Some(spec.id), syntax: spec.syntax() });
+        libraries.chain(SET_NX.iter().map(|syntax| LockKind { library: None, syntax }))
+    }
+
+    /// Returns the display name.
+    pub fn name(self) -> &'static str {
+        self.library.map_or("Redis SET NX", |library| library.spec().name)
+    }
+
+    /// Returns whether `lock` has the library and the service of this kind.
+    pub fn describes(self, lock: &Params) -> bool {
+        self.library == lock.library
+            && (self.library.is_some() || lock.service == ServiceKind::Redis)
+    }
+
+    /// Returns whether the reader finds the setting `key` if a text has it.
+    pub fn reads(self, key: &Key) -> bool {
+        self.syntax.all_options().any(|option| {
+            option.key == Some(key) || option.implies.is_some_and(|(other, _)| other == key)
+        })
     }
 }
 
 /// A lock in a text.
 #[derive(Clone, PartialEq, Debug)]
 pub struct FoundLock {
-    /// The library that the lock uses.
-    pub library: LibraryId,
-    /// The number of earlier locks of the same library in the text.
+    /// How the lock is written.
+    pub kind: LockKind,
+    /// The number of earlier locks of the same kind in the text.
     pub ordinal: usize,
     /// The line on which the lock is created, from 1.
     pub line: usize,
+    /// The last line of the code that configures the lock.
+    pub(super) last_line: usize,
     /// The byte range of the name that identifies the lock.
     pub span: Range<usize>,
     /// The receiver and the first argument of the call, which tell the lock from that of another
@@ -65,7 +84,15 @@ pub struct FoundLock {
     /// The options that the text has for this lock, in its order.
     pub readings: Vec<Reading>,
     /// The settings that are unknown because the text does not show them.
-    pub absent: Vec<&'static Key>,
+    pub absent: KeySet,
+    /// The settings that the text does not show, and that usually have their defaults.
+    pub assumed: KeySet,
+    /// What the text shows that the model does not have.
+    pub unmodeled: KeywordSet<Unmodeled>,
+    /// The pairs in the lock's `locksim:` comments, as a query string.
+    pub comment: String,
+    /// Whether the code may serve another purpose, as `SET NX` does for deduplication.
+    pub is_ambiguous: bool,
 }
 
 /// What a text says about one setting.
@@ -97,13 +124,23 @@ impl FoundLock {
             .iter()
             .filter_map(|it| Some((it.key?, it.value.as_deref().unwrap_or(UNKNOWN))));
         let pairs = read
-            .chain(self.absent.iter().map(|key| (*key, UNKNOWN)))
+            .chain(self.absent.keys().map(|key| (key, UNKNOWN)))
+            .chain(self.assumed.keys().map(|key| (key, ASSUMED)))
+            .chain(self.reading(&schema::EVERY).map(|_| (&schema::WORKLOAD, "cron")))
             .filter(|(key, _)| !except.contains(key));
         let schedule = self.reading(&schema::EVERY).filter(|_| !except.contains(&schema::EVERY));
-        let gap =
-            schedule.and_then(|it| it.longest_gap).map(|it| format!("&{LONGEST_GAP_KEY}={it}"));
-        let library = format!("library={}{}", self.library.keyword(), gap.unwrap_or_default());
-        pairs.fold(library, |all, (key, value)| format!("{all}&{}={value}", key.name))
+        let gap = schedule
+            .and_then(|reading| reading.longest_gap)
+            .map(|gap| format!("{LONGEST_GAP_KEY}={gap}"));
+        let lock = self
+            .kind
+            .library
+            .map_or("service=redis".into(), |id| format!("library={}", id.keyword()));
+        let pairs = pairs.map(|(key, value)| format!("{}={value}", key.name));
+        pairs
+            .chain(gap)
+            .chain(self.unmodeled.pair(UNMODELED_KEY))
+            .fold(lock, |all, pair| all + "&" + &pair)
     }
 
     /// Returns the lock's settings, without any requirements.
@@ -130,33 +167,11 @@ impl FoundLock {
     }
 }
 
-/// Returns the locks in `text`, in its order. With `only`, other libraries are ignored.
-///
-/// # Errors
-///
-/// Fails if the text is too long or has too many locks.
-pub fn read(text: &str, only: Option<LibraryId>) -> Result<Vec<FoundLock>, ReadError> {
-    if text.len() > MAX_TEXT_LEN {
-        return Err(ReadError::TooLong);
-    }
-    let mut locks = Vec::new();
-    for library in LibrarySpec::all().filter(|it| only.is_none_or(|only| it.id == only)) {
-        let Some(scan) = Scan::new(text, library) else { continue };
-        if locks.len() + scan.locks.len() > MAX_LOCKS {
-            return Err(ReadError::TooManyLocks);
-        }
-        locks.extend((0..scan.locks.len()).map(|ordinal| scan.found_lock(ordinal)));
-    }
-    locks.sort_by_key(|it| it.span.start);
-    Ok(locks)
-}
-
 /// The locks and options of one library in a text.
 pub(super) struct Scan<'a> {
     pub source: Source<'a>,
     pub locks: Vec<LockSite>,
-    library: &'static LibrarySpec,
-    syntax: &'static ConfigSyntax,
+    kind: LockKind,
     /// Whether the text creates more than one client.
     has_several_clients: bool,
     /// Each option, with the lock that it belongs to.
@@ -164,57 +179,145 @@ pub(super) struct Scan<'a> {
 }
 
 impl<'a> Scan<'a> {
-    /// Scans `text`, or returns `None` if it has no lock of this library.
-    pub fn new(text: &'a str, library: &'static LibrarySpec) -> Option<Scan<'a>> {
-        let syntax = library.syntax();
+    /// Scans `text`, or returns `None` if it has no lock of this kind.
+    pub fn new(text: &'a str, kind: LockKind) -> Option<Scan<'a>> {
+        let syntax = kind.syntax;
+        // Tokenizing takes much longer than these searches.
         let mut names =
-            syntax.locks.iter().map(|it| it.call).chain(syntax.excerpt_markers.iter().copied());
-        // Tokenizing takes much longer than this search.
-        let source = names
-            .any(|it| text.contains(it))
-            .then(|| Source::new(text, lexer_rules(text, syntax)))?;
+            syntax.locks.iter().map(|lock| lock.call).chain(syntax.excerpt_markers.iter().copied());
+        let file = names.any(|name| has_word(text, name)).then(|| file_dialect(text))?;
+        let rules = lexer_rules(text, syntax);
+        let mut source = file
+            .is_none_or(|dialect| dialect == rules.dialect)
+            .then(|| Source::new(text, rules))?;
+        syntax.clients.iter().for_each(|client| source.resolve_import(client));
+        let has_several_clients =
+            syntax.clients.iter().flat_map(|client| source.calls(client)).count() > 1;
         let locks = find_locks(&source, syntax, MAX_LOCKS + 1);
-        if locks.is_empty() || source.mentions(syntax.excluded_by) {
+        let mut scan = Scan { source, locks, kind, has_several_clients, options: Vec::new() };
+        if scan.locks.is_empty() || file.is_some() && !scan.names_package() {
             return None;
         }
-        let variables: Vec<Option<&str>> = locks.iter().map(|it| it.variable(&source)).collect();
-        let targets: Vec<&str> =
-            locks.iter().filter_map(|it| Some(source.at(it.target(&source)?))).collect();
-        let mut evaluations = 0..MAX_EVALUATIONS;
-        let with_owner = |it: Occurrence| {
-            let at = it.tokens.start;
-            let around = locks.iter().enumerate().filter(|(_, lock)| lock.scope.contains(&at));
-            let owner = around.min_by_key(|(_, lock)| lock.scope.len()).map(|(index, _)| index);
-            if it.option.reach != Reach::Receiver {
-                let owner = owner.filter(|_| it.is_certain);
-                return Some((it, owner));
-            }
-            let method =
-                if it.value.is_empty() { at } else { source.parent(at)?.checked_sub(1)? };
-            let receiver = source.before(method, 2);
-            let is_receiver = |index: &usize| {
-                let (lock, variable) = (&locks[*index], variables[*index]);
-                lock.name == method
-                    || lock.scope.end + 1 == method
-                    || lock.name < method && variable == Some(receiver)
-            };
-            let owner = (0..locks.len()).rfind(is_receiver);
-            // Lists have an `extend()` too, which does not take a duration.
-            let mut may_be_lock = || {
-                let name = receiver.replace("block", "").replace("Block", "").to_lowercase();
-                let argument = || source.split(method + 1).into_iter().next();
-                !it.value.is_empty()
-                    || targets.contains(&receiver)
-                    || name.contains("lock")
-                    || name.contains("mutex")
-                    || evaluations.next().is_none()
-                    || argument().and_then(|it| evaluate(&source, it)).is_some()
-            };
-            (owner.is_some() || may_be_lock()).then_some((it, owner))
+        let options = find_options(&scan.source, syntax);
+        // Without a call, only values make a lock. A schema or a type has the names alone.
+        let source = &scan.source;
+        let has_value = |option: &Occurrence| {
+            file.is_none()
+                || option.option.key == Some(&schema::LEASE) && interpret(source, option).is_some()
         };
-        let options = find_options(&source, syntax).into_iter().filter_map(with_owner).collect();
-        let has_several_clients = syntax.clients.iter().flat_map(|it| source.calls(it)).count() > 1;
-        Some(Scan { source, locks, library, syntax, has_several_clients, options })
+        scan.locks.retain(|lock| {
+            let is_switched_on =
+                source.kind(lock.name) == Some(Kind::Flag) || source.at(lock.name + 2) == "true";
+            lock.call.is_some()
+                || source.at(lock.name + 1) == "("
+                    && source.before(lock.name, 1) == "."
+                    && source.at(lock.name + 2) != ")"
+                || is_switched_on && file.is_none()
+                || options
+                    .iter()
+                    .filter(|option| lock.scope.contains(&option.tokens.start))
+                    .take(MAX_EVALUATIONS)
+                    .any(has_value)
+        });
+        scan.attribute(options);
+        Some(scan)
+    }
+
+    fn names_package(&self) -> bool {
+        let package = self.kind.syntax.package;
+        package.is_empty() || self.source.mentions(package)
+    }
+
+    /// Records the locks that each option belongs to.
+    fn attribute(&mut self, options: Vec<Occurrence>) {
+        let (source, locks) = (&self.source, &self.locks);
+        let variables: Vec<Option<&str>> = locks.iter().map(|lock| lock.variable(source)).collect();
+        let targets: Vec<&str> =
+            locks.iter().filter_map(|lock| Some(source.at(lock.target(source)?))).collect();
+        let (mut evaluations, mut searches) = (0..MAX_EVALUATIONS, 0..MAX_LOCKS * 10);
+        let all = |owns: &dyn Fn(&LockSite) -> bool| {
+            (0..locks.len()).filter(|index| owns(&locks[*index])).map(Some).collect()
+        };
+        for option in options {
+            let at = option.tokens.start;
+            let method = if option.value.is_empty() {
+                at
+            } else {
+                source.parent(at).unwrap_or(at).saturating_sub(1)
+            };
+            let owners: Vec<Option<usize>> = match option.option.reach {
+                Reach::Method | Reach::SameKey | Reach::Factory if searches.next().is_none() => {
+                    vec![None]
+                }
+                Reach::Method => {
+                    let code = source.annotated_method(method);
+                    all(&|lock| lock.call.is_none() || code.contains(&lock.name))
+                }
+                Reach::SameKey => {
+                    let arguments = source.split(method + 1);
+                    all(&|lock| {
+                        arguments
+                            .iter()
+                            .take(2)
+                            .any(|argument| Some(source.slice(argument)) == lock.key(source))
+                    })
+                }
+                Reach::Factory => all(&|lock| {
+                    let name = receiver(source, lock.name).unwrap_or(lock.name);
+                    let mut earlier = source
+                        .occurrences(source.at(name))
+                        .iter()
+                        .take(MAX_EVALUATIONS)
+                        .filter(|at| **at < name);
+                    let assignment = earlier.rfind(|at| source.at(**at + 1) == "=");
+                    name == at
+                        || assignment.is_some_and(|name| source.expression(name + 2).contains(&at))
+                }),
+                Reach::Receiver => {
+                    let receiver = source.before(method, 2);
+                    let owner = locks.iter().zip(&variables).rposition(|(lock, variable)| {
+                        lock.name == method
+                            || lock.scope.end + 1 == method
+                            || lock.name < method && *variable == Some(receiver)
+                    });
+                    // Lists have an `extend()` too, which does not take a duration.
+                    let argument = || source.split(method + 1).into_iter().next();
+                    let may_be_lock = owner.is_some()
+                        || !option.value.is_empty()
+                        || targets.contains(&receiver)
+                        || names_lock(receiver)
+                        || evaluations.next().is_none()
+                        || argument().and_then(|argument| evaluate(source, argument)).is_some();
+                    may_be_lock.then_some(owner).into_iter().collect()
+                }
+                Reach::None | Reach::SoleLock | Reach::AllLocks => {
+                    let around = (0..locks.len()).filter(|index| locks[*index].scope.contains(&at));
+                    vec![
+                        around
+                            .min_by_key(|index| locks[*index].scope.len())
+                            .filter(|_| option.is_certain),
+                    ]
+                }
+            };
+            self.options.extend(owners.into_iter().map(|owner| (option.clone(), owner)));
+        }
+    }
+
+    /// Returns whether nothing marks the code at `site` as a lock.
+    fn is_ambiguous(&self, site: &LockSite, has_release: bool) -> bool {
+        const NEARBY_TOKENS: usize = 60;
+        let Some(call) = site.call.as_ref().filter(|_| self.kind.library.is_none()) else {
+            return !self.names_package()
+                && (site.call.is_none() || self.source.dialect == Dialect::Go);
+        };
+        let nearby = (site.name.saturating_sub(NEARBY_TOKENS)..call.tokens.end)
+            .any(|at| names_lock(self.source.at(at)));
+        let mut arguments = call
+            .arguments
+            .iter()
+            .take(2)
+            .map(|argument| declarations(&self.source, argument.end - 1));
+        !(has_release || nearby || arguments.any(|code| names_lock(&code)))
     }
 
     /// Returns the options within the scope of a lock, or with `None`, those outside all scopes.
@@ -262,7 +365,9 @@ impl<'a> Scan<'a> {
     fn reaches(&self, occurrence: &Occurrence) -> bool {
         occurrence.is_certain
             && match occurrence.option.reach {
-                Reach::None | Reach::Receiver => false,
+                Reach::None | Reach::Receiver | Reach::Method | Reach::SameKey | Reach::Factory => {
+                    false
+                }
                 Reach::SoleLock => self.locks.len() == 1,
                 Reach::AllLocks => !self.has_several_clients,
             }
@@ -274,7 +379,7 @@ impl<'a> Scan<'a> {
         let start = occurrence.tokens.start;
         let enclosing = self.source.parent(start).map_or("", |open| self.source.before(open, 1));
         let is_lock_name = |name: &str| {
-            self.syntax.locks.iter().any(|it| it.call.rsplit('.').next() == Some(name))
+            self.kind.syntax.locks.iter().any(|it| it.call.rsplit('.').next() == Some(name))
         };
         !is_lock_name(enclosing) && !is_lock_name(self.source.at(start))
     }
@@ -332,23 +437,46 @@ impl<'a> Scan<'a> {
         [own].into_iter().chain(implied).collect()
     }
 
+    /// Returns whether the text names a client-wide option for `key` in a form that was not read.
+    fn has_unread_option(&self, key: &Key) -> bool {
+        let is_read = self.options.iter().any(|(found, _)| found.option.key == Some(key));
+        let mut options = self
+            .kind
+            .syntax
+            .all_options()
+            .filter(|option| option.key == Some(key) && option.reach == Reach::AllLocks);
+        !is_read
+            && options.any(|option| {
+                self.source
+                    .occurrences(option.name)
+                    .iter()
+                    .any(|at| matches!(self.source.at(at + 1), ":" | "="))
+            })
+    }
+
     pub fn found_lock(&self, ordinal: usize) -> FoundLock {
         let (site, source) = (&self.locks[ordinal], &self.source);
-        let (mut readings, mut absent) = (Vec::new(), Vec::new());
+        let (mut readings, mut absent, mut assumed) =
+            (Vec::new(), KeySet::default(), KeySet::default());
         for &key in schema::KEYS {
             let claims = self.claims(ordinal, key);
-            let is_external = self.syntax.external.iter().any(|it| {
+            let external = self.kind.syntax.external.iter().filter(|it| {
                 it.key == key
                     && (it.when.is_empty() || source.mentions(it.when))
                     && !source.mentions(it.unless)
             });
             let is_hidden = site.has_hidden_options
-                && self.syntax.options.iter().any(|it| {
+                && self.kind.syntax.all_options().any(|it| {
                     it.key == Some(key)
                         && !matches!(it.value, ValueSyntax::Fixed(_) | ValueSyntax::Opaque(_))
                 });
             let Some((_, first)) = claims.first() else {
-                absent.extend((is_external || is_hidden).then_some(key));
+                match external.map(|setting| setting.is_usually_default).min() {
+                    _ if is_hidden || self.has_unread_option(key) => absent = absent.with(key),
+                    Some(true) => assumed = assumed.with(key),
+                    Some(false) => absent = absent.with(key),
+                    None => {}
+                }
                 continue;
             };
             // Two schedules add up, even if each has the same period.
@@ -367,21 +495,29 @@ impl<'a> Scan<'a> {
                 },
             });
         }
-        let outside = self.options_of(None).filter(|it| self.reaches(it));
-        let unmodeled =
-            self.options_of(Some(ordinal)).chain(outside).filter(|it| it.option.key.is_none());
-        readings.extend(
-            unmodeled
-                .take(MAX_OCCURRENCES)
-                .flat_map(|it| self.readings(it, true).into_iter().next()),
-        );
+        let outside = self.options_of(None).filter(|found| found.option.reach == Reach::AllLocks);
+        let is_on = |found: &&Occurrence| {
+            interpret(source, found).is_none_or(|read| read.value != OptionValue::Keyword("off"))
+        };
+        let others = self
+            .options_of(Some(ordinal))
+            .chain(outside)
+            .filter(|found| found.option.key.is_none());
+        let others: Vec<&Occurrence> = others.take(MAX_OCCURRENCES).filter(is_on).collect();
+        readings.extend(others.iter().flat_map(|found| self.readings(found, true)));
+        let has_release = readings.iter().any(|reading| reading.key == Some(&schema::RELEASE));
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));
         let first_argument = site.call.as_ref().and_then(|it| it.arguments.first());
         let name = first_argument.map_or("", |it| source.slice(it));
         FoundLock {
             signature: [source.before(site.name, 2), name].join(" "),
-            library: self.library.id,
+            kind: self.kind,
+            last_line: source.line(site.scope.end.saturating_sub(1).max(site.name)),
+            assumed,
+            unmodeled: KeywordSet::EMPTY.with(others.iter().filter_map(|found| found.option.adds)),
+            comment: String::new(),
+            is_ambiguous: self.is_ambiguous(site, has_release),
             ordinal,
             line: source.line(site.name),
             span,
@@ -390,6 +526,20 @@ impl<'a> Scan<'a> {
         }
         .without_unsupported_values()
     }
+}
+
+/// Returns whether `text` has `name`, other than as the beginning of a longer name.
+pub(super) fn has_word(text: &str, name: &str) -> bool {
+    // `contains` is several times faster than `split`, and most texts have no match.
+    text.contains(name)
+        && text.split(name).skip(1).any(|rest| !rest.starts_with(char::is_alphanumeric))
+}
+
+fn names_lock(code: &str) -> bool {
+    let code = ["block", "Block", "BLOCK", "clock", "Clock"]
+        .iter()
+        .fold(code.to_string(), |code, word| code.replace(word, ""));
+    ["lock", "mutex", "leader"].iter().any(|word| code.to_lowercase().contains(word))
 }
 
 /// Returns the rules that decide what a comment and a string are in `text`.

@@ -9,11 +9,12 @@
 //! use locksim_check::reader::read;
 //!
 //! let text = "with redis.lock('report', timeout=2 * 60, sleep=settings.POLL):";
-//! let locks = read(text, None).expect("the text is short");
+//! let locks = read(text).expect("the text is short").locks;
 //! assert_eq!(locks[0].query().print(), "library=redis-py&lease=120&retry=unknown");
 //! ```
 
 mod constants;
+mod document;
 mod edit;
 mod evaluate;
 mod lock;
@@ -21,5 +22,6 @@ mod sites;
 mod source;
 mod values;
 
+pub use document::{Document, MAX_TEXT_LEN, OtherLock, ReadError, read};
 pub use edit::{Edit, Hunk, edit, fragment};
-pub use lock::{FoundLock, MAX_LOCKS, MAX_TEXT_LEN, ReadError, Reading, read};
+pub use lock::{FoundLock, LockKind, MAX_LOCKS, Reading};

@@ -8,6 +8,9 @@ use locksim_params::library::syntax::{
 
 use super::source::{Call, Kind, Source, Tokens, unquote};
 
+/// The number of calls of one name that are examined.
+const MAX_CALLS: usize = 2_000;
+
 /// The code that creates and configures one lock.
 #[derive(Clone, Debug)]
 pub struct LockSite {
@@ -24,6 +27,14 @@ pub struct LockSite {
 }
 
 impl LockSite {
+    /// Returns the argument that names the lock.
+    pub fn key<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
+        let call = self.call.as_ref()?;
+        // A Go client takes a context or the name of the command first.
+        let index = usize::from(source.dialect == Dialect::Go && call.arguments.len() > 3);
+        Some(source.slice(call.arguments.get(index)?))
+    }
+
     /// Returns the name of the variable or field to which this lock is assigned.
     pub fn target(&self, source: &Source) -> Option<usize> {
         const MAX_DISTANCE: usize = 12;
@@ -63,9 +74,8 @@ pub struct Occurrence {
 
 /// Returns up to `limit` locks, in the order of the text.
 pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) -> Vec<LockSite> {
-    let is_used = |it: &&LockSyntax| it.evidence.is_empty() || source.mentions(it.evidence);
     let mut locks: Vec<LockSite> = Vec::new();
-    for lock in syntax.locks.iter().filter(is_used) {
+    for lock in syntax.locks {
         let receivers = variables_from(source, lock.receivers);
         let is_match = |call: &Call| {
             let receiver = call.tokens.start.saturating_sub(2);
@@ -78,8 +88,9 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
                 && (lock.receivers.is_empty()
                     || receivers.contains(source.at(receiver))
                     || lock.receivers.contains(&factory))
+                && has_evidence(source, lock, call)
         };
-        let calls = source.calls(lock.call).filter(is_match).take(limit);
+        let calls = source.calls(lock.call).take(MAX_CALLS).filter(is_match).take(limit);
         locks.extend(calls.map(|call| lock_site(source, lock, call)));
     }
     locks.sort_by_key(|it| it.name);
@@ -89,8 +100,7 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
         let markers = syntax.excerpt_markers.iter().flat_map(|it| source.qualified(it));
         // A name alone may be prose, or a question about the library.
         let is_code = |at: &usize| {
-            source.kind(*at) == Some(Kind::Flag)
-                || [":", "=", "(", "."].contains(&source.at(at + 1))
+            source.kind(*at) == Some(Kind::Flag) || [":", "=", "("].contains(&source.at(at + 1))
         };
         let mut names: Vec<usize> = markers.filter(is_code).collect();
         names.sort_unstable();
@@ -109,6 +119,44 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
         locks.extend(excerpts.take(limit));
     }
     without_disabled(source, syntax, locks)
+}
+
+/// Returns the name of the variable or function on which the method at `name` is called.
+pub fn receiver(source: &Source, name: usize) -> Option<usize> {
+    let last = name.checked_sub(2).filter(|_| matches!(source.before(name, 1), "." | "?."))?;
+    source.partner(last).map_or(Some(last), |open| open.checked_sub(1))
+}
+
+/// Returns the lines that declare or assign the name at `used_at`, in compact form.
+pub fn declarations(source: &Source, used_at: usize) -> String {
+    const MAX_OCCURRENCES: usize = 40;
+    let others = source.occurrences(source.at(used_at)).iter().take(MAX_OCCURRENCES);
+    let declares = |at: &&usize| {
+        let has_type =
+            source.kind(at.saturating_sub(1)) == Some(Kind::Word) && source.at(**at + 1) != ".";
+        **at != used_at && (has_type || matches!(source.at(**at + 1), "=" | ":=" | ":"))
+    };
+    others.filter(declares).map(|at| source.compact(source.line_around(*at)) + ";").collect()
+}
+
+/// Returns whether a call belongs to the library of `lock`. Only the call itself and the
+/// declarations of its receiver and its options count, so that other code cannot hide or fake it.
+fn has_evidence(source: &Source, lock: &LockSyntax, call: &Call) -> bool {
+    let name = call.tokens.start;
+    let mut context = source.compact(source.line_around(name).start..name + 2);
+    context
+        .extend(call.arguments.first().filter(|first| source.at(first.start) == "[").map(|_| "["));
+    // The first argument of a method is the lock's name, which may be any word.
+    for argument in call.arguments.iter().skip(usize::from(source.at(name + 1) == "(")).take(12) {
+        context += &format!(",{}", source.compact(argument.clone()));
+        context.extend(
+            (argument.len() == 1 && source.kind(argument.start) == Some(Kind::Word))
+                .then(|| declarations(source, argument.start)),
+        );
+    }
+    context.extend(receiver(source, name).map(|at| declarations(source, at)));
+    let has = |words: &[&str]| words.iter().any(|word| context.contains(word));
+    (lock.evidence.is_empty() || has(lock.evidence)) && !has(lock.foreign)
 }
 
 /// One place where the text names an option that turns a lock on or off.
@@ -237,7 +285,7 @@ fn variables_from<'a>(source: &Source<'a>, origins: &[&str]) -> BTreeSet<&'a str
 
 /// Returns all places where the library's options are written.
 pub fn find_options(source: &Source, syntax: &'static ConfigSyntax) -> Vec<Occurrence> {
-    let options = syntax.options.iter().filter(|it| !source.mentions(it.unless));
+    let options = syntax.all_options().filter(|it| !source.mentions(it.unless));
     options
         .flat_map(|option| {
             option.sites.iter().flat_map(move |site| find_site(source, option, *site))
@@ -289,6 +337,31 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
                 }
             })
         }),
+        Site::Mention(name) => {
+            source.qualified(name).map(|name| at(name..name + 1, 0..0)).collect()
+        }
+        Site::Pair { name, value } => {
+            let entries = source.occurrences(name).iter().filter_map(|name| entry(*name));
+            entries.filter(|entry| unquote(source.slice(&entry.value)) == value).collect()
+        }
+        Site::AfterWord(word) => {
+            let literals =
+                [word, &word.to_lowercase()].map(|word| source.occurrences(word)).concat();
+            let quoted = literals.into_iter().filter(|word| source.kind(*word) == Some(Kind::Text));
+            // The word is often given a name, such as `SET_WITH_EXPIRE_TIME`.
+            let uses = quoted.take(MAX_CALLS / 10).flat_map(|word| {
+                if source.before(word, 1) == "=" {
+                    source.occurrences(source.before(word, 2)).to_vec()
+                } else {
+                    vec![word]
+                }
+            });
+            let is_argument =
+                |word: &usize| source.at(word + 1) == "," && source.before(*word, 1) != ":";
+            let values =
+                uses.filter(is_argument).take(MAX_CALLS).map(|word| source.expression(word + 2));
+            values.map(|value| at(value.clone(), value)).collect()
+        }
         Site::Call(call) => in_calls(call, &|call| Some(presence(call))),
         Site::EmptyCall(call) => {
             in_calls(call, &|call| call.arguments.is_empty().then(|| presence(call)))
@@ -300,7 +373,11 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
 pub fn entry_value(source: &Source, name: usize) -> Option<Tokens> {
     let has_separator = matches!(source.at(name + 1), ":" | "=");
     if source.kind(name) != Some(Kind::Flag) {
-        return has_separator.then(|| source.expression(name + 2));
+        // In a schema, the name introduces a mapping instead of a value.
+        let is_schema = source.dialect == Dialect::Yaml
+            && (source.starts_line(name + 2) && source.at(name + 3) == ":"
+                || source.at(name + 2) == "{" && source.at(name + 4) == ":");
+        return (has_separator && !is_schema).then(|| source.expression(name + 2));
     }
     let start = name + 1 + usize::from(has_separator);
     // A value such as `${TTL}` has a second part.

@@ -210,6 +210,44 @@ impl<'a> Source<'a> {
         source
     }
 
+    /// Lets `name` also find the name under which the text imports the JavaScript module that is
+    /// called the same in lowercase.
+    pub fn resolve_import(&mut self, name: &'a str) {
+        let local_name = |&at: &usize| match (self.before(at, 2), self.before(at, 1)) {
+            (_, "from") => Some(self.at(self.head(at) + 1)),
+            ("require", "(") => Some(self.before(at, 4)),
+            _ => None,
+        };
+        let alias = self.occurrences(&name.to_lowercase()).iter().find_map(local_name);
+        if let Some(uses) = alias.and_then(|alias| self.index.get(alias)).cloned() {
+            self.index.insert(name, uses);
+        }
+    }
+
+    /// Returns some tokens in lowercase, without comments and whitespace.
+    pub fn compact(&self, tokens: Tokens) -> String {
+        const MAX_TOKENS: usize = 200;
+        tokens.take(MAX_TOKENS).map(|at| self.at(at).to_ascii_lowercase()).collect()
+    }
+
+    /// Returns the tokens near `index` that are on its line.
+    pub fn line_around(&self, index: usize) -> Tokens {
+        const REACH: usize = 24;
+        let is_near = |at: &usize| self.line(*at) == self.line(index) && self.at(*at) != ";";
+        let before = (index.saturating_sub(REACH)..index).rev().take_while(is_near).count();
+        index - before..index + (index..self.tokens.len()).take(REACH).take_while(is_near).count()
+    }
+
+    /// Returns the method that has the annotation whose name is at `name`, with its annotations.
+    pub fn annotated_method(&self, name: usize) -> Tokens {
+        const MAX_HEADER_TERMS: usize = 24;
+        let annotations = self.annotations(name);
+        let header = std::iter::successors(Some(annotations.end), |at| Some(self.next(*at)));
+        let end =
+            header.take(MAX_HEADER_TERMS).find(|at| matches!(self.at(*at), "{" | ";" | "@" | "="));
+        annotations.start..end.map_or(annotations.end, |at| self.next(at))
+    }
+
     /// Returns all tokens.
     pub fn all(&self) -> Tokens {
         0..self.tokens.len()
@@ -412,8 +450,9 @@ impl<'a> Source<'a> {
 
     /// Returns the consecutive annotations that include the one whose name is at `name`.
     pub fn annotations(&self, name: usize) -> Tokens {
+        const MAX_TOKENS: usize = 500;
         let mut start = name.saturating_sub(1);
-        while let Some(previous) = start.checked_sub(1) {
+        while let Some(previous) = start.checked_sub(1).filter(|at| name - at < MAX_TOKENS) {
             let name = self.partner(previous).map_or(previous, |open| open.saturating_sub(1));
             if self.before(name, 1) != "@" || name > previous {
                 break;
@@ -421,7 +460,7 @@ impl<'a> Source<'a> {
             start = name - 1;
         }
         let mut end = self.next(name + 1);
-        while self.at(end) == "@" {
+        while self.at(end) == "@" && end - name < MAX_TOKENS {
             end = if self.at(end + 2) == "(" { self.next(end + 2) } else { end + 2 };
         }
         start..end.min(self.tokens.len())
@@ -439,4 +478,32 @@ impl<'a> Source<'a> {
 /// Returns a string literal without its quotes, and any other token unchanged.
 pub fn unquote(token: &str) -> &str {
     token.trim_matches(['"', '\'', '`'])
+}
+
+/// Returns the language of a whole source file, as its first import or package clause shows it.
+/// Returns `None` for an excerpt, and for configuration.
+pub fn file_dialect(text: &str) -> Option<Dialect> {
+    text.trim_start_matches('\u{feff}').lines().find_map(|line| {
+        let (keyword, rest) = line.trim_end().split_once(' ').unwrap_or((line.trim_end(), ""));
+        let is_jvm = rest.ends_with(';')
+            || ["java.", "org.", "net.", "com.", "io."].iter().any(|root| rest.starts_with(root));
+        Some(match keyword {
+            "<?php" => Dialect::Php,
+            "package"
+                if is_jvm
+                    || rest.contains('.') && !rest.contains("//")
+                    || text.contains("fun ") =>
+            {
+                Dialect::Java
+            }
+            "package" => Dialect::Go,
+            "import" if rest.starts_with(['(', '"']) && text.contains("func ") => Dialect::Go,
+            "import" if rest.contains(['\'', '"', '{']) => Dialect::JavaScript,
+            "import" if is_jvm => Dialect::Java,
+            "import" => Dialect::Python,
+            "from" if rest.contains(" import ") => Dialect::Python,
+            "const" | "let" | "var" if rest.contains("require(") => Dialect::JavaScript,
+            _ => return None,
+        })
+    })
 }

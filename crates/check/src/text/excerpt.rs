@@ -4,10 +4,40 @@ use std::ops::Range;
 
 use super::form::format_setting_for_prose;
 use crate::query::Setting;
-use crate::reader::{FoundLock, Reading};
+use crate::reader::{Document, FoundLock, Reading};
 
 /// The number of bytes that are shown on either side of a setting, and of the setting itself.
 const CONTEXT_LEN: usize = 90;
+
+/// The answer for a lock that is recognized but not modeled.
+pub const NOT_MODELED: &str = "Not checked, because this lock is not modeled.";
+
+/// The message for a `locksim:` comment without a lock.
+pub const STRAY_COMMENT: &str = "This comment is not above a lock that can be checked.";
+
+/// A text to try the checker with.
+pub struct Example {
+    /// The label of its button.
+    pub title: &'static str,
+    /// The text to paste.
+    pub code: &'static str,
+}
+
+/// The examples that the empty page offers.
+pub const EXAMPLES: [Example; 3] = [
+    Example {
+        title: "A Redis lock",
+        code: "client.set(\"lock:report\", owner, nx=True, ex=30)\nclient.delete(\"lock:report\")",
+    },
+    Example {
+        title: "A ShedLock job",
+        code: "@Scheduled(cron = \"0 * * * * *\")\n@SchedulerLock(name = \"sync\", lockAtMostFor = \"PT30S\")",
+    },
+    Example {
+        title: "A Kubernetes leader",
+        code: "LeaseDuration: 15 * time.Second,\nRenewDeadline: 10 * time.Second,\nRetryPeriod: 2 * time.Second,",
+    },
+];
 
 /// One line of the user's text.
 #[derive(Clone, PartialEq, Eq, Debug)]
@@ -38,18 +68,30 @@ pub enum Mark {
     Unknown,
 }
 
-/// Says how many locks were found. Returns an empty string if there are none.
-pub fn describe_found(locks: &[FoundLock]) -> String {
-    match locks {
-        [] => String::new(),
-        [lock] => format!("We found one lock that uses {}.", lock.library.spec().name),
-        _ => format!("We found {} locks. Choose the one to check.", locks.len()),
-    }
+/// Says which locks were found. Returns an empty string if there are none.
+pub fn describe_found(document: &Document) -> String {
+    const MAX_LISTED: usize = 5;
+    let modeled = match &document.locks[..] {
+        [] => None,
+        [lock] => Some(format!("We found one lock that uses {}.", lock.kind.name())),
+        locks => Some(format!("We found {} locks. Choose the one to check.", locks.len())),
+    };
+    let others = document
+        .others
+        .iter()
+        .take(MAX_LISTED)
+        .map(|other| format!("Line {}: {}. {NOT_MODELED}", other.line, other.description));
+    let comments = document
+        .stray_comments
+        .iter()
+        .take(MAX_LISTED)
+        .map(|line| format!("Line {line}: {STRAY_COMMENT}"));
+    modeled.into_iter().chain(others).chain(comments).collect::<Vec<String>>().join(" ")
 }
 
 /// Returns a label that tells a lock from the others in its text.
 pub fn describe_lock(lock: &FoundLock) -> String {
-    format!("{}, line {}", lock.library.spec().name, lock.line)
+    format!("{}, line {}", lock.kind.name(), lock.line)
 }
 
 /// Returns the lines of `text` that create or configure `lock`, in order.

@@ -10,16 +10,16 @@ use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_do
 use locksim_view::text::{backend_name, capitalize};
 use serde::{Deserialize, Serialize};
 
-use super::recommendations::setting_name;
-use crate::adviser::{Diagnosis, Finding, FindingId, Requirement, Severity};
-use crate::query::{CheckQuery, Setting};
+use super::changes::{describe_values, setting_name};
+use crate::adviser::{Diagnosis, Finding, FindingId, Requirement, Severity, effective_settings};
+use crate::query::{CheckQuery, Setting, changed_settings};
 
 /// A finding, in words.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct FindingText {
     /// The keyword of the finding's [`FindingId`].
     pub id: String,
-    /// Whether the finding is an error or a warning.
+    /// How serious the finding is.
     pub severity: Severity,
     /// What is wrong, as a clause that starts in lowercase and has no final period.
     pub summary: String,
@@ -37,7 +37,7 @@ impl FindingText {
         let Wording { summary, explanation } = context.wording();
         FindingText {
             id: finding.id.keyword().into(),
-            severity: finding.id.severity(),
+            severity: finding.severity,
             summary,
             explanation,
             witness: finding
@@ -83,7 +83,7 @@ pub fn describe_requirement(diagnosis: &Diagnosis, requirement: Requirement) -> 
 }
 
 /// Breaks a failover time down into its parts, such as "2 × 10 s (the lease) + 15 s (lock-delay)".
-pub fn failover_sum(run: &Resolved, total: Duration) -> String {
+fn failover_sum(run: &Resolved, total: Duration) -> String {
     let (profile, mut rest) = (run.setup().profile(), round_up(total));
     let mut terms = Vec::new();
     let mut add = |count: u64, duration: Duration, name: &str| {
@@ -166,10 +166,6 @@ impl Context<'_> {
         let service = backend_name(self.params.service);
         match self.finding.id {
             FindingId::InvalidSettings => self.invalid_settings(),
-            FindingId::TooManyRenewals => wording(
-                "we cannot verify these settings",
-                "They cause too many renewals to simulate. Renew less often, or use a shorter lease.",
-            ),
             FindingId::SharedConnection => wording(
                 "two clients can hold your lock at the same time",
                 "Behind PgBouncer in transaction pooling mode, they share the connection that holds the lock.",
@@ -181,12 +177,12 @@ impl Context<'_> {
             ),
             FindingId::LockNeverExpires => wording(
                 "after a crash, your lock is stuck forever",
-                "The lock never expires, and a crashed client cannot release it.",
+                "The lock never expires, and a crashed client cannot release it. Give it an expiry that outlasts your work.",
             ),
             FindingId::SplitBrain => self.split_brain(),
             FindingId::StaleCandidate => wording(
                 "a candidate whose session has expired can become a second holder",
-                "When its turn comes, it does not check that its own key still exists, so it acts alongside the next candidate.",
+                "When its turn comes, it does not check that its own key still exists, so it acts alongside the next candidate. Check the session after waiting, unless you already do.",
             ),
             FindingId::HoldLongerThanPeriod => wording(
                 "your minimum hold blocks the next run",
@@ -200,7 +196,10 @@ impl Context<'_> {
             FindingId::OutageNotTolerated => self.not_tolerated(Requirement::Outage),
             FindingId::FailoverTooSlow | FindingId::SlowFailover => self.slow_failover(),
             FindingId::AcquireTimeoutTooShort => wording(
-                format!("a waiter gives up after {}", self.tolerance(Requirement::Attempts)),
+                format!(
+                    "a waiter may give up after only {}",
+                    self.tolerance(Requirement::Attempts)
+                ),
                 format!("You require {}.", self.required(Requirement::Attempts)),
             ),
             FindingId::LockNotNeeded => wording(
@@ -216,6 +215,10 @@ impl Context<'_> {
                 "the library’s own retries can use up the lease before the work begins",
                 self.params.notes_on(NoteTopic::LongWait).collect::<String>(),
             ),
+            FindingId::SlowRelease => wording(
+                "two leaders can be active, unless your client has a request timeout",
+                "With ReleaseOnCancel, a partitioned leader keeps working while it tries to release the Lease, for up to another RenewDeadline.",
+            ),
             FindingId::LowMargin => wording(
                 "the safety margin is small",
                 format!(
@@ -226,11 +229,11 @@ impl Context<'_> {
             FindingId::JobCanRepeat => self.repeated_job(&period),
             FindingId::ClientClocks => wording(
                 "an instance with a fast clock can take a lock that is still held",
-                "Each instance judges the expiry by its own clock instead of the database’s.",
+                "Each instance judges the expiry by its own clock, unless it uses the database’s, as a SQL provider can.",
             ),
             FindingId::UncheckedRelease => wording(
                 "a client can release another client’s lock",
-                "It deletes the lock without checking the owner, even if its own lease has expired.",
+                "If its lease has expired, its plain delete removes the next holder’s key. Reading the owner first narrows that gap, but does not close it.",
             ),
             FindingId::UncheckedRenewal => wording(
                 "a client can renew a lock that it has lost",
@@ -241,10 +244,7 @@ impl Context<'_> {
                 "The lock is released before the write is committed.",
             ),
             FindingId::WaiterGivesUp => wording(
-                format!(
-                    "a waiter gives up after {}, before the holder is done",
-                    self.tolerance(Requirement::Attempts)
-                ),
+                "a waiter gives up before the holder is done",
                 "That is fine if the caller handles the error. Otherwise, state how long a waiter must keep trying (acquire).",
             ),
             FindingId::SkippedJobs => wording(
@@ -293,12 +293,23 @@ impl Context<'_> {
     }
 
     fn invalid_settings(&self) -> Wording {
-        let is_adjusted = self.params.library().is_some_and(|it| it.adjusts_invalid_settings);
-        let verb = if is_adjusted { "overrides" } else { "rejects" };
-        wording(
-            format!("your library {verb} these settings"),
-            validation_error(&self.params.resolve()).unwrap_or_default(),
-        )
+        let (given, name) = (
+            self.params.resolve(),
+            self.params.library().map_or("your library", |library| library.name),
+        );
+        let used = *effective_settings(&given).params();
+        let message = validation_error(&given).unwrap_or_default();
+        let rule = message.split_once(": ").map_or(&*message, |(_, rule)| rule);
+        match &changed_settings(self.params, &used)[..] {
+            [] => wording("your library rejects these settings", rule),
+            changes => wording(
+                "your library overrides these settings",
+                format!(
+                    "{rule} {name} sets {}, which is what we checked.",
+                    describe_values(changes, &used)
+                ),
+            ),
+        }
     }
 
     fn short_lease(&self) -> Wording {
@@ -352,20 +363,12 @@ impl Context<'_> {
     }
 
     fn late_notice(&self) -> String {
-        let overlap =
-            self.diagnosis.concurrent_work.map(round_down).filter(|it| !it.is_zero()).map(|it| {
-                format!(
-                    " In our run, two clients then work at the same time for {}.",
-                    format_exact_nowrap(it)
-                )
-            });
         let cause = match self.lock.profile().has_lease() {
             true => "its renewals have failed",
             false => "the server has closed its connection",
         };
         format!(
-            "It learns too late, or never, that {cause}.{} Stop the work on a local timer, or add a check in storage.",
-            overlap.unwrap_or_default()
+            "It learns too late, or never, that {cause}. Stop the work on a local timer, or add a check in storage."
         )
     }
 
@@ -387,10 +390,6 @@ impl Context<'_> {
         let mode = self.diagnosis.measurement(requirement).and_then(|it| it.outage_mode);
         let condition = mode.map(|it| format!(" {}", outage_condition(it))).unwrap_or_default();
         let explanation = match self.limit(requirement) {
-            Err(NoLimit::Unknown) => {
-                "A waiter that cleans up after an unanswered request can delete the holder’s key."
-                    .into()
-            }
             Ok(it) if round_down(it) > Duration::ZERO => format!(
                 "In the worst case, your settings tolerate only {}{condition}.{}",
                 self.tolerance(requirement),
@@ -416,7 +415,7 @@ impl Context<'_> {
                 "A crash takes too many steps to simulate.",
             );
         };
-        let limit = match self.finding.is_error() {
+        let limit = match self.finding.id == FindingId::FailoverTooSlow {
             true => format!("You require {}.", self.required(Requirement::FailoverTime)),
             false => "If that is too long, state the failover time that you accept (wait).".into(),
         };

@@ -92,7 +92,7 @@ impl CheckForm {
             requirements: RequirementKey::ALL
                 .iter()
                 .copied()
-                .filter(|it| query.is_applicable(*it))
+                .filter(|key| query.is_applicable(*key) || query.requirements.get(*key).is_some())
                 .map(FormField::Requirement)
                 .collect(),
         }
@@ -107,6 +107,11 @@ impl CheckForm {
             .chain([FormField::Lock]);
         all.find(|it| it.key() == key || *it == FormField::Lock && key == schema::SERVICE.name)
     }
+}
+
+/// Returns the requirement that tells most about a lock, and is therefore asked for first.
+pub fn main_requirement(query: &CheckQuery) -> RequirementKey {
+    if query.lock.workload.is_leader() { RequirementKey::Outage } else { RequirementKey::Work }
 }
 
 /// A value for an unknown setting that the user can accept.
@@ -432,9 +437,7 @@ pub fn describe_source(input: &Input, key: &'static Key) -> String {
         (ValueSource::Read, Some(place)) => format!("read from {place}"),
         (ValueSource::Unknown, Some(place)) => format!("unknown; {place}"),
         (ValueSource::Unknown, None) if input.found.is_some() => "unknown; not in your text".into(),
-        (ValueSource::Default, _) if !Setting::of(key, &input.query.lock).has_default() => {
-            "the simulator’s default".into()
-        }
+        (ValueSource::Assumed, _) => "the default, unless it is set elsewhere".into(),
         (source, _) => source.keyword().into(),
     }
 }

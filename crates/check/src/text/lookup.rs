@@ -58,7 +58,8 @@ pub struct Match {
     /// The display name of the lock and the symptom.
     pub label: String,
     lock: Params,
-    symptom: Option<SymptomId>,
+    /// The symptom, if the text names one.
+    pub symptom: Option<SymptomId>,
 }
 
 impl Match {
@@ -155,6 +156,20 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
         let message = format!("We do not model {tool}, but you can check the lease beneath it.");
         return found(&message, beneath.into_iter().chain([generic]).collect());
     }
+    let nothing = LookupResult {
+        message:
+            "We found no lock, message or tool that we know. Choose your library or lock service."
+                .into(),
+        matches: vec![generic],
+        is_certain: false,
+    };
+    // The single words of code say nothing about a symptom.
+    if text.contains(['{', ';', '='])
+        || text.trim_end().ends_with(')')
+        || text.trim().contains('\n')
+    {
+        return Some(nothing);
+    }
     // Match name prefixes too, so that results appear while the user is typing.
     let is_named = |name: &str| has(name) || normalize(name).starts_with(typed.trim_end());
     let has_alias = |library: &LibrarySpec| library.aliases.iter().any(|alias| is_named(alias));
@@ -186,11 +201,7 @@ pub fn look_up(text: &str) -> Option<LookupResult> {
                 fuzzy_matches(&typed),
             )
         })
-        .or(Some(LookupResult {
-            message: "We found no lock, message or tool that we know. Choose your library or lock service below.".into(),
-            matches: vec![generic],
-            is_certain: false,
-        }))
+        .or(Some(nothing))
 }
 
 /// Returns the matches whose symptom title or log message has the most words in common with

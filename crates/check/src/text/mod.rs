@@ -3,57 +3,67 @@
 //! A [`Report`] contains only preformatted data, so a web worker can send it to the page and the
 //! CLI can print the same text.
 
-mod conflict;
+mod answer;
+mod changes;
 pub mod excerpt;
 mod findings;
 pub mod form;
-mod headline;
 pub mod lookup;
 mod recipes;
 mod recommendations;
 mod table;
 mod tradeoffs;
 
+pub use answer::describe_reason;
+pub(super) use changes::{describe_change, duration_name};
 pub use findings::FindingText;
-pub use headline::QuestionText;
 use locksim_model::{AbortPolicy, ClientId};
 use locksim_params::library::NoteTopic;
-use locksim_params::{Keyword, RenewalChoice, Resolved};
-use locksim_view::text::join_with_and;
+use locksim_params::{Query, RenewalChoice, Resolved, schema};
 use locksim_view::text::library::{LibraryConfig, child_process_caveat, library_config};
 use locksim_view::text::limits::{ASSUMPTIONS, caveats};
-pub(super) use recommendations::{describe_change, duration_name};
 use serde::{Deserialize, Serialize};
 pub use table::{Cell, Row};
 
-use crate::adviser::{Advice, Diagnosis, FindingId, Likelihood, likelihoods};
-use crate::query::CheckQuery;
-use crate::reader::FoundLock;
+use crate::adviser::{Assessment, Diagnosis, Likelihood, Severity, likelihoods};
 
-/// The main message of a report.
+/// New durations and counts that are safe by themselves.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Headline {
-    /// One sentence.
+pub struct FixText {
+    /// A sentence that lists all values.
     pub title: String,
-    /// The reason for it.
-    pub explanation: String,
-    /// The ID of the finding that the headline states, if it states one.
-    pub finding: Option<String>,
+    /// The code for all values, or nothing.
+    pub code: Vec<CodeSnippet>,
+    /// What the user has to know in order to make the change.
+    pub notes: Vec<String>,
+    /// Everything that is worse after the fix.
+    pub costs: Vec<String>,
+    /// The IDs of the findings that the fix removes.
+    pub removes: Vec<String>,
+    /// The checker's query string after the fix.
+    pub query: String,
 }
 
-/// One recommended change.
+/// A change of design, which the user has to judge and to make.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Recommendation {
+pub struct AdviceText {
     /// What to do.
     pub title: String,
-    /// The effect of the change, and any caveats.
+    /// The effect of the change, and any caveats. May be empty.
     pub explanation: String,
-    /// The URL parameters of the lock settings that this step changes.
-    pub keys: Vec<String>,
-    /// The library's option that this step turns on, if it is one that is not modeled.
-    pub enables: Option<String>,
-    /// The code for the change.
-    pub code: Vec<CodeSnippet>,
+    /// The query string that checks the new design, if it is modeled.
+    pub query: Option<String>,
+    /// Tested code for a storage check. The example of any other design is part of its check.
+    pub example: Option<CodeSnippet>,
+}
+
+/// Requirements that were not checked, for the same reason.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Unchecked {
+    /// A sentence that names the requirements and the reason.
+    pub text: String,
+    /// The URL parameter whose value is missing, if that is the reason.
+    pub key: Option<String>,
 }
 
 /// Code that the user can copy.
@@ -78,40 +88,34 @@ impl CodeSnippet {
     }
 }
 
-/// The checker's full report. The fields are in the order in which the page shows them.
+/// The checker's full report.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 pub struct Report {
-    /// The main message.
-    pub headline: Headline,
     /// The findings about the current settings, starting with the worst.
     pub findings: Vec<FindingText>,
-    /// The IDs of the findings that the recommended changes remove.
-    pub fixed: Vec<String>,
-    /// The values that the user must enter before there is a complete answer.
-    pub questions: Vec<QuestionText>,
-    /// The ways to relax conflicting requirements, each with a link that checks the relaxed
-    /// requirements.
-    pub relaxations: Vec<LinkedText>,
-    /// The recommended changes.
-    pub recommendations: Vec<Recommendation>,
-    /// The checker's query string with the recommended changes applied, or `None` if there are no
-    /// changes.
-    pub proposed: Option<String>,
-    /// What the recommended changes cost.
-    pub tradeoffs: Vec<String>,
-    /// The choices that avoid those costs, each with a link that checks it.
-    pub alternatives: Vec<LinkedText>,
+    /// Where the lock breaks, each sentence with its run.
+    pub limits: Vec<LinkedText>,
+    /// The results for stated requirements that no finding covers.
+    pub results: Vec<String>,
+    /// The assumed settings on which the answer depends.
+    pub condition: Option<String>,
+    /// What was not checked.
+    pub unchecked: Vec<Unchecked>,
+    /// The fix, if there is one.
+    pub fix: Option<FixText>,
+    /// The best achievable value, if no durations meet the requirements.
+    pub conflict: Option<String>,
+    /// The changes of design.
+    pub advice: Vec<AdviceText>,
     /// The rows of the table of limits.
     pub rows: Vec<Row>,
-    /// What the table assumes about the application, and the unknown inputs that it leaves out.
-    pub caveats: Vec<String>,
     /// The title and query string of each timeline.
     pub figures: Vec<LinkedText>,
     /// The caption of the timelines. Empty if there are none.
     pub caption: String,
     /// The likelihood of each cause of the user's symptom, given the user's values.
     pub causes: Vec<Likelihood>,
-    /// The complete example code with the recommended settings.
+    /// The complete example code with the settings after the fix, unless they have errors.
     pub example_code: Option<LibraryConfig>,
     /// The assumptions behind the numbers.
     pub assumptions: Vec<String>,
@@ -127,92 +131,72 @@ pub struct LinkedText {
 }
 
 impl Report {
-    /// Builds the report for `advice`.
-    pub fn of(advice: &Advice) -> Report {
-        let (current, query) = (&advice.current, &advice.current.query);
-        let findings: Vec<FindingText> =
-            current.findings.iter().map(|it| FindingText::of(it, current)).collect();
-        let questions: Vec<QuestionText> =
-            current.questions.iter().map(|it| QuestionText::of(*it, query)).collect();
-        let relaxations = advice.conflict.iter().flat_map(|it| &it.relaxations);
-        let example = advice.example();
-        let figure = |title: &str, run: &Resolved| LinkedText {
+    /// Builds the report for `assessment`.
+    pub fn of(assessment: &Assessment) -> Report {
+        let (current, fixed) = (&assessment.current, assessment.after_fix());
+        let limits = answer::limits(current);
+        let figure = |title: &str, run: Resolved| LinkedText {
             text: title.into(),
             query: Some(run.print_minimal()),
         };
-        let figures = example.iter().flat_map(|it| {
-            [Some(figure("Now", &it.current)), it.proposed.map(|run| figure("Proposed", &run))]
-        });
-        let caption = example.map(|it| {
-            format!(
-                "{} {}",
-                FindingText::of(&it.finding, current).title(),
-                headline::caption(query, it.current.setup())
-            )
-        });
+        let figures: Vec<LinkedText> = match assessment.example() {
+            Some(example) => [figure("Now", example.current)]
+                .into_iter()
+                .chain(example.proposed.map(|run| figure("After the fix", run)))
+                .collect(),
+            None => {
+                let query = limits.iter().find_map(|limit| limit.query.clone());
+                query
+                    .map(|query| LinkedText { text: "How it fails".into(), query: Some(query) })
+                    .into_iter()
+                    .collect()
+            }
+        };
+        let drawn = figures.first().and_then(|figure| Some(Query::parse(figure.query.as_ref()?).0));
+        let is_complete = !fixed.has_errors()
+            && [&schema::LEASE, &schema::EVERY, &schema::RENEW]
+                .iter()
+                .all(|key| !fixed.query.lacks(key));
         Report {
-            headline: headline::headline(advice, &findings, &questions),
-            findings,
-            fixed: advice.fixed_findings().map(|it| it.id.keyword().into()).collect(),
-            questions,
-            relaxations: relaxations.map(|it| conflict::describe_relaxation(it, query)).collect(),
-            recommendations: recommendations::recommendations(advice),
-            proposed: advice.proposed.as_ref().map(|it| it.query.print()),
-            tradeoffs: tradeoffs::describe_tradeoffs(advice),
-            alternatives: tradeoffs::alternatives(advice),
-            rows: table::rows(advice),
-            caveats: table_caveats(advice),
-            figures: figures.flatten().collect(),
-            caption: caption.unwrap_or_default(),
+            findings: current
+                .findings
+                .iter()
+                .map(|finding| FindingText::of(finding, current))
+                .collect(),
+            limits,
+            results: answer::requirement_results(current),
+            condition: answer::condition(current),
+            unchecked: answer::unchecked(current),
+            fix: FixText::of(assessment),
+            conflict: assessment
+                .conflict
+                .map(|conflict| recommendations::describe_conflict(&conflict, current)),
+            advice: recommendations::advice_texts(assessment),
+            rows: table::rows(assessment),
+            caption: drawn
+                .map(|run| answer::caption(&current.query, run.run().setup()))
+                .unwrap_or_default(),
+            figures,
             causes: likelihoods(current),
-            example_code: advice
-                .recommended()
-                .and_then(|it| library_config(&it.query.with_safeguards().run())),
-            assumptions: assumptions(advice.recommended().unwrap_or(current)),
+            example_code: library_config(&fixed.query.run()).filter(|_| is_complete),
+            assumptions: assumptions(fixed),
         }
     }
 
-    /// Returns the report with its changes shown as edits of `text`, in which `lock` was found.
-    #[must_use]
-    pub fn with_edits(mut self, text: &str, lock: &FoundLock) -> Report {
-        let proposed = self.proposed.as_ref().map(|it| CheckQuery::parse(it).0.lock);
-        if let Some(proposed) = proposed.filter(|it| it.library == Some(lock.library)) {
-            self.recommendations.iter_mut().for_each(|it| it.show_as_edit(text, lock, &proposed));
-        }
-        self.recommendations.iter_mut().for_each(|it| it.acknowledge_enabled_option(lock));
-        self
+    /// Returns the findings of one severity.
+    pub fn findings_of(&self, severity: Severity) -> impl Iterator<Item = &FindingText> {
+        self.findings.iter().filter(move |finding| finding.severity == severity)
     }
-}
 
-fn table_caveats(advice: &Advice) -> Vec<String> {
-    let lock = advice.recommended().unwrap_or(&advice.current).query.lock;
-    let renewal =
-        lock.notes_on(NoteTopic::Renewal).filter(|_| lock.renewal() != RenewalChoice::Off);
-    let is_adjusted = lock.library().is_some_and(|it| it.adjusts_invalid_settings)
-        && advice.current.finding(FindingId::InvalidSettings).is_some();
-    let adjusted = is_adjusted.then_some(
-        "The current limits are those of your values, before the library overrides them.",
-    );
-    let stops = lock.resolve().setup().abort_policy(ClientId::A) != AbortPolicy::Never;
-    let abort = stops.then_some(
-        "The runs assume that your code stops working when it learns that the lock is lost. Otherwise, two clients can work at the same time until it is done.",
-    );
-    adjusted
-        .into_iter()
-        .chain(abort)
-        .chain(renewal)
-        .map(String::from)
-        .chain(describe_unchecked(&advice.current))
-        .collect()
-}
-
-fn describe_unchecked(diagnosis: &Diagnosis) -> Option<String> {
-    let query = &diagnosis.query;
-    let settings = query.unknown_settings().map(|it| format!("“{}”", it.name()));
-    let resource = query.requirements.protects.is_none().then(|| "what the lock protects".into());
-    let names: Vec<String> = settings.chain(resource).collect();
-    (diagnosis.questions.is_empty() && !names.is_empty())
-        .then(|| format!("Unknown, and therefore not checked: {}.", join_with_and(&names)))
+    /// Returns the main sentence: the worst error, or else where the lock breaks.
+    pub fn headline(&self) -> String {
+        let worst = |severity| self.findings_of(severity).next().map(FindingText::title);
+        let limit = self.limits.first().map(|limit| limit.text.clone());
+        worst(Severity::Error)
+            .or(limit)
+            .or(worst(Severity::Warning))
+            .unwrap_or("This lock was not checked.".into())
+    }
 }
 
 fn assumptions(diagnosis: &Diagnosis) -> Vec<String> {
@@ -232,7 +216,16 @@ fn assumptions(diagnosis: &Diagnosis) -> Vec<String> {
             it.unmodeled_options().join(", ")
         )
     });
-    let specific = caveats.chain(lock.library().map(|it| it.behavior)).map(String::from);
+    let renewal =
+        lock.notes_on(NoteTopic::Renewal).filter(|_| lock.renewal() != RenewalChoice::Off);
+    let abort = (setup.abort_policy(ClientId::A) != AbortPolicy::Never).then_some(
+        "The runs assume that your code stops working when it learns that the lock is lost. Otherwise, two clients can work at the same time until it is done.",
+    );
+    let specific = caveats
+        .chain(abort)
+        .chain(renewal)
+        .chain(lock.library().map(|it| it.behavior))
+        .map(String::from);
     [ASSUMPTIONS.into(), margin.into(), network]
         .into_iter()
         .chain(specific)

@@ -1,10 +1,10 @@
-//! The recommendation to protect the data or side effect itself, with code for the user's store.
+//! The advice to protect the data or side effect itself, with code for the user's store.
 
 use locksim_model::StorageCheckKind;
 use locksim_params::library::NoteTopic;
 use locksim_params::schema;
 
-use super::{CodeSnippet, Recommendation};
+use super::{AdviceText, CodeSnippet};
 use crate::adviser::round_up_with_margin;
 use crate::query::{CheckQuery, RequirementKey, Store};
 
@@ -18,8 +18,8 @@ macro_rules! recipe {
     };
 }
 
-/// Returns the recommendation to use the storage check of `proposed`.
-pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
+/// Returns the advice to use the storage check of `proposed`.
+pub fn storage_advice(proposed: &CheckQuery) -> AdviceText {
     let store = proposed.requirements.store;
     let (title, explanation, code) = match proposed.lock.storage {
         _ if store == Some(Store::Row) => (
@@ -57,7 +57,7 @@ pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
         StorageCheckKind::Fencing => "To get code for a SQL database, choose “Stored in” (store).",
         _ => "To get code, choose “Stored in” (store). One row of a SQL database needs no distributed lock at all.",
     });
-    Recommendation {
+    AdviceText {
         title: title.into(),
         explanation: [explanation]
             .into_iter()
@@ -65,9 +65,8 @@ pub fn storage_recommendation(proposed: &CheckQuery) -> Recommendation {
             .chain(hint)
             .collect::<Vec<&str>>()
             .join(" "),
-        keys: Vec::new(),
-        enables: None,
-        code: code.into_iter().collect(),
+        query: Some(proposed.print()).filter(|_| store != Some(Store::Row)),
+        example: code,
     }
 }
 

@@ -1,351 +1,188 @@
-//! The report's recommended changes, each with code to copy.
+//! The report's fix and its advice.
 
-use locksim_model::{JobTrigger, Setup};
+use locksim_model::JobTrigger;
 use locksim_params::library::{NoteTopic, SymptomId};
 use locksim_params::schema::{self, name};
-use locksim_params::{KEYS, Key, Params, RenewalChoice};
-use locksim_view::text::limits::{format_exact_nowrap, round_down};
-use locksim_view::text::settings::describe_setting;
-use locksim_view::text::{capitalize, join_with_and, service_text};
+use locksim_params::{Key, Keyword, Params, RenewalChoice};
+use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
+use locksim_view::text::{join_with_and, service_text};
 
-use super::form::format_setting_for_prose;
-use super::recipes::storage_recommendation;
-use super::{CodeSnippet, Recommendation};
-use crate::adviser::{
-    Advice, Diagnosis, Finding, FindingId, Requirement, drift_tolerance, step_down_timeout,
-};
-use crate::query::{Setting, default_lock};
-use crate::reader::{FoundLock, edit, fragment};
+use super::changes::{describe_values, remedy_title};
+use super::findings::describe_requirement;
+use super::recipes::storage_advice;
+use super::tradeoffs::describe_tradeoffs;
+use super::{AdviceText, CodeSnippet, FixText};
+use crate::adviser::{Advice, Assessment, Conflict, Diagnosis, FindingId, Requirement};
+use crate::input::Input;
+use crate::query::{CheckQuery, Setting, changed_settings};
+use crate::reader::{edit, fragment};
 
-impl Recommendation {
-    fn manual(title: &str, explanation: String) -> Recommendation {
-        Recommendation {
-            title: title.into(),
-            explanation,
-            keys: Vec::new(),
-            enables: None,
-            code: Vec::new(),
-        }
+impl FixText {
+    pub(super) fn of(assessment: &Assessment) -> Option<FixText> {
+        let (proposed, changes) = (assessment.proposed.as_ref()?, assessment.changes());
+        let lock = &proposed.query.lock;
+        let fragments: Option<Vec<String>> =
+            changes.iter().map(|setting| fragment(setting.key, lock)).collect();
+        let notes = changes.iter().flat_map(|setting| notes_on_change(setting.key, lock));
+        Some(FixText {
+            title: format!("Set {}.", describe_values(&changes, lock)),
+            code: fragments
+                .iter()
+                .map(|lines| CodeSnippet::new("In your code", &lines.join("\n")))
+                .collect(),
+            notes: notes.map(String::from).collect(),
+            costs: describe_tradeoffs(&assessment.current, proposed),
+            removes: assessment
+                .fixed_findings()
+                .map(|finding| finding.id.keyword().into())
+                .collect(),
+            query: proposed.query.print(),
+        })
     }
 
-    /// Replaces the code with edits of `text`. A setting that cannot be edited keeps its fragment.
-    pub(super) fn show_as_edit(&mut self, text: &str, lock: &FoundLock, proposed: &Params) {
-        let keys: Vec<&Key> =
-            KEYS.iter().copied().filter(|key| self.keys.iter().any(|it| it == key.name)).collect();
-        if keys.is_empty() {
-            return;
-        }
-        let edit = edit(text, lock, proposed, &keys);
-        let hunks = edit.hunks.into_iter().map(|it| CodeSnippet {
-            label: match it.old.len() {
-                0 => format!("Insert after line {}", it.line - 1),
-                1 => format!("Line {}", it.line),
-                count => format!("Lines {} to {}", it.line, it.line + count - 1),
+    /// Returns the fix with a diff of `text`, from which `input` was read. If one of its values
+    /// cannot be edited, it has no code at all.
+    #[must_use]
+    pub fn with_diff(mut self, text: &str, input: &Input) -> FixText {
+        let Some(lock) = &input.found else { return self };
+        let proposed = CheckQuery::parse(&self.query).0.lock;
+        let keys: Vec<&Key> = changed_settings(&input.query.lock, &proposed)
+            .iter()
+            .map(|setting| setting.key)
+            .collect();
+        let edit = edit(text, lock, &proposed, &keys).filter(|_| !input.contradicts_text());
+        let Some(edit) = edit else { return FixText { code: Vec::new(), ..self } };
+        let hunks = edit.hunks.into_iter().map(|hunk| CodeSnippet {
+            label: match hunk.old.len() {
+                0 => format!("Insert after line {}", hunk.line - 1),
+                1 => format!("Line {}", hunk.line),
+                count => format!("Lines {} to {}", hunk.line, hunk.line + count - 1),
             },
-            old: it.old,
-            new: it.new,
+            old: hunk.old,
+            new: hunk.new,
         });
-        let is_shown = |code: &String| self.code.iter().any(|it| it.new.contains(code));
-        let rest = edit.fragments.into_iter().filter(is_shown).collect();
-        let label = if edit.keys.is_empty() { "In your code" } else { "Elsewhere in your code" };
-        self.code = hunks.chain(fragments(label, rest)).collect();
-    }
-
-    /// Rewords the step if it is to turn on an option that `lock` has on already.
-    pub(super) fn acknowledge_enabled_option(&mut self, lock: &FoundLock) {
-        let mut enabled = lock.readings.iter().filter(|it| it.value.as_deref() == Some("on"));
-        if let Some(option) = enabled.find(|it| self.enables.as_deref() == Some(it.name)) {
-            self.title = format!("You have {} on, which may be enough.", option.name);
-        }
+        let imports: Vec<String> = edit.missing_imports.into_iter().map(String::from).collect();
+        self.notes.extend(
+            (!imports.is_empty())
+                .then(|| format!("The file must import {}.", join_with_and(&imports))),
+        );
+        FixText { code: hunks.collect(), ..self }
     }
 }
 
-fn fragments(label: &str, lines: Vec<String>) -> Option<CodeSnippet> {
-    (!lines.is_empty()).then(|| CodeSnippet { label: label.into(), old: Vec::new(), new: lines })
-}
-
-/// Returns the steps, starting with the one that fixes the worst finding.
-pub fn recommendations(advice: &Advice) -> Vec<Recommendation> {
-    let current = &advice.current;
-    let (checks, settings): (Vec<Setting>, Vec<Setting>) =
-        advice.changes().into_iter().partition(Setting::is_storage_check);
-    let proposed = advice.proposed.as_ref();
-    let needs_no_lock = current.finding(FindingId::LockNotNeeded).is_some();
-    let storage = proposed
-        .filter(|_| !checks.is_empty())
-        .or(needs_no_lock.then_some(current))
-        .map(|it| storage_recommendation(&it.query));
-    let lock = proposed
-        .filter(|_| !settings.is_empty())
-        .map(|it| settings_recommendation(advice, it, &settings));
-    let changes = if current.has_errors() { [lock, storage] } else { [storage, lock] };
-    [unlock_recommendation(current), outage_recommendation(current)]
-        .into_iter()
-        .chain(changes)
-        .flatten()
-        .chain(proposed.and_then(retry_recommendation))
-        .chain(proposed.into_iter().flat_map(safeguard_recommendations))
-        .collect()
-}
-
-/// Returns the step without which the library's own retries can defeat the proposed settings.
-fn retry_recommendation(proposed: &Diagnosis) -> Option<Recommendation> {
-    proposed.finding(FindingId::WaitConsumesLease)?;
-    let explanation = proposed.query.lock.notes_on(NoteTopic::LongWait).next()?;
-    Some(Recommendation::manual(
-        "Retry in your own loop, unless you already do.",
-        explanation.into(),
-    ))
-}
-
-/// Returns a step for each safeguard that may be missing. The limits assume that it is in place.
-fn safeguard_recommendations(proposed: &Diagnosis) -> impl Iterator<Item = Recommendation> {
-    let lock = proposed.query.with_safeguards().lock;
-    proposed.query.unknown_safeguards().map(move |key| {
-        let title = format!("{}, unless you already do.", remedy_title(key, &lock));
-        let effect = describe_effect(&Setting::of(key, &lock), &lock).unwrap_or_default();
-        Recommendation::manual(&title, effect)
-    })
-}
-
-/// Returns one step for all lock settings, because they depend on each other and often share a line.
-fn settings_recommendation(
-    advice: &Advice,
-    proposed: &Diagnosis,
-    settings: &[Setting],
-) -> Recommendation {
-    let lock = &proposed.query.lock;
-    let is_number = |it: &&Setting| {
-        // These attempts belong in the application's own loop, not in the library's option.
-        let is_own_loop = it.key == &schema::TRIES && proposed.query.counts_wait_against_lease();
-        it.value(lock).duration().is_some()
-            || it.value(lock).number().is_some() && it.field.is_some() && !is_own_loop
-    };
-    // With renewal, the lease may be controlled by a different setting that the user has never set.
-    let defaults = default_lock(lock.library, lock.service);
-    let is_default = |it: &&Setting| {
-        it.key == &schema::LEASE
-            && it.has_default()
-            && Setting::of(it.key, &advice.current.query.lock) != **it
-            && it.value(lock) == it.value(&defaults)
-    };
-    let (kept, set): (Vec<&Setting>, Vec<&Setting>) = settings.iter().partition(is_default);
-    let kept = kept.into_iter().map(|it| {
-        format!(
-            "{} then applies, and defaults to {}.",
-            it.name(),
-            format_setting_for_prose(it, lock)
-        )
-    });
-    let numbers: Vec<String> = set
-        .iter()
-        .copied()
-        .filter(is_number)
-        .map(|it| format!("{} to {}", setting_name(it), format_setting_for_prose(it, lock)))
-        .collect();
-    let numbers = (!numbers.is_empty()).then(|| format!("Set {}.", join_with_and(&numbers)));
-    let others =
-        settings.iter().filter(|it| !is_number(it)).map(|it| remedy_title(it.key, lock) + ".");
-    let notes = settings.iter().flat_map(|it| lock.notes_on(NoteTopic::Change(it.key)));
-    let is_timing =
-        |it: &Setting| [name::LEASE, name::DEADLINE, name::RENEW_THRESHOLD].contains(&it.key.name);
-    let changes_timing = settings.iter().any(is_timing);
-    let fixed = || advice.fixed_findings().filter(|_| changes_timing);
-    let is_padded = |it: &Finding| {
-        it.requirement.is_some_and(|it| Requirement::TOLERANCES.contains(&it))
-            && proposed.finding(FindingId::LowMargin).is_none()
-    };
-    let margin =
-        fixed().any(is_padded).then(|| "That leaves a safety margin of at least 50%.".into());
-    // What the user has asked for comes first, and the margin refers to that.
-    let (stated, other): (Vec<Requirement>, _) =
-        fixed().filter_map(|it| it.requirement).partition(|it| it.key().is_some());
-    let describe = |all: Vec<_>| all.into_iter().filter_map(|it| describe_timing(it, proposed));
-    let drift = describe_drift(proposed).filter(|_| changes_timing);
-    let tolerance = describe(stated).chain(margin).chain(describe(other)).chain(drift);
-    let effects = settings.iter().filter_map(|it| describe_effect(it, lock));
-    Recommendation {
-        title: numbers.into_iter().chain(others).collect::<Vec<String>>().join(" "),
-        explanation: kept
-            .chain(tolerance)
-            .chain(effects)
-            .chain(notes.map(String::from))
-            .collect::<Vec<String>>()
-            .join(" "),
-        keys: settings.iter().map(|it| it.key.name.into()).collect(),
-        enables: None,
-        code: fragments(
-            "In your code",
-            set.iter().filter_map(|it| fragment(it.key, lock)).collect(),
-        )
-        .into_iter()
-        .collect(),
-    }
-}
-
-/// Returns the setting's name for use in a sentence.
-pub fn setting_name(setting: &Setting) -> String {
-    let generic = duration_name(setting.key).filter(|_| setting.field.is_none());
-    generic.map_or(setting.name().into(), |it| format!("the {it}"))
-}
-
-/// Returns the library-independent name of a duration setting, such as "lease". Returns `None` for
-/// parameters that are not durations that the adviser can change.
-pub fn duration_name(key: &Key) -> Option<&'static str> {
-    Some(match key.name {
-        name::LEASE => "lease",
-        name::DEADLINE => "renewal deadline",
-        name::INTERVAL => "renewal interval",
-        name::HOLD => "minimum hold",
-        name::MAX_SESSION => "maximum session timeout",
-        name::LOCK_DELAY => "lock-delay",
-        name::KEEPALIVE => "TCP keepalive",
-        name::MAX_WAIT => "maximum wait",
-        _ => return None,
-    })
-}
-
-/// Returns the title for a change to a non-numeric setting. Uses the library's own wording for the
-/// fix if there is any.
-fn remedy_title(key: &Key, lock: &Params) -> String {
-    let value = key.kind.print((key.get)(&(*lock).into()));
-    let change = [(key, value.as_str())];
-    let remedy = lock.library().and_then(|it| it.remedies.iter().find(|it| it.change == change));
-    remedy.map_or_else(|| capitalize(&describe_change(key, lock)), |it| it.name.into())
-}
-
-/// Returns an instruction to set `key` to its value in `lock`, such as "use the database’s clock".
-pub fn describe_change(key: &Key, lock: &Params) -> String {
-    match key.name {
-        name::RENEW if lock.renewal() == RenewalChoice::Off => "stop renewing the lease",
-        name::RENEW => "renew the lease while working",
-        name::ABORT if !lock.abort_on_lease_loss => "keep working while the connection is down",
-        name::ABORT if lock.library_field(key).is_some() => "stop the work on SUSPENDED",
-        name::ABORT if lock.workload.is_leader() => {
-            "step down as soon as the connection is lost or the local lease deadline passes"
-        }
-        name::ABORT => "abort at the local lease deadline",
-        name::POOL => "hold the lock on a dedicated connection",
-        name::DB_TIME => "use the database’s clock",
-        name::ONCE => "acquire the lock only once per period",
-        name::UNLOCK => "release the lock after the commit",
-        name::RELEASE => "release the lock only if you still own it",
-        name::EXTEND => "renew the lock only if you still own it",
-        name::RECHECK if lock.library_field(key).is_some() => "call Proclaim after Campaign",
-        name::RECHECK => "after waiting, check that your key still exists",
-        name::MAX_WAIT if lock.workload.is_scheduled() => {
-            "skip the job instead of waiting for the lock"
-        }
-        name::MAX_WAIT if lock.max_wait.is_none() => "let a waiter wait without a time limit",
-        name::TRIES => {
-            return lock.tries.map_or("let a waiter retry forever".into(), |it| {
-                format!("let a waiter make {it} attempts")
-            });
-        }
-        _ => return describe_setting(key, &lock.resolve()),
-    }
-    .into()
-}
-
-/// Describes what the new durations achieve for one requirement.
-fn describe_timing(requirement: Requirement, proposed: &Diagnosis) -> Option<String> {
-    let limit = |requirement| proposed.measurement(requirement)?.limit.duration.ok();
-    let achieved = |requirement| limit(requirement).map(|it| format_exact_nowrap(round_down(it)));
-    Some(match requirement {
-        Requirement::FailoverTime => {
-            "A crashed holder then no longer blocks the others for too long.".into()
-        }
-        Requirement::Partition => {
-            "A partitioned leader then steps down before its lock becomes available.".into()
-        }
-        Requirement::Outage => match achieved(Requirement::Outage) {
-            Some(outage) => format!("The lock then survives an outage of {outage}."),
-            None => "The lock then outlasts the work even if every renewal fails.".into(),
-        },
-        Requirement::Work | Requirement::Pause => match achieved(Requirement::Work) {
-            Some(work) => {
-                format!("The lock then lasts through {work} of work and pauses combined.")
-            }
-            None => format!("The lock then survives a pause of {}.", achieved(Requirement::Pause)?),
-        },
-        Requirement::LibraryRules
-        | Requirement::Attempts
-        | Requirement::Period
-        | Requirement::Skew => return None,
-    })
-}
-
-/// Explains why a lease that waiters time by their own clocks is longer than the renewal deadline.
-fn describe_drift(proposed: &Diagnosis) -> Option<String> {
-    let run = proposed.query.run();
-    let (setup, percent) = (run.setup(), drift_tolerance(run.setup()).filter(|it| *it > 0)?);
-    Some(format!(
-        "The lease is {percent}% longer than {} ({}\u{a0}s). That difference must cover one renewal interval and any clock drift.",
-        step_down_timeout_name(setup),
-        step_down_timeout(setup)?
-    ))
-}
-
-/// Returns what the [`step_down_timeout`] of a leader consists of, for use in a sentence.
-pub(super) fn step_down_timeout_name(lock: &Setup) -> &'static str {
-    match lock.releases_at_shutdown {
-        true => "the renewal deadline plus the release request’s timeout",
-        false => "the renewal deadline",
-    }
-}
-
-/// Describes the effect of changing `setting`, unless [`describe_timing`] covers it.
-fn describe_effect(setting: &Setting, lock: &Params) -> Option<String> {
-    let effect = match setting.key.name {
+/// Returns what the user has to know in order to change the setting `key`.
+fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = &'static str> {
+    let is_own_code = lock.library_field(key).is_none();
+    let general = match key.name {
         name::RENEW if lock.renewal() == RenewalChoice::Off => {
-            "A lease that outlasts the work needs no renewal to succeed."
+            Some("A lease that outlasts the work needs no renewal to succeed.")
         }
-        name::RENEW => "Renewal keeps the lock for as long as the work takes.",
-        name::HOLD if lock.schedule != JobTrigger::Cron => {
-            return Some(format!(
-                "Across all instances, the job then starts at most once every {}. For exactly one run every {}, use a cron schedule.",
-                format_exact_nowrap(lock.hold),
-                format_exact_nowrap(lock.every)
-            ));
+        name::RENEW => {
+            Some("A short lease then covers long work, but work that hangs keeps the lock.")
         }
-        name::HOLD if setting.field.is_none() => {
-            "After a short job, wait that long before releasing the lock. An instance whose timer fires late then finds the lock held."
+        name::HOLD if is_own_code => {
+            Some("After a short job, wait that long before releasing the lock.")
         }
-        name::HOLD => {
-            "An instance whose timer fires late then finds the lock held, even after a short job."
+        name::ONCE => Some("An instance whose timer fires late then skips the job."),
+        name::SHUTDOWN => {
+            Some("A shorter lease will then do, but every rollout waits for it to expire.")
         }
-        name::ONCE => "An instance whose timer fires late then skips the job.",
-        name::TRIES | name::MAX_WAIT if !lock.workload.repeats() => {
-            "A waiter then keeps trying for as long as you require."
+        name::RELEASE | name::EXTEND => {
+            Some("Store a unique value in the key, and compare it in the same Lua script.")
         }
-        name::DB_TIME => {
-            "The database’s clock then decides when the lock expires, so an instance with a fast clock cannot take it early."
+        name::TRIES if lock.renewal() != RenewalChoice::Off => {
+            lock.notes_on(NoteTopic::LongWait).next()
         }
-        name::RECHECK => "Give up leadership if that check fails.",
-        name::POOL => "Connect directly, or run PgBouncer in session pooling mode.",
-        name::MAX_SESSION if setting.field.is_none() => "Set maxSessionTimeout on every server.",
+        name::RECHECK => Some("Give up leadership if that check fails."),
+        name::POOL => Some("Connect directly, or run PgBouncer in session pooling mode."),
+        name::MAX_SESSION if is_own_code => Some("Set maxSessionTimeout on every server."),
         name::KEEPALIVE => {
-            "This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval."
+            Some("This is tcp_keepalives_idle + tcp_keepalives_count × tcp_keepalives_interval.")
         }
-        _ => return None,
+        _ => None,
     };
-    Some(effect.into())
+    let applies = key != &schema::RENEW || lock.renewal() != RenewalChoice::Off;
+    general.into_iter().chain(lock.notes_on(NoteTopic::Change(key)).filter(move |_| applies))
 }
 
-/// Returns the library's own way to survive outages, such as Patroni's `failsafe_mode`, if the
-/// outage requirement is not met. The model cannot simulate these features.
-fn outage_recommendation(current: &Diagnosis) -> Option<Recommendation> {
-    current.finding(FindingId::OutageNotTolerated)?;
-    let remedy = current.query.lock.library()?.outage_remedy.as_ref()?;
-    Some(Recommendation {
-        enables: Some(remedy.option.into()),
-        ..Recommendation::manual(&format!("Turn on {}.", remedy.option), remedy.explanation.into())
-    })
+/// Says that no durations meet the requirements, and what the best ones achieve.
+pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
+    let Conflict { requirement, best, lock } = *conflict;
+    let changes = changed_settings(current.query.run().params(), lock.params());
+    let condition = if changes.is_empty() {
+        "as now".into()
+    } else {
+        format!("with {}", describe_values(&changes, lock.params()).replace(" to ", " at "))
+    };
+    let goal = describe_requirement(current, requirement);
+    match best.limit.duration.ok().filter(|_| current.is_stated(requirement)) {
+        Some(time) if requirement.is_upper_bound() => format!(
+            "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}.",
+            format_exact_nowrap(round_up(time))
+        ),
+        Some(limit) => format!(
+            "No durations allow for {goal}. The most that any achieve is {}.",
+            format_exact_nowrap(round_down(limit))
+        ),
+        None if current.is_stated(requirement) => format!("No durations allow for {goal}."),
+        None if requirement == Requirement::Partition => {
+            "No durations prevent the split brain.".into()
+        }
+        None => "No durations make this lock meet the requirements.".into(),
+    }
+}
+
+impl AdviceText {
+    fn of(advice: &Advice) -> AdviceText {
+        let (key, lock) = (advice.key, &advice.query.lock);
+        let values = || describe_values(&[Setting::of(key, lock)], lock);
+        let title = match key.name {
+            name::STORAGE => return storage_advice(&advice.query),
+            name::HOLD if lock.schedule != JobTrigger::Cron => format!(
+                "If the job must run only once every {} across all instances, set {}. The lease must be at least as long.",
+                format_exact_nowrap(lock.every),
+                values()
+            ),
+            name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
+            name::SHUTDOWN => remedy_title(key, lock) + " instead.",
+            _ => remedy_title(key, lock) + ".",
+        };
+        let explanation = notes_on_change(key, lock).collect::<Vec<&str>>().join(" ");
+        AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
+    }
+
+    /// Returns advice that the model cannot check.
+    fn manual(title: &str, explanation: &str) -> AdviceText {
+        AdviceText {
+            title: title.into(),
+            explanation: explanation.into(),
+            query: None,
+            example: None,
+        }
+    }
+}
+
+/// Returns all advice, starting with the most urgent.
+pub fn advice_texts(assessment: &Assessment) -> Vec<AdviceText> {
+    let (current, lock) = (&assessment.current, assessment.current.query.lock);
+    let outage = current.finding(FindingId::OutageNotTolerated);
+    let failsafe = outage.and(lock.library()).and_then(|library| library.outage_remedy.as_ref());
+    let restart = outage.and(lock.notes_on(NoteTopic::OutageAlternative).next());
+    (unlock_advice(current).into_iter())
+        .chain(assessment.advice.iter().map(AdviceText::of))
+        .chain(failsafe.map(|remedy| {
+            AdviceText::manual(&format!("Turn on {}.", remedy.option), remedy.explanation)
+        }))
+        .chain(
+            restart
+                .map(|reason| AdviceText::manual("Instead, you can accept the restart.", reason)),
+        )
+        .collect()
 }
 
 /// Explains how to free a lock that the user reports as stuck, because new settings do not affect a
 /// lock that a crashed client already holds.
-fn unlock_recommendation(current: &Diagnosis) -> Option<Recommendation> {
+fn unlock_advice(current: &Diagnosis) -> Option<AdviceText> {
     let lock = current.query.lock;
     current.query.symptom.filter(|it| matches!(it, SymptomId::JobStopped | SymptomId::Stuck))?;
     current.findings.iter().find(|it| it.requirement == Some(Requirement::FailoverTime))?;
@@ -354,8 +191,8 @@ fn unlock_recommendation(current: &Diagnosis) -> Option<Recommendation> {
         .next()
         .or(service_text(lock.service).manual_unlock)?;
     let title = "If the lock is stuck right now, release it manually.";
-    Some(Recommendation::manual(
+    Some(AdviceText::manual(
         title,
-        format!("First make sure that the holder is dead. {instructions}"),
+        &format!("First make sure that the holder is dead. {instructions}"),
     ))
 }

@@ -9,7 +9,7 @@ use locksim_view::Resource;
 use locksim_view::text::limits::{format_exact_nowrap, outage_condition, round_down, round_up};
 use serde::{Deserialize, Serialize};
 
-use crate::adviser::{Advice, Diagnosis, FindingId, Measurement, Requirement};
+use crate::adviser::{Assessment, Diagnosis, FindingId, Measurement, Requirement};
 use crate::query::RequirementKey;
 
 /// The table row for one requirement.
@@ -47,23 +47,27 @@ impl Cell {
     }
 }
 
-pub fn rows(advice: &Advice) -> Vec<Row> {
-    let is_shown = |(requirement, measurement): &&(Requirement, Measurement)| {
-        !matches!(requirement, Requirement::LibraryRules | Requirement::Period)
-            || measurement.fails()
+pub fn rows(assessment: &Assessment) -> Vec<Row> {
+    // The other requirements have no limit, and a finding explains it if they are missed.
+    let has_limit = |entry: &&(Requirement, Measurement)| {
+        !matches!(entry.0, Requirement::LibraryRules | Requirement::Period)
     };
-    let shown = advice.current.measurements.iter().filter(is_shown);
+    let shown = assessment.current.measurements.iter().filter(has_limit);
     shown
-        .map(|(requirement, it)| requirement_row(advice, *requirement, it))
-        .chain(protection_row(advice))
+        .map(|(requirement, current)| requirement_row(assessment, *requirement, current))
+        .chain(protection_row(assessment))
         .collect()
 }
 
-fn columns(advice: &Advice) -> impl Iterator<Item = &Diagnosis> {
-    [&advice.current].into_iter().chain(&advice.proposed)
+fn columns(assessment: &Assessment) -> impl Iterator<Item = &Diagnosis> {
+    [&assessment.current].into_iter().chain(&assessment.proposed)
 }
 
-fn requirement_row(advice: &Advice, requirement: Requirement, current: &Measurement) -> Row {
+fn requirement_row(
+    assessment: &Assessment,
+    requirement: Requirement,
+    current: &Measurement,
+) -> Row {
     let name = match requirement {
         Requirement::LibraryRules => "Accepted by the library",
         Requirement::Work => "Longest work",
@@ -76,7 +80,6 @@ fn requirement_row(advice: &Advice, requirement: Requirement, current: &Measurem
         Requirement::Partition => "Split brain in partition",
     };
     let required = match (requirement, current.required) {
-        (Requirement::LibraryRules | Requirement::Period, _) => "yes".into(),
         (Requirement::Partition, Some(duration)) if duration.is_zero() => "never".into(),
         (Requirement::Partition, _) => "as short as possible".into(),
         (Requirement::FailoverTime, Some(duration)) => {
@@ -92,19 +95,13 @@ fn requirement_row(advice: &Advice, requirement: Requirement, current: &Measurem
                 ..Cell::new(it, format_limit(requirement, it))
             }
         }
-        // Only a waiter's time limit can disappear in a proposal.
-        None => Cell {
-            text: "forever".into(),
-            condition: None,
-            is_met: current.is_met.map(|_| true),
-            run: None,
-        },
+        None => Cell { text: "unknown".into(), condition: None, is_met: None, run: None },
     };
     Row {
         name: name.into(),
         required,
-        cells: columns(advice).map(cell).collect(),
-        note: note(advice, requirement, current),
+        cells: columns(assessment).map(cell).collect(),
+        note: note(assessment, requirement, current),
     }
 }
 
@@ -113,9 +110,6 @@ fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
     let required = measurement.required.filter(|_| !measurement.fails());
     match (requirement, measurement.limit.duration) {
         (_, Err(NoLimit::Unknown)) => "unknown".into(),
-        (Requirement::LibraryRules | Requirement::Period, _) => {
-            if measurement.fails() { "no" } else { "yes" }.into()
-        }
         (Requirement::Partition, Ok(duration)) if duration.is_zero() => "never".into(),
         (Requirement::FailoverTime | Requirement::Partition, Ok(duration)) => format_exact_nowrap(
             required.map_or(round_up(duration), |it| it.min(round_up(duration))),
@@ -132,10 +126,10 @@ fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
     }
 }
 
-fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> String {
-    let run = advice.proposed.as_ref().unwrap_or(&advice.current).query.run();
+fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement) -> String {
+    let run = assessment.after_fix().query.run();
     let (lock, setup) = (run.params(), run.setup());
-    // Advice about a limit would be noise to someone who has not asked for that limit.
+    // Assessment about a limit would be noise to someone who has not asked for that limit.
     let notes_on = |topic| lock.notes_on(topic).filter(|_| current.required.is_some());
     let notes: Vec<&str> = match requirement {
         Requirement::Outage => {
@@ -150,11 +144,11 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
                         .measurement(requirement)
                         .is_some_and(|it| it.limit.duration == Err(NoLimit::Unbounded))
             };
-            let unlimited = columns(advice).any(is_unlimited).then_some("“Unlimited” means that the work ends before the lease can expire. Nobody can acquire the lock during the outage.");
+            let unlimited = columns(assessment).any(is_unlimited).then_some("“Unlimited” means that the work ends before the lease can expire. Nobody can acquire the lock during the outage.");
             unlimited.into_iter().chain(restart).chain(notes_on(NoteTopic::Outage)).collect()
         }
         Requirement::FailoverTime if setup.workload.kind().is_scheduled() => {
-            vec![match advice.current.query.longest_gap {
+            vec![match assessment.current.query.longest_gap {
                 Some(_) => "This includes the longest gap in your schedule, up to 48 h.",
                 None if lock.every == *ranges::EVERY.end() => {
                     "This includes one job period, up to 48 h."
@@ -180,7 +174,7 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
         }
         Requirement::Partition => notes_on(NoteTopic::Partition).collect(),
         Requirement::Attempts if lock.tries.is_some() => vec![
-            "This is one run, not a worst case: a waiter uses up its attempts sooner on a faster network, or if its random retry delays are short.",
+            "This is a lower bound, with the shortest retry delays and no latency. Most waiters try for longer.",
         ],
         Requirement::LibraryRules
         | Requirement::Work
@@ -191,8 +185,8 @@ fn note(advice: &Advice, requirement: Requirement, current: &Measurement) -> Str
     notes.join(" ")
 }
 
-fn protection_row(advice: &Advice) -> Option<Row> {
-    let name = match advice.current.query.requirements.protects? {
+fn protection_row(assessment: &Assessment) -> Option<Row> {
+    let name = match assessment.current.query.requirements.protects? {
         Resource::Effect => "Duplicate side effect",
         Resource::Data | Resource::Work => "Lost update",
     };
@@ -201,14 +195,14 @@ fn protection_row(advice: &Advice) -> Option<Row> {
         // This is a risk, which the user has not ruled out with a requirement.
         Some(Cell { is_met: None, ..Cell::new(&it.protection?, text.into()) })
     };
-    let note = advice
+    let note = assessment
         .current
         .finding(FindingId::LockNotNeeded)
         .map(|_| "The other rows describe the distributed lock, for as long as you keep it.");
     Some(Row {
         name: name.into(),
         required: String::new(),
-        cells: columns(advice).map(cell).collect::<Option<_>>()?,
+        cells: columns(assessment).map(cell).collect::<Option<_>>()?,
         note: note.unwrap_or_default().into(),
     })
 }

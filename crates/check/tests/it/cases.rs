@@ -1,59 +1,57 @@
 //! Tests the checker's advice for common real-world problems.
 
 use locksim_check::adviser::{
-    Example, FindingId, Requirement, Verdict, advise, lease_tradeoffs, with_proposed_settings,
+    Example, FindingId, Requirement, Severity, SkipReason, assess, lease_tradeoffs,
+    replay_with_settings, with_proposed_settings,
 };
 use locksim_check::text::Report;
-use locksim_model::limits::NoLimit;
 use locksim_model::{Duration, Outcome, OutcomeClass, Setup, StorageCheckKind, Trace};
 use locksim_params::{Params, Query, RenewalChoice};
 use locksim_test_support::{millis, run, run_query, seconds};
 
-use crate::support::{advice, assert_report_contains, changes, findings, proposed, query};
+use crate::support::{
+    advised, assert_report_contains, assessment, changes, findings, proposed, query, redesigned,
+};
 
 fn achieved(input: &str, requirement: Requirement) -> Duration {
-    let advice = advice(input);
-    advice
-        .recommended()
-        .and_then(|it| it.measurement(requirement)?.limit.duration.ok())
-        .expect(input)
+    assessment(input).after_fix().limit(requirement).expect(input)
 }
 
 fn example(input: &str) -> Example {
-    advice(input).example().expect(input)
+    assessment(input).example().expect(input)
 }
 
 #[test]
-fn recommends_watchdog_and_idempotency_key_when_payment_outlasts_lease() {
+fn proposes_longer_lease_and_advises_idempotency_key_when_payment_outlasts_lease() {
     let input = "library=redisson&renew=off&lease=10&work=25&store=http";
-    assert_eq!(changes(input), "storage=idempotent&lease=30&renew=on");
+    assert_eq!((changes(input), advised(input)), ("lease=40".into(), vec!["storage"]));
     let trace = Trace::of(*example(input).current.setup());
     assert!(trace.setup.faults.is_empty() && trace.outcome.lost_updates > 0);
     assert_report_contains(
         input,
-        &["expires 15 s before your work", ".lock()", "Idempotency-Key", "up to 30.1 s"],
+        &["expires 15 s before your work", ".lock(40000", "up to 40.1 s", "Idempotency-Key"],
     );
 }
 
 #[test]
 fn redisson_watchdog_tolerates_12_second_pause() {
     let input = "library=redisson&work=40&pause=12&protects=work";
-    assert_eq!(advice(input).verdict(), Verdict::Keep);
+    assert_eq!(assessment(input).current.problems().count(), 0);
     // Redisson's timers fire late, so the tolerance is slightly under two thirds of 30 s.
     assert_eq!(achieved(input, Requirement::Pause), millis(18_700));
 }
 
 #[test]
 fn recommends_manual_unlock_and_shorter_lease_for_stuck_laravel_task() {
-    let input = "library=laravel&every=5m&work=40&wait=10m&skew=5&symptom=job-stopped";
-    assert_eq!(changes(input), "lease=240&once=on");
+    let input = "library=laravel&every=5m&work=40&wait=10m&symptom=job-stopped";
+    assert_eq!(changes(input), "lease=240");
     assert_report_contains(
         input,
         &[
             "does not run for up to 24 h",
-            "schedule:clear-cache",
             "withoutOverlapping(4)",
-            "->onOneServer()",
+            "schedule:clear-cache",
+            "Call onOneServer()",
         ],
     );
 }
@@ -61,8 +59,8 @@ fn recommends_manual_unlock_and_shorter_lease_for_stuck_laravel_task() {
 #[test]
 fn recommends_longer_lease_and_minimum_hold_for_long_shedlock_job() {
     let input = "library=shedlock&every=24h&work=20m&pause=5&skew=5";
-    assert_eq!(changes(input), "lease=35m&hold=15&db-time=on");
-    assert_report_contains(input, &["PT35M", "PT15S", ".usingDbTime()"]);
+    assert_eq!(changes(input), "lease=35m&hold=15");
+    assert_report_contains(input, &["PT35M", "PT15S", "Call usingDbTime()"]);
 }
 
 #[test]
@@ -114,23 +112,12 @@ fn proposed_client_go_settings_survive_any_90_second_outage() {
 }
 
 #[test]
-fn outage_conflicts_with_failover_time_and_either_can_be_relaxed() {
-    let advice = advice("library=client-go&outage=60&wait=60&protects=work");
-    assert_eq!((advice.verdict(), &advice.proposed), (Verdict::Conflict, &None));
-    let conflict = advice.conflict.expect("requirements should conflict");
-    assert_eq!(
-        (conflict.requirement, conflict.conflicts_with),
-        (Requirement::Outage, Some(Requirement::FailoverTime))
-    );
-    let relaxations: Vec<_> = conflict
-        .relaxations
-        .iter()
-        .map(|it| (it.query.requirements.outage, it.query.requirements.failover_time))
-        .collect();
-    assert_eq!(
-        relaxations,
-        [(60, 280), (60, 130), (16, 60)]
-            .map(|(outage, failover_time)| (Some(seconds(outage)), Some(seconds(failover_time))))
+fn conflict_has_no_fix_but_the_best_achievable_failover_time() {
+    let assessment = assessment("library=client-go&outage=60&wait=60&protects=work");
+    let conflict = assessment.conflict.expect("requirements should conflict");
+    assert_eq!((conflict.requirement, assessment.proposed), (Requirement::FailoverTime, None));
+    assert!(
+        conflict.best.limit.duration.is_ok_and(|time| (seconds(120)..seconds(130)).contains(&time))
     );
 }
 
@@ -154,10 +141,10 @@ fn patroni_report_mentions_failsafe_mode_and_small_safety_margin() {
         input,
         &[
             "watchdog.mode",
-            "Turn on failsafe_mode",
             "ttl: 56",
             "retry_timeout: 23",
             "The safety margin is small",
+            "Turn on failsafe_mode",
         ],
     );
 }
@@ -165,7 +152,7 @@ fn patroni_report_mentions_failsafe_mode_and_small_safety_margin() {
 #[test]
 fn recommends_row_lock_when_data_and_lock_share_database() {
     let input = "service=postgres&work=1&store=row";
-    assert_eq!(proposed(input).params().storage, StorageCheckKind::Transaction);
+    assert_eq!(redesigned(input).params().storage, StorageCheckKind::Transaction);
     assert_report_contains(
         input,
         &["do not need a distributed lock", "a single conditional UPDATE", "FOR UPDATE"],
@@ -184,27 +171,30 @@ fn recommends_adding_or_strengthening_storage_check_when_unprotected() {
         ("library=shedlock&work=1&hold=30&db-time=on&protects=effect", "storage=idempotent"),
         ("library=client-go&protects=effect", "storage=idempotent"),
     ] {
-        let Example { finding, current, proposed } = example(input);
+        let assessment = assessment(input);
+        let (finding, design) = (assessment.current.findings[0], assessment.advice[0].query);
         assert!(
             matches!(finding.id, FindingId::UnfencedWrites | FindingId::NotIdempotent),
             "{input}"
         );
-        assert_eq!(changes(input), change, "{input}");
+        assert!(design.print().contains(change) && assessment.proposed.is_none(), "{input}");
+        let current = *finding.evidence.expect(input).resolved().expect(input);
         assert!(Outcome::of(*current.setup()).class() <= OutcomeClass::Duplicated, "{input}");
         assert!(
-            proposed.is_some_and(|it| Outcome::of(*it.setup()).class() > OutcomeClass::Duplicated),
+            Outcome::of(*replay_with_settings(&current, &design).setup()).class()
+                > OutcomeClass::Duplicated,
             "{input}"
         );
     }
 }
 
 #[test]
-fn late_etcd_step_down_is_a_warning() {
+fn late_etcd_step_down_is_a_note() {
     for lock in ["library=etcd", "service=etcd&lease=15"] {
         let input = format!("{lock}&workload=leader");
         assert_eq!(
-            (advice(&input).verdict(), findings(&input)[0]),
-            (Verdict::Keep, FindingId::LateStepDown)
+            (assessment(&input).current.findings[0].severity, findings(&input)[0]),
+            (Severity::Note, FindingId::LateStepDown)
         );
         assert!(achieved(&input, Requirement::Partition) <= millis(1_100));
     }
@@ -214,15 +204,12 @@ fn late_etcd_step_down_is_a_warning() {
 fn leader_notified_too_late_must_abort_on_local_clock() {
     for service in ["zookeeper", "consul", "chubby"] {
         assert_eq!(
-            changes(&format!("service={service}&workload=leader&lease=30&protects=work")),
-            "abort=on"
+            advised(&format!("service={service}&workload=leader&lease=30&protects=work"))[0],
+            "abort"
         );
     }
     // Aborting on the local clock would make the leader step down in any outage.
-    assert!(
-        proposed("service=zookeeper&workload=leader&outage=20").setup().deadline
-            >= Some(seconds(20))
-    );
+    assert!(advised("service=zookeeper&workload=leader&outage=20").contains(&"deadline"));
 }
 
 #[test]
@@ -251,26 +238,29 @@ fn proposal_prevents_split_brain_on_partition() {
 
 #[test]
 fn proposes_enough_attempts_for_every_waiter_to_acquire_lock() {
-    for input in [
-        "library=node-redlock&work=3&acquire=4",
-        "library=redsync&work=7&clients=4&acquire=22",
-        "library=redsync&work=1h&acquire=61m",
-    ] {
+    for input in
+        ["library=node-redlock&work=3&acquire=4", "library=redsync&work=7&clients=4&acquire=22"]
+    {
         assert_eq!(Outcome::of(*proposed(input).setup()).class(), OutcomeClass::Safe, "{input}");
     }
 }
 
 #[test]
-fn proposes_renewal_only_if_failover_time_requires_it() {
+fn advises_renewal_only_if_failover_time_requires_it() {
     for library in ["redis-py", "node-redlock", "shedlock&db-time=on&every=10"] {
-        let renewal =
-            |wait| proposed(&format!("library={library}&work=20m{wait}")).params().renewal();
+        let input = format!("library={library}&work=20m");
+        assert!(!advised(&input).contains(&"renew"), "{library}");
         assert_eq!(
-            [renewal(""), renewal("&wait=2m")],
-            [RenewalChoice::Off, RenewalChoice::On],
+            redesigned(&(input + "&wait=2m")).params().renewal(),
+            RenewalChoice::On,
             "{library}"
         );
     }
+}
+
+#[test]
+fn advises_unlimited_attempts_if_no_count_is_enough() {
+    assert_eq!(redesigned("library=redsync&work=1h&acquire=61m").params().tries, None);
 }
 
 #[test]
@@ -286,23 +276,16 @@ fn minimum_hold_fits_within_lease_and_job_period() {
             "{input}"
         );
     }
-    let conflict = advice("library=shedlock&every=60&skew=90&work=1")
+    let conflict = assessment("library=shedlock&every=60&skew=90&work=1")
         .conflict
         .expect("no hold should cover this skew");
-    assert_eq!(
-        (conflict.requirement, conflict.conflicts_with, conflict.relaxations.len()),
-        (Requirement::Skew, Some(Requirement::Period), 2)
-    );
+    assert_eq!(conflict.requirement, Requirement::Skew);
 }
 
 #[test]
 fn settings_with_too_many_renewals_are_not_approved() {
-    let advice = advice("service=kubernetes&lease=48h&interval=0.1&protects=work");
-    assert_ne!(advice.verdict(), Verdict::Keep);
-    assert_eq!(
-        advice.current.measurement(Requirement::Pause).map(|it| it.limit.duration),
-        Some(Err(NoLimit::Unknown))
-    );
+    let assessment = assessment("service=kubernetes&lease=48h&interval=0.1&protects=work");
+    assert!(assessment.current.skipped.contains(&(Requirement::Pause, SkipReason::UnknownLimit)));
 }
 
 #[test]
@@ -365,13 +348,10 @@ fn longer_lease_increases_pause_tolerance_and_failover_time() {
 
 #[test]
 fn checking_proposed_settings_again_recommends_no_changes() {
-    let first = advice("library=redisson&renew=off&lease=10&work=25&protects=effect");
+    let first = assessment("library=redisson&renew=off&lease=10&work=25&protects=effect");
     let second =
-        Report::of(&advise(&first.proposed.as_ref().expect("should have a proposal").query));
-    assert_eq!(
-        (second.recommendations, second.example_code),
-        (Vec::new(), Report::of(&first).example_code)
-    );
+        Report::of(&assess(&first.proposed.as_ref().expect("should have a proposal").query));
+    assert_eq!((second.fix, second.example_code), (None, Report::of(&first).example_code));
 }
 
 #[test]
@@ -383,36 +363,19 @@ fn row_lock_timeout_covers_work_and_pause() {
 }
 
 #[test]
-fn relaxed_failover_time_is_minimal() {
-    for (input, failover_time) in [
-        ("library=laravel&every=5m&work=20m&wait=10m", 40 * 60),
-        ("library=laravel&work=100&wait=2m", 250),
-    ] {
-        let conflict = advice(input).conflict.expect(input);
-        assert_eq!(
-            conflict.relaxations[0].query.requirements.failover_time,
-            Some(seconds(failover_time))
-        );
-    }
-    let conflict = advice("library=shedlock&every=2&work=1&pause=5&skew=5&wait=4")
-        .conflict
-        .expect("the skew should exceed the period");
-    assert!(
-        conflict.relaxations.iter().all(|it| it.query.requirements.work != Some(Duration::ZERO))
-    );
-}
-
-#[test]
 fn sufficient_durations_are_kept_when_other_settings_change() {
-    assert_eq!(changes("library=curator&workload=cron&work=10&pause=5&skew=5"), "hold=15");
+    let job = *redesigned("library=curator&workload=cron&work=10&pause=5&skew=5").params();
+    assert_eq!((job.lease, job.hold), (seconds(60), seconds(15)));
     assert_eq!(changes("service=postgres&workload=leader&keepalive=5&outage=5"), "keepalive=15");
 }
 
 #[test]
 fn outage_tolerance_accounts_for_session_time_spent_waiting() {
-    let advice = advice("library=etcd&work=45&outage=10m");
-    let limit =
-        advice.current.measurement(Requirement::Outage).expect("outage requirement should apply");
+    let assessment = assessment("library=etcd&work=45&outage=10m");
+    let limit = assessment
+        .current
+        .measurement(Requirement::Outage)
+        .expect("outage requirement should apply");
     assert!(limit.fails() && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
 }
 
@@ -430,18 +393,18 @@ fn proposed_attempts_suffice_after_crash_or_lost_release() {
 fn report_warns_about_fragile_renewal_and_unsafe_release() {
     assert_report_contains(
         "library=shedlock&work=5m&every=60&wait=2m",
-        &["KeepAliveLockProvider", "An outage of any duration can now cost you the lock"],
+        &["KeepAliveLockProvider", "work that hangs keeps the lock"],
     );
     assert_report_contains(
         "service=redis&work=5&lease=30&release=naive&protects=work",
-        &["meet your requirements, but a client can release another", "only if you still own it"],
+        &["a client can release another", "only if you still own it"],
     );
 }
 
 #[test]
 fn job_on_redis_library_gets_one_key_per_period_with_tested_code() {
     for library in ["redis-py", "redisson", "node-redlock", "redsync"] {
-        let lock = *proposed(&format!("library={library}&workload=cron&work=1&skew=20")).params();
+        let lock = *redesigned(&format!("library={library}&workload=cron&work=1&skew=20")).params();
         assert!(lock.once && lock.hold.is_zero(), "{library}");
         assert_eq!(lock.snippet().map(|it| it.variant.name), Some("once"), "{library}");
     }

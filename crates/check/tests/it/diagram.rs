@@ -7,19 +7,19 @@ use locksim_view::Resource;
 use locksim_view::diagram::Shape;
 
 use crate::layout::find_layout_defect;
-use crate::properties::ADVICE;
+use crate::properties::ASSESSMENTS;
 
 #[test]
 fn timelines_label_payments_and_have_no_overlapping_labels() {
     let mut defects = Vec::new();
-    for advice in ADVICE.iter() {
-        let findings = &advice.current.findings;
+    for assessment in ASSESSMENTS.iter() {
+        let findings = &assessment.current.findings;
         let has_url = |it: &Finding| it.evidence.as_ref().is_none_or(|it| it.resolved().is_some());
-        assert!(findings.iter().all(has_url), "{}", advice.current.query.print());
-        let Some(example) = advice.example() else { continue };
+        assert!(findings.iter().all(has_url), "{}", assessment.current.query.print());
+        let Some(example) = assessment.example() else { continue };
         let runs: Vec<Run> =
             [example.current].iter().chain(&example.proposed).map(Run::of).collect();
-        let resource = advice.current.query.drawn_resource();
+        let resource = assessment.current.query.drawn_resource();
         for diagram in [288.0, 336.0, 700.0]
             .into_iter()
             .flat_map(|width| draw_timelines(&runs, resource, width))
@@ -35,13 +35,11 @@ fn timelines_label_payments_and_have_no_overlapping_labels() {
             assert!(
                 resource != Resource::Effect || has_label("Payments") && !is_file,
                 "{}",
-                advice.current.query.print()
+                assessment.current.query.print()
             );
-            defects.extend(
-                find_layout_defect(&diagram, true).map(|it| {
-                    format!("{}, {} px: {it}", advice.current.query.print(), diagram.width)
-                }),
-            );
+            defects.extend(find_layout_defect(&diagram, true).map(|it| {
+                format!("{}, {} px: {it}", assessment.current.query.print(), diagram.width)
+            }));
         }
     }
     assert!(defects.is_empty(), "{defects:#?}");

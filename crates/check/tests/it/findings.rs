@@ -1,28 +1,23 @@
 //! Tests that the checker judges only what the user has stated, with inputs that once misled it.
 
-use locksim_check::adviser::{
-    FindingId, Question, Requirement, Severity, Verdict, drift_tolerance,
-};
-use locksim_check::query::RequirementKey;
+use locksim_check::adviser::{FindingId, Requirement, Severity, assess, drift_tolerance};
 use locksim_check::text::Report;
 use locksim_model::limits::{Limits, failover_time};
 use locksim_model::{OutageMode, Outcome};
-use locksim_params::{Keyword, Params, schema};
+use locksim_params::{Keyword, Params};
 use locksim_test_support::{B, millis, seconds};
 
 use crate::support::{
-    advice, assert_report_contains, changes, findings, proposed, query, report_text,
+    advised, assert_report_contains, assessment, changes, findings, proposed, query, redesigned,
+    report_text,
 };
 
 #[test]
 fn slow_recovery_is_a_warning_if_no_limit_is_stated() {
-    let job = "library=shedlock&every=5m&work=2h&lease=3h&dbtime=on&hold=30";
+    let job = "library=shedlock&every=5m&work=2m&lease=3h&dbtime=on&hold=30";
     for (input, time) in [(job, "3 h 6 min"), ("service=postgres&workload=leader", "2 h 12 min")] {
-        assert_eq!(
-            (advice(input).verdict(), findings(input)[0]),
-            (Verdict::Keep, FindingId::SlowFailover)
-        );
-        assert_report_contains(input, &[", but after a crash", time]);
+        assert_eq!((changes(input), findings(input)[0]), (String::new(), FindingId::SlowFailover));
+        assert_report_contains(input, &["after a crash", time]);
     }
 }
 
@@ -33,10 +28,7 @@ fn working_settings_are_kept_if_no_requirement_is_stated() {
         "library=shedlock&every=10&work=2&lease=30&hold=5&dbtime=on",
         "library=laravel&every=1m&work=10&lease=1m&once=on",
     ] {
-        assert!(
-            advice(input).verdict() == Verdict::Keep && !advice(input).current.has_errors(),
-            "{input}"
-        );
+        assert!(assessment(input).current.problems().next().is_none(), "{input}");
     }
 }
 
@@ -45,10 +37,10 @@ fn longer_lease_time_is_preferred_to_watchdog_which_starts_from_its_default() {
     let input = "library=redisson&renew=off&lease=10m&work=12m&freeze=60";
     assert_eq!(changes(input), "lease=20m");
     let input = "library=redisson&renew=off&lease=10m&work=12m&pause=5&wait=2m";
-    assert_eq!(changes(input), "lease=30&renew=on");
+    assert_eq!((changes(input), redesigned(input).params().lease), (String::new(), seconds(30)));
     assert_report_contains(
         input,
-        &["Omit the lease time.", "lockWatchdogTimeout then applies, and defaults to 30 s"],
+        &["Omit the lease time.", "only if your code always calls unlock()"],
     );
 }
 
@@ -73,24 +65,20 @@ fn stated_failover_time_gives_longest_lease_that_fits_and_its_interval() {
 #[test]
 fn campaign_without_recheck_is_an_error() {
     let input = "library=etcd&workload=leader&lease=15&recheck=off";
-    assert_eq!(
-        (findings(input)[0], changes(input).as_str()),
-        (FindingId::StaleCandidate, "recheck=on")
-    );
+    assert_eq!((findings(input)[0], advised(input)), (FindingId::StaleCandidate, vec!["recheck"]));
     assert_eq!(FindingId::StaleCandidate.severity(), Severity::Error);
 }
 
 #[test]
 fn conflict_shows_sum_best_value_and_its_settings() {
     let parts = [
-        "No settings allow failover within 20 s",
-        "takes 20.1 s",
-        "lease to 10 s",
-        "lock-delay to 0 s",
-        "2 × 10 s (the TTL)",
         "2 × 15 s (the TTL) + 15 s (lock-delay)",
+        "No durations allow failover within 20 s",
+        "takes 20.1 s",
+        "lease at 10 s",
+        "lock-delay at 0 s",
     ];
-    assert_report_contains("service=consul&workload=leader&lease=15&wait=20", &parts);
+    assert_report_contains("service=consul&workload=leader&lease=15&abort=on&wait=20", &parts);
 }
 
 #[test]
@@ -99,9 +87,9 @@ fn outage_tolerance_is_the_worst_case_and_names_its_form() {
         "library=curator&workload=leader&outage=10",
         "service=consul&workload=leader&lease=15&outage=10",
     ] {
-        let (advice, worst) =
-            (advice(input), Limits::of(query(input).run().setup()).worst_outage());
-        let outage = advice.current.measurement(Requirement::Outage).expect(input);
+        let (assessment, worst) =
+            (assessment(input), Limits::of(query(input).run().setup()).worst_outage());
+        let outage = assessment.current.measurement(Requirement::Outage).expect(input);
         assert!(outage.fails() && outage.limit.duration == worst.limit.duration, "{input}");
         assert_eq!(outage.outage_mode, Some(OutageMode::Refuse), "{input}");
         assert_report_contains(input, &["if requests are refused"]);
@@ -109,70 +97,70 @@ fn outage_tolerance_is_the_worst_case_and_names_its_form() {
 }
 
 #[test]
-fn leader_with_long_deadline_steps_down_instead_of_getting_long_session() {
-    let input = "service=zookeeper&workload=leader&lease=40&deadline=5m";
-    assert_eq!(changes(input), "abort=on");
-    assert_report_contains(input, &["Step down as soon as the connection is lost"]);
+fn leader_with_long_deadline_is_advised_to_step_down() {
+    assert_report_contains(
+        "service=zookeeper&workload=leader&lease=40&deadline=5m",
+        &["Step down as soon as the connection is lost"],
+    );
 }
 
 #[test]
 fn client_go_proposal_keeps_drift_tolerance_and_mentions_restart() {
     let input = "library=client-go&outage=60";
-    assert_eq!(drift_tolerance(proposed(input).setup()), Some(50));
-    assert_report_contains(input, &["Accept the restart"]);
+    assert_eq!(drift_tolerance(&proposed(input)), Some(50));
+    assert_report_contains(input, &["accept the restart"]);
 }
 
 #[test]
 fn fixed_delay_job_runs_about_once_per_period_with_proposed_settings() {
     let input = "library=shedlock&schedule=fixed-delay&every=60&lease=30&hold=10&clients=3&work=45&db-time=on";
     assert_eq!(findings(input), [FindingId::LeaseShorterThanWork, FindingId::JobCanRepeat]);
-    assert_eq!(changes(input), "lease=70&hold=60");
+    assert_eq!(changes(input), "lease=70");
     assert_report_contains(
         &format!("{input}&symptom=job-ran-twice"),
         &[r#""causes":["Likely","Likely""#],
     );
-    let lock = *proposed(input).params();
+    let lock = *redesigned(input).params();
+    assert_eq!((lock.lease, lock.hold), (seconds(70), seconds(60)));
     let short = Params { work: seconds(5), starts: lock.starts.with(B, seconds(20)), ..lock };
     assert!(Outcome::of(*short.resolve().setup()).work_overlap.is_zero());
 }
 
 #[test]
-fn value_on_which_the_answer_depends_is_asked_for() {
-    let work = Question::Requirement(RequirementKey::Work);
-    for (input, questions) in [
-        ("library=redsync", vec![work]),
-        ("library=redsync&lease=unknown", vec![Question::Setting(&schema::LEASE), work]),
-        ("library=redisson", vec![]),
-        ("library=shedlock&work=1&db-time=unknown", vec![]),
-        (
-            "library=patroni&symptom=primary-demoted",
-            vec![Question::Requirement(RequirementKey::Outage)],
-        ),
-        ("library=patroni&outage=0&symptom=primary-demoted", vec![]),
+fn only_a_value_on_which_a_result_depends_is_asked_for() {
+    for (input, expected) in [
+        ("library=redsync", &[][..]),
+        ("library=redsync&pause=1", &["work"]),
+        ("library=redsync&lease=unknown", &["lease"]),
+        ("library=shedlock&lease=30", &["every"]),
+        ("library=shedlock&every=60", &["lease"]),
+        ("service=redis", &["lease"]),
+        ("library=redisson&renew=off", &["lease"]),
+        ("library=shedlock&lease=30&every=60&db-time=unknown", &[]),
     ] {
-        let advice = advice(input);
-        assert!(questions.is_empty() || advice.recommended().is_none(), "{input}");
-        assert_eq!(advice.current.questions, questions, "{input}");
+        let unchecked = Report::of(&assess(&query(input))).unchecked;
+        assert_eq!(
+            unchecked.iter().flat_map(|entry| &entry.key).collect::<Vec<_>>(),
+            expected,
+            "{input}"
+        );
     }
 }
 
 #[test]
 fn unknown_value_is_neither_judged_nor_changed() {
     let input = "library=shedlock&every=1m&lease=30&work=40&db-time=unknown";
-    assert!(!findings(input).contains(&FindingId::ClientClocks) && changes(input) == "lease=60");
-    assert_report_contains(input, &["not checked: “usingDbTime” and what the lock protects"]);
+    assert!(assessment(input).current.problems().count() == 1 && changes(input) == "lease=60");
     let pause =
-        *advice("library=client-go").current.measurement(Requirement::Pause).expect("a fact");
+        *assessment("library=client-go").current.measurement(Requirement::Pause).expect("a fact");
     assert!(pause.is_met.is_none() && pause.limit.duration.is_ok_and(|it| it > millis(9_900)));
 }
 
 #[test]
 fn best_value_of_conflict_is_that_of_its_settings() {
-    let best = advice("library=redisson&work=40&pause=30&wait=10")
-        .conflict
-        .and_then(|it| it.best)
-        .expect("a conflict");
-    assert_eq!(best.measurement.limit.duration, failover_time(best.lock.setup()).duration);
+    let conflict =
+        assessment("library=redisson&work=40&pause=30&wait=10").conflict.expect("a conflict");
+    assert_eq!(conflict.best.limit.duration, failover_time(conflict.lock.setup()).duration);
 }
 
 #[test]
@@ -187,24 +175,12 @@ fn storage_recipe_is_shown_only_for_chosen_store() {
 }
 
 #[test]
-fn proposal_that_lets_work_outlast_the_lock_says_so() {
-    for input in
-        ["library=curator&outage=10&work=10m", "library=shedlock&every=60&work=2h&wait=5m&pause=20"]
-    {
-        let tradeoffs = Report::of(&advice(input)).tradeoffs.join(" ");
-        assert!(tradeoffs.contains("two clients then work at the same time for"), "{tradeoffs}");
-    }
-}
-
-#[test]
 fn settings_that_exist_are_not_reported_as_conflict() {
     for input in [
-        "service=postgres&workload=leader&outage=20",
         "service=postgres&workload=cron&work=1&skew=20&wait=2m",
         "service=etcd&workload=cron&every=5m&work=1&skew=100&wait=320",
-        "library=curator&renew=off&work=200&outage=1&wait=8",
     ] {
-        assert_eq!(advice(input).verdict(), Verdict::Change, "{input}");
+        assert!(assessment(input).proposed.is_some(), "{input}");
     }
 }
 
@@ -222,36 +198,21 @@ fn proposed_values_are_practical() {
     let keepalive =
         proposed("service=postgres&workload=leader&wait=30&outage=20").params().keepalive;
     assert_eq!(keepalive, keepalive.round_up(seconds(1)));
-    let conflict = advice("service=consul&workload=leader&outage=60&pause=30&wait=5m").conflict;
-    assert!(
-        conflict.and_then(|it| it.best).is_some_and(|it| it.lock.params().lease < seconds(150))
-    );
 }
 
 #[test]
 fn every_finding_has_section_in_docs_with_its_severity() {
     let docs = include_str!("../../../../docs/findings.md");
     let (errors, warnings) = docs.split_once("\n## Warnings").expect("a section of warnings");
+    let (warnings, notes) = warnings.split_once("\n## Notes").expect("a section of notes");
     for id in FindingId::ALL {
-        let section = if id.severity() == Severity::Error { errors } else { warnings };
+        let section = [errors, warnings, notes][id.severity() as usize];
         let heading = format!("### {}\n", id.keyword());
         let (_, text) = section.split_once(&heading).expect(&heading);
         let example = text.split('\'').nth(1).expect("an example query in quotes");
-        assert!(findings(example).contains(id), "{example}: {:?}", findings(example));
+        let severity = assess(&query(example)).current.finding(*id).map(|finding| finding.severity);
+        assert_eq!(severity, Some(id.severity()), "{example}");
     }
-}
-
-#[test]
-fn job_with_fixed_delay_gets_its_rate_limit_and_the_unknown_safeguard() {
-    let input =
-        "library=shedlock&lease=30&every=60&schedule=fixed-delay&hold=10&db-time=unknown&work=45";
-    assert_report_contains(
-        input,
-        &["at most once every 60 s", "usingDbTime(), unless you already do"],
-    );
-    let report = Report::of(&advice(input));
-    assert_eq!(report.fixed, ["lease-shorter-than-work", "job-can-repeat"]);
-    assert!(report.example_code.is_some_and(|it| it.is_code && it.text.contains(".usingDbTime()")));
 }
 
 #[test]
@@ -266,29 +227,23 @@ fn more_frequent_renewal_is_named_as_tradeoff() {
 fn less_room_for_clock_drift_is_named_as_tradeoff() {
     assert_report_contains(
         "library=client-go&lease=60&deadline=10&wait=30",
-        &["exceeds the renewal deadline by 100% instead of 500%"],
+        &["clock drift: 100% instead of 500%"],
     );
 }
 
 #[test]
-fn proposed_lease_of_client_go_is_explained() {
+fn client_go_fix_comes_with_its_alternatives() {
     assert_report_contains(
         "library=client-go&shutdown=release&outage=30",
-        &[
-            "An outage of 30 s",
-            "25% longer",
-            "(135 s)",
-            "Accept the restart",
-            "Turn off ReleaseOnCancel",
-        ],
+        &["an outage of 30 s", "Turn off ReleaseOnCancel", "accept the restart"],
     );
 }
 
 #[test]
-fn settings_that_can_stay_are_said_to_meet_the_requirements() {
+fn requirement_that_is_met_is_reported_as_itself() {
     assert_report_contains(
         "library=etcd&work=3&protects=data",
-        &["Your settings meet your requirements, but", "We propose no change", "“Unlimited” means"],
+        &["The lock outlasts 3 s of work.", "“Unlimited” means"],
     );
 }
 
@@ -299,22 +254,27 @@ fn retries_of_using_are_reported_once_they_can_consume_the_lease() {
         let ids = findings(&format!("{input}&tries={tries}"));
         assert_eq!(ids.contains(&FindingId::WaitConsumesLease), is_reported, "{tries}");
     }
-    let report = Report::of(&advice(&format!("{input}&acquire=60")));
-    assert!(!report.recommendations[0].title.contains("retryCount"));
-    assert!(report.recommendations[1].explanation.contains("retry around the call"));
+    let input = format!("{input}&acquire=60");
+    assert_eq!(changes(&input), "");
+    assert_report_contains(&input, &["retry around the call"]);
 }
 
 #[test]
 fn allowed_error_does_not_make_its_requirement_met() {
-    let mut advice = advice("library=client-go&outage=30");
-    advice.allow(&[FindingId::OutageNotTolerated]);
-    assert!(!Report::of(&advice).headline.title.contains("meet your requirements"));
+    assert_report_contains(
+        "library=client-go&outage=30&allow=outage-not-tolerated",
+        &["Missed: an outage of 30 s.", r#""fix":null"#],
+    );
 }
 
 #[test]
 fn shorter_keepalive_is_said_to_let_work_outlast_the_lock() {
-    let tradeoffs = Report::of(&advice("service=postgres&work=1h&wait=60")).tradeoffs.join(" ");
-    assert!(tradeoffs.contains("two clients then work at the same time for"), "{tradeoffs}");
+    let tradeoffs = Report::of(&assessment("service=postgres&work=1h&wait=60"))
+        .fix
+        .expect("a fix")
+        .costs
+        .join(" ");
+    assert!(tradeoffs.contains("can keep working after it has lost the lock"), "{tradeoffs}");
 }
 
 #[test]
@@ -325,9 +285,9 @@ fn report_states_what_it_assumes_about_the_application() {
     );
     assert_report_contains(
         "library=shedlock&every=48h&lease=2h&work=20m",
-        &["due again within 48 h"],
+        &["until it is next due"],
     );
-    assert_report_contains("library=redsync&work=1&acquire=5", &["not a worst case"]);
+    assert_report_contains("library=redsync&work=1&acquire=5", &["a lower bound"]);
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use locksim_check::adviser::Likelihood;
 use locksim_check::input::{Input, ValueSource};
-use locksim_check::query::CheckQuery;
+use locksim_check::query::{CheckQuery, keys_in};
 use locksim_check::reader::read;
 use locksim_check::symptoms::symptom_info;
 use locksim_check::text::Report;
@@ -10,10 +10,10 @@ use locksim_check::text::form::{CheckForm, FormField};
 use locksim_check::text::lookup::look_up;
 use locksim_params::library::{LibrarySpec, SymptomId};
 use locksim_params::schema;
-use locksim_params::{KEYS, Key, Keyword, Query};
+use locksim_params::{KEYS, Key, Keyword, Query, ValueKind};
 use locksim_test_support::sweep;
 
-use crate::support::{advice, checks, query};
+use crate::support::{assessment, checks, query};
 
 fn inputs(query: &CheckQuery) -> Vec<FormField> {
     let CheckForm { lock, advanced, protection, requirements } = CheckForm::of(query);
@@ -173,7 +173,7 @@ fn lookup_matches_names_and_flags_fuzzy_or_unknown_input() {
 #[test]
 fn user_values_identify_likely_cause() {
     let likely_causes = |numbers: &str| {
-        let report = Report::of(&advice(&format!(
+        let report = Report::of(&assessment(&format!(
             "library=redisson&symptom=lock-not-owned&work=60&{numbers}"
         )));
         let causes = symptom_info(SymptomId::LockNotOwned).causes.iter().zip(report.causes);
@@ -205,7 +205,10 @@ fn message_selects_lock_but_leaves_its_settings_unknown() {
 fn query_accepts_parameter_aliases() {
     let (query, notices) = CheckQuery::parse("library=shedlock&dbtime=on&freeze=9&guards=work");
     assert_eq!(notices, []);
-    assert_eq!(query.print(), "library=shedlock&db-time=on&pause=9&protects=work");
+    assert_eq!(
+        query.print(),
+        "library=shedlock&lease=unknown&every=unknown&db-time=on&pause=9&protects=work"
+    );
 }
 
 #[test]
@@ -217,7 +220,7 @@ fn store_that_cannot_hold_the_resource_is_rejected() {
 #[test]
 fn lease_time_from_text_applies_only_while_renewal_is_off() {
     let text = "RLock lock = redisson.getLock(name);\nlock.lock(10, TimeUnit.SECONDS);";
-    let input = Input::new(read(text, None).expect("a short text").pop(), "").0;
+    let input = Input::new(read(text).expect("a short text").locks.pop(), "").0;
     let with_renewal_of = |input: Input, lock: &str| {
         let renew = CheckQuery::parse(lock).0.lock.get(&schema::RENEW);
         let query = input.query.with_value(&schema::RENEW, renew);
@@ -226,4 +229,42 @@ fn lease_time_from_text_applies_only_while_renewal_is_off() {
     let renewing = with_renewal_of(input.clone(), "library=redisson");
     assert_eq!(renewing.source(&schema::LEASE), ValueSource::Unknown);
     assert_eq!(with_renewal_of(renewing, "library=redisson&renew=off").query, input.query);
+}
+
+#[test]
+fn code_is_not_matched_against_messages_by_single_words() {
+    let found = look_up("job.run(); if (twice) { instances.scheduled(); }").expect("a result");
+    assert!(found.matches.iter().all(|found| found.symptom.is_none()));
+}
+
+#[test]
+fn every_key_changes_the_run_or_is_rejected() {
+    let mut ignored = Vec::new();
+    for lock in checks().take(sweep::input_count(200).max(19)) {
+        for key in KEYS.iter().filter(|key| {
+            keys_in(key.name).contains(key)
+                && !["service", "storage", "fence-reads", "manager"].contains(&key.name)
+        }) {
+            let values = match key.kind {
+                ValueKind::Choice(keywords) => keywords,
+                ValueKind::Switch => &["off", "on"],
+                ValueKind::Millis(_) => &["60", "700"],
+                _ => &["3", "4", "50"],
+            };
+            let inputs = values.iter().map(|value| {
+                Input::new(
+                    None,
+                    &Input::merge_pairs(&lock.print(), &format!("{}={value}", key.name)),
+                )
+            });
+            let accepted: Vec<_> = inputs
+                .filter(|(_, notices)| notices.is_empty())
+                .map(|(input, _)| *input.query.run().setup())
+                .collect();
+            if accepted.len() == values.len() && accepted.iter().all(|run| *run == accepted[0]) {
+                ignored.push(format!("{} in {}", key.name, lock.print()));
+            }
+        }
+    }
+    assert_eq!(ignored, [""; 0]);
 }

@@ -8,7 +8,7 @@ use locksim_params::Params;
 use locksim_test_support::{parse_query, run, seconds};
 use locksim_view::text::library::{child_process_caveat, validation_error};
 
-use crate::support::{advice, proposed};
+use crate::support::{assessment, proposed};
 
 #[test]
 fn client_go_proposal_allows_for_hanging_release() {
@@ -57,10 +57,10 @@ fn pause_during_renewal_must_end_before_client_go_deadline() {
 }
 
 #[test]
-fn surviving_child_process_is_listed_once_as_warning() {
+fn surviving_child_process_is_listed_once() {
     for query in ["service=consul&workload=leader&lease=15", "library=patroni"] {
         let caveat = child_process_caveat(&parse_query(query).params).expect(query);
-        let report = Report::of(&advice(&format!("{query}&wait=10m&protects=work")));
+        let report = Report::of(&assessment(&format!("{query}&wait=10m&protects=work")));
         let risks = report.findings.iter().filter(|it| it.explanation.starts_with(caveat));
         assert_eq!(risks.count(), 1, "{query}: {:?}", report.findings);
         assert!(report.assumptions.iter().all(|it| !it.contains(caveat)), "{query}");

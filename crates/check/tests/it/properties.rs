@@ -2,14 +2,16 @@
 
 use std::sync::LazyLock;
 
-use locksim_check::adviser::{Advice, Diagnosis, FindingId, Requirement, Verdict, advise};
+use locksim_check::adviser::{
+    Assessment, Diagnosis, FindingId, Requirement, assess, effective_settings,
+};
 use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configurable};
 use locksim_check::text::Report;
 use locksim_check::text::form::{FormField, format_setting_for_prose};
 use locksim_model::OutcomeClass;
 use locksim_model::limits::{
-    Limits, NoLimit, covers, failover_time, min_hold_ends_before_next_run, skew_tolerance,
-    steps_down_in_time,
+    Limits, NoLimit, acquire_timeout, covers, failover_time, min_hold_ends_before_next_run,
+    skew_tolerance, steps_down_in_time,
 };
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{
@@ -17,46 +19,50 @@ use locksim_model::{
     StorageCheckKind, Time, Trace, WorkloadKind,
 };
 use locksim_params::library::LibrarySpec;
-use locksim_params::{KEYS, Params, PoolMode, RenewalChoice, parse_duration, schema};
-use locksim_test_support::{B, millis, run, seconds, start_search, sweep};
+use locksim_params::{KEYS, Params, PoolMode, parse_duration, schema};
+use locksim_test_support::{B, millis, run, run_query, seconds, start_search, sweep};
 use locksim_view::Resource;
+use locksim_view::text::limits::format_exact_nowrap;
 
 use crate::support::checks;
 
 /// The advice for 20 random queries per library and per service, or for a sample of those queries.
-pub static ADVICE: LazyLock<Vec<Advice>> =
-    LazyLock::new(|| checks().take(sweep::input_count(19 * 20)).map(|it| advise(&it)).collect());
+pub static ASSESSMENTS: LazyLock<Vec<Assessment>> =
+    LazyLock::new(|| checks().take(sweep::input_count(19 * 20)).map(|it| assess(&it)).collect());
 
-/// Returns the entries of `ADVICE` that recommend settings, each paired with its proposed query.
-fn proposals() -> impl Iterator<Item = (&'static Advice, CheckQuery)> {
-    ADVICE.iter().filter_map(|it| Some((it, it.recommended()?.query)))
+/// Returns the entries of `ASSESSMENTS` without errors after any fix, each with those settings.
+fn proposals() -> impl Iterator<Item = (&'static Assessment, CheckQuery)> {
+    ASSESSMENTS
+        .iter()
+        .filter_map(|it| (!it.after_fix().has_errors()).then_some((it, it.after_fix().query)))
 }
 
 /// Asserts that `holds` is true for every case, and lists all failing queries.
 fn assert_all<T>(
-    cases: impl Iterator<Item = (&'static Advice, T)>,
-    holds: impl Fn(&Advice, T) -> bool,
+    cases: impl Iterator<Item = (&'static Assessment, T)>,
+    holds: impl Fn(&Assessment, T) -> bool,
 ) {
     let broken: Vec<String> = cases
-        .filter_map(|(advice, it)| (!holds(advice, it)).then(|| advice.current.query.print()))
+        .filter_map(|(assessment, it)| {
+            (!holds(assessment, it)).then(|| assessment.current.query.print())
+        })
         .collect();
     assert!(broken.is_empty(), "{broken:#?}");
 }
 
 #[test]
-fn sample_covers_every_verdict() {
-    for verdict in &[Verdict::Keep, Verdict::Change, Verdict::Conflict] {
-        assert!(
-            ADVICE.iter().filter(|it| it.verdict() == *verdict).count()
-                >= sweep::min_hits(15).max(1),
-            "{verdict:?}"
-        );
+fn sample_has_fixes_conflicts_and_locks_that_need_neither() {
+    for kind in [(false, false), (true, false), (false, true)] {
+        let matching = ASSESSMENTS
+            .iter()
+            .filter(|result| (result.proposed.is_some(), result.conflict.is_some()) == kind);
+        assert!(matching.count() >= sweep::min_hits(15).max(1), "{kind:?}");
     }
 }
 
 #[test]
 fn query_and_proposal_round_trip() {
-    let all = ADVICE.iter().flat_map(|it| {
+    let all = ASSESSMENTS.iter().flat_map(|it| {
         [&it.current].into_iter().chain(&it.proposed).map(move |diagnosis| (it, diagnosis.query))
     });
     assert_all(all, |_, query| CheckQuery::parse(&query.print()) == (query, Vec::new()));
@@ -64,9 +70,9 @@ fn query_and_proposal_round_trip() {
 
 #[test]
 fn checking_proposal_again_keeps_settings_and_limits() {
-    assert_all(proposals(), |advice, proposed| {
-        let again = advise(&proposed);
-        again.verdict() == Verdict::Keep && advice.recommended() == Some(&again.current)
+    assert_all(proposals(), |assessment, proposed| {
+        let again = assess(&proposed);
+        again.proposed.is_none() && *assessment.after_fix() == again.current
     });
 }
 
@@ -143,13 +149,18 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
 
 #[test]
 fn proposal_meets_all_requirements_and_library_rules() {
-    assert_all(proposals(), |advice, proposed| {
-        proposed.run().params().rule_violation().is_none()
-            && proposed.is_protected() != Some(false)
-            && advice.recommended().is_some_and(|it| !it.has_errors())
-    });
+    assert_all(proposals(), |_, proposed| proposed.run().params().rule_violation().is_none());
+    let with_storage_advice = |assessment: &Assessment, fixed| {
+        assessment
+            .advice
+            .iter()
+            .find(|advice| advice.key == &schema::STORAGE)
+            .map_or(fixed, |advice| advice.query)
+    };
     let violations: Vec<_> = proposals()
-        .map(|(_, it)| (it.print(), violated_requirements(&it)))
+        .map(|(assessment, fixed)| {
+            (fixed.print(), violated_requirements(&with_storage_advice(assessment, fixed)))
+        })
         .filter(|(_, violated)| !violated.is_empty())
         .collect();
     assert!(violations.is_empty(), "{violations:#?}");
@@ -157,27 +168,111 @@ fn proposal_meets_all_requirements_and_library_rules() {
 }
 
 #[test]
-fn listed_steps_applied_to_input_give_proposal() {
-    assert_all(proposals(), |advice, proposed| {
-        let steps = Report::of(advice).recommendations;
-        let is_listed = |name: &str| steps.iter().any(|it| it.keys.iter().any(|key| key == name));
-        let has_storage_step = steps.iter().any(|it| it.keys.is_empty());
-        let storage =
-            [&schema::STORAGE, &schema::FENCE_READS].into_iter().filter(|_| has_storage_step);
-        let mut changed = advice.current.query.lock;
-        for key in KEYS.iter().copied().filter(|it| is_listed(it.name)).chain(storage) {
-            changed.set(key, proposed.lock.get(key));
+fn fix_changes_only_durations_and_counts_and_leaves_no_error() {
+    assert_all(
+        ASSESSMENTS.iter().filter_map(|result| Some((result, result.proposed.as_ref()?))),
+        |assessment, fixed| {
+            let (before, after) = (assessment.current.query.lock, fixed.query.lock);
+            let mut changed = KEYS.iter().filter(|key| before.get(key) != after.get(key));
+            !fixed.has_errors()
+                && changed.all(|key| {
+                    (after.get(key).duration().is_some() || after.get(key).number().is_some())
+                        && assessment.changes().iter().any(|setting| setting.key == *key)
+                })
+        },
+    );
+}
+
+#[test]
+fn without_work_no_fix_adds_or_shortens_a_lease_that_is_not_renewed() {
+    let fixed_leases =
+        ASSESSMENTS.iter().filter(|result| !result.current.query.run().setup().has_renewals());
+    assert_all(fixed_leases.map(|result| (result, result.current.query)), |_, query| {
+        let requirements = query.requirements.with(RequirementKey::Work, None);
+        assess(&CheckQuery { requirements, ..query }).after_fix().query.lock.lease
+            >= query.lock.lease
+    });
+}
+
+#[test]
+fn every_stated_requirement_is_reported_as_met_missed_or_not_checked() {
+    assert_all(
+        ASSESSMENTS.iter().map(|result| (result, Report::of(result))),
+        |assessment, report| {
+            let (current, stated) = (&assessment.current, assessment.current.query.requirements);
+            Requirement::ALL
+                .iter()
+                .filter_map(|requirement| Some((*requirement, stated.get(requirement.key()?)?)))
+                .all(|(requirement, value)| match current.measurement(requirement) {
+                    None => report
+                        .unchecked
+                        .iter()
+                        .any(|entry| entry.text.contains(&format_exact_nowrap(value))),
+                    Some(measurement) => {
+                        current.problems().any(|finding| finding.requirement == Some(requirement))
+                            || report.results.iter().any(|text| {
+                                text.starts_with("Missed") == measurement.fails()
+                                    && measurement.required.is_some_and(|value| {
+                                        text.contains(&format_exact_nowrap(value))
+                                    })
+                            })
+                    }
+                })
+        },
+    );
+}
+
+#[test]
+fn run_linked_from_an_error_shows_that_error() {
+    let errors = || {
+        ASSESSMENTS.iter().flat_map(|result| {
+            result
+                .current
+                .findings
+                .iter()
+                .filter(|finding| finding.is_error())
+                .map(move |finding| (result, finding))
+        })
+    };
+    let linked = || {
+        errors().filter_map(|(result, finding)| {
+            Some((result, (finding.id, finding.evidence?.resolved()?.print_minimal())))
+        })
+    };
+    assert!(linked().count() * 3 > errors().count() * 2, "most errors should have a run");
+    assert_all(linked(), |assessment, (id, link)| {
+        let trace = run_query(&link);
+        let outcome = &trace.outcome;
+        let time_of = |is: fn(EventKind) -> bool| {
+            trace.events.iter().find(|event| is(event.kind)).map(|event| event.at)
+        };
+        match id {
+            FindingId::LockNeverExpires => outcome.is_stuck() || outcome.missed > 1,
+            FindingId::SkewNotTolerated => outcome.duplicates + outcome.deduplicated > 0,
+            FindingId::HoldLongerThanPeriod => outcome.missed > 0,
+            FindingId::SplitBrain => !outcome.work_overlap.is_zero(),
+            FindingId::AcquireTimeoutTooShort => !outcome.dropped.is_empty(),
+            FindingId::FailoverTooSlow => {
+                time_of(|kind| kind == EventKind::Crashed).is_some_and(|crash| {
+                    acquisition(&trace, crash).is_none_or(|(_, next)| {
+                        Some(next.since(crash))
+                            > assessment.current.query.requirements.failover_time
+                    })
+                })
+            }
+            _ => {
+                outcome.class() != OutcomeClass::Safe
+                    || time_of(|kind| matches!(kind, EventKind::Aborted { .. })).is_some()
+            }
         }
-        let has_reason = advice.proposed.is_none() || !advice.current.findings.is_empty();
-        advice.current.query.with_settings(changed) == proposed && has_reason
     });
 }
 
 #[test]
 fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
-    assert_all(proposals(), |advice, proposed| {
-        let [before, after] =
-            [advice.current.query, proposed].map(|it| Limits::of(it.run().setup()));
+    assert_all(proposals(), |assessment, proposed| {
+        let [before, after] = [assessment.current.query, proposed]
+            .map(|query| Limits::of(effective_settings(&query.run()).setup()));
         let outage = |it: &Limits| {
             it.outage(OutageMode::Hang).rank().min(it.outage(OutageMode::Refuse).rank())
         };
@@ -189,31 +284,31 @@ fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
             FindingId::LockNeverExpires,
             FindingId::SplitBrain,
             FindingId::InvalidSettings,
-            FindingId::TooManyRenewals,
             // A minimum hold exposes a short job to faults for longer.
             FindingId::SkewNotTolerated,
         ];
-        let is_forced = forcing.iter().any(|it| advice.current.finding(*it).is_some())
-            || advice.current.has_errors() && proposed.requirements.failover_time.is_some();
+        let is_forced = forcing.iter().any(|it| assessment.current.finding(*it).is_some())
+            || assessment.current.has_errors() && proposed.requirements.failover_time.is_some();
         !has_fallen
             || is_forced
-                && Report::of(advice)
-                    .tradeoffs
+                && Report::of(assessment)
+                    .fix
                     .iter()
+                    .flat_map(|fix| &fix.costs)
                     .any(|it| it.contains("can now cost you the lock"))
     });
 }
 
 #[test]
 fn removing_requirement_never_adds_error() {
-    let stated = ADVICE.iter().flat_map(|it| {
+    let stated = ASSESSMENTS.iter().flat_map(|it| {
         let keys = RequirementKey::ALL
             .iter()
             .filter(|key| it.current.query.required_value(**key).is_some());
         keys.map(move |&key| (it, key))
     });
-    assert_all(stated, |advice, key| {
-        let (before, query) = (&advice.current, advice.current.query);
+    assert_all(stated, |assessment, key| {
+        let (before, query) = (&assessment.current, assessment.current.query);
         let after = Diagnosis::of(&CheckQuery {
             requirements: query.requirements.with(key, None),
             ..query
@@ -229,8 +324,8 @@ fn removing_requirement_never_adds_error() {
 
 #[test]
 fn check_and_limits_give_same_numbers() {
-    assert_all(ADVICE.iter().map(|it| (it, &it.current)), |_, current| {
-        let limits = Limits::of(current.query.run().setup());
+    assert_all(ASSESSMENTS.iter().map(|it| (it, &it.current)), |_, current| {
+        let limits = Limits::of(effective_settings(&current.query.run()).setup());
         let outage = std::cmp::min_by_key(
             limits.outage(OutageMode::Hang),
             limits.outage(OutageMode::Refuse),
@@ -243,12 +338,15 @@ fn check_and_limits_give_same_numbers() {
         ]
         .into_iter()
         .all(|(requirement, limit)| {
-            current.measurement(requirement).is_some_and(|it| it.limit.duration == limit.duration)
+            current
+                .measurement(requirement)
+                .map_or(Err(NoLimit::Unknown), |measured| measured.limit.duration)
+                == limit.duration
         })
     });
 }
 
-/// Returns a grid of the settings that the user can configure, regardless of the adviser's choices.
+/// Returns a grid of the durations that the user can configure, regardless of the adviser's choices.
 fn settings_grid(query: &CheckQuery) -> Vec<Params> {
     let current = *query.run().params();
     let max = query.required_value(RequirementKey::FailoverTime).unwrap_or(seconds(400));
@@ -263,15 +361,16 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
         .map(|lease| Params { lease, keepalive: lease, ..current })
         .collect();
     let mut vary = |key, variants: &dyn Fn(Params) -> Vec<Params>| {
-        let expand = |it: Params| if is_configurable(&it, key) { variants(it) } else { vec![it] };
+        // A deadline or a minimum hold that the lock lacks would take new code.
+        let is_new = key == &schema::DEADLINE && query.run().setup().renewal_deadline().is_none()
+            || key == &schema::HOLD
+                && current.hold.is_zero()
+                && current.library.is_some()
+                && current.library_field(key).is_none();
+        let expand =
+            |it: Params| if is_configurable(&it, key) && !is_new { variants(it) } else { vec![it] };
         grid = grid.drain(..).flat_map(expand).collect();
     };
-    vary(&schema::RENEW, &|it| {
-        [RenewalChoice::On, RenewalChoice::Off].map(|renew| Params { renew, ..it }).into()
-    });
-    vary(&schema::ABORT, &|it| {
-        [false, true].map(|abort_on_lease_loss| Params { abort_on_lease_loss, ..it }).into()
-    });
     vary(&schema::INTERVAL, &|it| {
         [seconds(1), it.lease / 3].map(|interval| Params { interval: Some(interval), ..it }).into()
     });
@@ -286,15 +385,11 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
     vary(&schema::HOLD, &|it| {
         [it.lease.min(it.every * 9 / 10), Duration::ZERO].map(|hold| Params { hold, ..it }).into()
     });
-    vary(&schema::ONCE, &|it| vec![Params { once: true, ..it }]);
     let is_representable = |it: &Params| {
         it.library_field(&schema::LEASE)
             .is_none_or(|field| it.lease.round_up(field.unit.resolution()) == it.lease)
     };
-    grid.into_iter()
-        .filter(is_representable)
-        .map(|it| Params { pool: PoolMode::Session, ..it })
-        .collect()
+    grid.into_iter().filter(is_representable).collect()
 }
 
 /// Returns whether `lock` meets the requirements of `query`, according to the model's own limits.
@@ -308,15 +403,11 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
         return false;
     }
     let pause = required(RequirementKey::Pause);
-    let late = [
-        required(RequirementKey::Skew),
-        pause.filter(|_| query.is_applicable(RequirementKey::Skew)),
-    ]
-    .into_iter()
-    .flatten()
-    .reduce(|skew, pause| skew + pause);
+    let late = required(RequirementKey::Skew).map(|skew| skew + pause.unwrap_or_default());
     let limits = Limits::of(setup);
-    limits.tolerates_pause(pause.unwrap_or_default())
+    required(RequirementKey::AcquireTime)
+        .is_none_or(|time| covers(acquire_timeout(setup).duration, time))
+        && limits.tolerates_pause(pause.unwrap_or_default())
         && required(RequirementKey::Outage).is_none_or(|it| {
             [OutageMode::Hang, OutageMode::Refuse]
                 .iter()
@@ -330,7 +421,8 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
 
 #[test]
 fn grid_search_finds_no_settings_for_conflicting_requirements() {
-    let conflicts = ADVICE.iter().filter(|it| it.conflict.is_some()).map(|it| it.current.query);
+    let conflicts =
+        ASSESSMENTS.iter().filter(|it| it.conflict.is_some()).map(|it| it.current.query);
     let found = conflicts.filter_map(|query| {
         let lock = settings_grid(&query).into_iter().find(|it| meets_requirements(*it, &query))?;
         Some(format!("{} has {}", query.print(), lock.resolve().print()))
@@ -341,7 +433,7 @@ fn grid_search_finds_no_settings_for_conflicting_requirements() {
 #[test]
 fn default_settings_have_only_errors_that_their_runs_show() {
     for library in LibrarySpec::all() {
-        for finding in advise(&CheckQuery::of_lock(default_lock(Some(library.id), library.service)))
+        for finding in assess(&CheckQuery::of_lock(default_lock(Some(library.id), library.service)))
             .current
             .findings
         {
@@ -357,50 +449,46 @@ fn default_settings_have_only_errors_that_their_runs_show() {
 
 #[test]
 fn check_fails_when_work_outlasts_lease_without_renewal() {
-    let outlasts = |it: &&Advice| {
+    let outlasts = |it: &&Assessment| {
         let lock = *it.current.query.run().setup();
         !lock.has_renewals()
             && lock.max_work_duration()
                 > lock.profile().granted_lease
                     * if lock.profile().lock_delay().is_zero() { 1 } else { 2 }
     };
-    let cases: Vec<&Advice> = ADVICE.iter().filter(outlasts).collect();
+    let cases: Vec<&Assessment> = ASSESSMENTS.iter().filter(outlasts).collect();
     assert!(cases.len() >= sweep::min_hits(15).max(1));
-    assert_all(cases.into_iter().map(|it| (it, ())), |advice, ()| {
-        advice.verdict() != Verdict::Keep
-            && advice.current.finding(FindingId::LeaseShorterThanWork).is_some()
+    assert_all(cases.into_iter().map(|it| (it, ())), |assessment, ()| {
+        assessment.current.finding(FindingId::LeaseShorterThanWork).is_some()
     });
 }
 
 #[test]
-fn every_conflict_has_error_and_satisfiable_relaxations() {
+fn every_conflict_has_an_error_and_its_best_failover_time_is_achievable() {
     assert_all(
-        ADVICE.iter().filter_map(|it| Some((it, it.conflict.as_ref()?))),
-        |advice, conflict| {
-            let is_satisfiable = |query: &CheckQuery| {
-                advise(&CheckQuery::parse(&query.print()).0).verdict() != Verdict::Conflict
-            };
-            advice.current.has_errors()
-                && !conflict.relaxations.is_empty()
-                && conflict.relaxations.iter().all(|it| {
-                    is_satisfiable(&it.query)
-                        && it.query.lock.storage == advice.current.query.lock.storage
-                })
+        ASSESSMENTS.iter().filter_map(|result| Some((result, result.conflict?))),
+        |assessment, conflict| {
+            let query = assessment.current.query;
+            let requirements = query
+                .requirements
+                .with(RequirementKey::FailoverTime, conflict.best.limit.duration.ok());
+            assessment.current.has_errors()
+                && (conflict.requirement != Requirement::FailoverTime
+                    || meets_requirements(
+                        *conflict.lock.params(),
+                        &CheckQuery { requirements, ..query },
+                    ))
         },
     );
 }
 
 #[test]
 fn report_shows_proposed_values_consistently() {
-    assert_all(proposals(), |advice, proposed| {
-        let report = Report::of(advice);
-        let steps: String = report
-            .recommendations
-            .iter()
-            .flat_map(|it| [it.title.as_str(), &it.explanation])
-            .collect();
+    assert_all(proposals(), |assessment, proposed| {
+        let report = Report::of(assessment);
+        let steps = report.fix.map(|fix| fix.title).unwrap_or_default();
         let example = report.example_code.map(|it| it.text).unwrap_or_default();
-        let is_reported = advice
+        let is_reported = assessment
             .changes()
             .into_iter()
             .filter(|it| it.value(&proposed.lock).duration().is_some())
@@ -414,7 +502,7 @@ fn report_shows_proposed_values_consistently() {
                     ))
             });
         // Table values are rounded conservatively, by less than a minute.
-        let mut measurements = advice.recommended().into_iter().flat_map(|it| &it.measurements);
+        let mut measurements = assessment.after_fix().measurements.iter();
         let is_in_table = measurements.all(|(requirement, measurement)| {
             let witness = measurement.witness().map(|it| it.print_minimal());
             let Some(exact) = measurement.limit.duration.ok().filter(|it| !it.is_zero()) else {
@@ -437,7 +525,7 @@ fn report_shows_proposed_values_consistently() {
 
 #[test]
 fn error_quotes_limit_from_table() {
-    let errors = ADVICE
+    let errors = ASSESSMENTS
         .iter()
         .flat_map(|it| it.current.findings.iter().enumerate().map(move |finding| (it, finding)));
     let quoting = [
@@ -446,14 +534,15 @@ fn error_quotes_limit_from_table() {
         Requirement::Partition,
         Requirement::Attempts,
     ];
-    assert_all(errors, |advice, (index, finding)| {
+    assert_all(errors, |assessment, (index, finding)| {
         let requirement =
             finding.requirement.filter(|it| finding.is_error() && quoting.contains(it));
-        let Some(measurement) = requirement.and_then(|it| advice.current.measurement(it)) else {
+        let Some(measurement) = requirement.and_then(|it| assessment.current.measurement(it))
+        else {
             return true;
         };
         let (report, witness) =
-            (Report::of(advice), measurement.witness().map(|it| it.print_minimal()));
+            (Report::of(assessment), measurement.witness().map(|it| it.print_minimal()));
         let text = &report.findings[index];
         let mut cells = report
             .rows
@@ -468,8 +557,9 @@ fn error_quotes_limit_from_table() {
 
 #[test]
 fn proposed_run_has_same_fault_and_no_violation() {
-    let examples =
-        ADVICE.iter().filter_map(|it| Some((it, it.example().filter(|it| it.finding.is_error())?)));
+    let examples = ASSESSMENTS
+        .iter()
+        .filter_map(|it| Some((it, it.example().filter(|it| it.finding.is_error())?)));
     assert_all(examples, |_, example| {
         example.proposed.is_none_or(|replay| {
             let outcome = Outcome::of(*replay.setup());
@@ -489,7 +579,7 @@ fn search_finds_no_violation_within_reported_tolerances() {
             && it.run().setup().max_work_duration() <= seconds(13)
     };
     let searched = std::cell::Cell::new(0);
-    assert_all(proposals().filter(|(_, it)| is_short(it)), |advice, proposed| {
+    assert_all(proposals().filter(|(_, it)| is_short(it)), |assessment, proposed| {
         // Remove the storage check so that a lost lock is visible. That check may be a transaction,
         // which gives the lock a dedicated connection, so use session pooling to keep the
         // connection dedicated.
@@ -504,12 +594,10 @@ fn search_finds_no_violation_within_reported_tolerances() {
         ]
         .into_iter()
         .all(|(requirement, kinds)| {
-            let limit = advice
-                .recommended()
-                .and_then(|it| it.measurement(requirement))
-                .expect("proposal should be measured")
-                .limit
-                .duration;
+            let limit = assessment
+                .after_fix()
+                .measurement(requirement)
+                .map_or(Err(NoLimit::Unknown), |measured| measured.limit.duration);
             let bounds = Bounds {
                 property: Property::worst_for(lock.workload),
                 max_faults: 1,
@@ -520,7 +608,7 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 .finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
             // A pause also delays a job's timer, and so adds to the skew.
-            let skew = advice.recommended().and_then(|it| it.measurement(Requirement::Skew));
+            let skew = assessment.after_fix().measurement(Requirement::Skew);
             found.counterexample.is_none_or(|it| {
                 let duration = it.faults.first().map_or(Duration::ZERO, |it| it.duration());
                 let late =

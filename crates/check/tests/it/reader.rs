@@ -1,15 +1,15 @@
 //! Tests of reading lock settings from a text, and of editing them.
 
-use locksim_check::adviser::advise;
+use locksim_check::adviser::assess;
 use locksim_check::input::{Input, ValueSource};
-use locksim_check::query::CheckQuery;
 use locksim_check::reader::{FoundLock, MAX_TEXT_LEN, ReadError, edit, read};
 use locksim_check::text::Report;
-use locksim_check::text::excerpt::excerpt;
+use locksim_check::text::excerpt::{EXAMPLES, excerpt};
 use locksim_check::text::lookup::look_up;
 use locksim_params::library::LibrarySpec;
+use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Params, schema};
-use locksim_test_support::{sample, seconds, sweep};
+use locksim_test_support::{run_query, sample, seconds, sweep};
 use proptest::collection::vec;
 use proptest::prelude::any;
 
@@ -27,7 +27,7 @@ fn configs() -> impl Iterator<Item = Config> {
 }
 
 fn locks(text: &str) -> Vec<FoundLock> {
-    read(text, None).expect("the text should be short")
+    read(text).expect("the text should be short").locks
 }
 
 fn queries(text: &str) -> Vec<String> {
@@ -36,10 +36,9 @@ fn queries(text: &str) -> Vec<String> {
 
 /// Returns the lines that the report adds to the only lock in `text`, for these requirements.
 fn edited_lines(text: &str, requirements: &str) -> Vec<String> {
-    let lock = locks(text).remove(0);
-    let advice = advise(&Input::new(Some(lock.clone()), requirements).0.query);
-    let steps = Report::of(&advice).with_edits(text, &lock).recommendations;
-    steps.into_iter().flat_map(|it| it.code).flat_map(|it| it.new).collect()
+    let input = Input::new(Some(locks(text).remove(0)), requirements).0;
+    let fix = Report::of(&assess(&input.query)).fix.map(|fix| fix.with_diff(text, &input));
+    fix.into_iter().flat_map(|fix| fix.code).flat_map(|code| code.new).collect()
 }
 
 #[test]
@@ -50,13 +49,20 @@ fn configurations_are_read_exactly() {
     });
     assert_eq!(wrong.collect::<Vec<String>>(), [""; 0]);
     assert!(LibrarySpec::all().all(|library| {
-        configs().flat_map(|it| locks(it.text)).filter(|it| it.library == library.id).count() >= 4
+        configs()
+            .flat_map(|it| locks(it.text))
+            .filter(|it| it.kind.library == Some(library.id))
+            .count()
+            >= 4
     }));
 }
 
 /// Asserts that the first lock in each text has no known value for `key`.
 fn assert_unknown(key: &Key, texts: &[&str]) {
-    let is_read = |text: &&&str| !locks(text).first().expect(text).query().unknown.contains(key);
+    let is_read = |text: &&&str| {
+        let query = locks(text).first().expect(text).query();
+        !query.unknown.contains(key) && !query.assumed.contains(key)
+    };
     assert_eq!(texts.iter().filter(is_read).collect::<Vec<_>>(), [&""; 0]);
 }
 
@@ -179,11 +185,11 @@ fn schedule_with_several_times_is_not_read_as_one_period() {
     assert_unknown(
         &schema::EVERY,
         &[
-            "$s->job($a)->hourlyAt([0, 15])->withoutOverlapping();",
-            "$s->job($a)->hourlyAt('*/5')->withoutOverlapping();",
-            "$s->job($a)->everyMinute()->at('13:00')->withoutOverlapping();",
-            "$s->job($a)->daysOfMonth(1, 15)->at('13:00')->withoutOverlapping();",
-            "$s->job($a)->weekly()->weekdays()->withoutOverlapping();",
+            "$s->call($a)->hourlyAt([0, 15])->withoutOverlapping();",
+            "$s->call($a)->hourlyAt('*/5')->withoutOverlapping();",
+            "$s->call($a)->everyMinute()->at('13:00')->withoutOverlapping();",
+            "$s->call($a)->daysOfMonth(1, 15)->at('13:00')->withoutOverlapping();",
+            "$s->call($a)->weekly()->weekdays()->withoutOverlapping();",
             r#"@Scheduled(cron = "0 0 9 * * *") @Scheduled(cron = "0 5 9 * * *") @SchedulerLock(name = "a")"#,
         ],
     );
@@ -191,7 +197,7 @@ fn schedule_with_several_times_is_not_read_as_one_period() {
 
 #[test]
 fn time_of_day_keeps_the_period_of_a_schedule_of_whole_days() {
-    let job = |schedule: &str| queries(&format!("$s->job($a)->{schedule}->withoutOverlapping();"));
+    let job = |schedule: &str| queries(&format!("$s->call($a)->{schedule}->withoutOverlapping();"));
     assert_eq!(job("at('13:00')"), [query("library=laravel&every=24h").print()]);
     for frequency in ["daily()", "weekly()", "monthly()", "yearlyOn(6, 1)"] {
         assert_eq!(job(&format!("{frequency}->at('13:00')")), job(frequency), "{frequency}");
@@ -204,7 +210,7 @@ fn failover_of_irregular_schedule_includes_its_longest_gap() {
         let text = format!(r#"@Scheduled(cron = "{cron}") @SchedulerLock(lockAtMostFor = "50s")"#);
         let query = Input::new(locks(&text).pop(), "work=10&wait=2h").0.query;
         assert_eq!(query.longest_gap, Some(seconds(gap)));
-        assert!(advise(&query).conflict.is_some(), "{cron}");
+        assert!(assess(&query).conflict.is_some(), "{cron}");
     }
 }
 
@@ -216,7 +222,12 @@ fn longest_gap_includes_a_rest_within_each_hour() {
 
 #[test]
 fn read_lock_is_not_taken_for_an_exclusive_lock() {
-    assert_unknown(&schema::WORKLOAD, &["RLock l = r.getReadWriteLock(n).readLock();\nl.lock();"]);
+    assert_eq!(
+        assess(&locks("RLock l = r.getReadWriteLock(n).readLock();\nl.lock();")[0].query())
+            .current
+            .measurements,
+        []
+    );
 }
 
 #[test]
@@ -282,16 +293,8 @@ fn edits_leave_alone_what_they_could_break() {
             "work=60&outage=1h",
             &["l.lock(90, java.util.concurrent.TimeUnit.SECONDS);"],
         ),
-        (
-            "$s->job($a)->hourly()->withoutOverlapping(other: 1);",
-            "work=5m&wait=2h",
-            &["withoutOverlapping(59)"],
-        ),
-        (
-            "rs.NewMutex(name, options...)",
-            "lease=8&tries=1&retry=100&work=20",
-            &["redsync.WithExpiry(35 * time.Second)"],
-        ),
+        ("$s->call($a)->hourly()->withoutOverlapping(other: 1);", "work=5m&wait=2h", &[]),
+        ("rs.NewMutex(name, options...)", "lease=8&tries=1&retry=100&work=20", &[]),
         ("redlock.using([a], 5000, { retryCount: 3 }, f)", "work=60&acquire=15", &[]),
         ("args: [--leader-elect]", "outage=20", &[]),
         (
@@ -316,7 +319,7 @@ fn options_that_are_not_modeled_are_not_taken_for_the_lease() {
     let lock =
         locks("m = new InterProcessMutex(zk, path); m.acquire(5, TimeUnit.HOURS);").remove(0);
     assert!(lock.readings.iter().any(|it| it.name == "acquire" && it.key.is_none()));
-    assert!(lock.query().unknown.contains(&schema::LEASE));
+    assert!(lock.query().assumed.contains(&schema::LEASE));
 }
 
 #[test]
@@ -340,7 +343,11 @@ fn edits_keep_the_style_and_names_of_the_text() {
             "work=40&outage=1h",
             "l.tryLock(3, 60, TimeUnit.SECONDS);",
         ),
-        ("RLock l = r.getLock(n);\nl.lock(10, TimeUnit.MINUTES);", "work=12m&wait=60", "l.lock();"),
+        (
+            "RLock l = r.getLock(n);\nl.lock(10, TimeUnit.MINUTES);",
+            "work=12m",
+            "l.lock(18, TimeUnit.MINUTES);",
+        ),
         ("TTL = 2 * 60\nwith redis.lock('a', timeout=TTL): pass", "work=200", "TTL = 5 * 60"),
         (
             "redlock.using([key], 5000, handler)",
@@ -363,34 +370,85 @@ fn edits_keep_the_style_and_names_of_the_text() {
 }
 
 #[test]
-fn edited_text_is_read_as_the_proposal() {
+fn text_with_only_the_diff_applied_lacks_the_fixed_errors_and_has_no_new_one() {
     let mut edited_libraries = Vec::new();
-    let requirements = [
-        "work=100&pause=12&abort=on",
+    for requirements in [
+        "",
+        "work=100&pause=12",
         "work=20&wait=4",
         "work=7&outage=25&skew=10",
         "work=3&wait=26h&acquire=90",
-    ];
-    for (Config { text, .. }, requirements) in
-        configs().flat_map(|it| requirements.map(|r| (Config { ..it }, r)))
-    {
-        for (index, lock) in locks(text).into_iter().enumerate() {
-            let advice = advise(&Input::new(Some(lock.clone()), requirements).0.query);
-            let Some(proposed) = advice.proposed.as_ref().map(|it| it.query.lock) else { continue };
-            let keys: Vec<&Key> = advice.changes().iter().map(|it| it.key).collect();
-            let edit = edit(text, &lock, &proposed, &keys);
-            let (mut before, mut after) = (queries(text), queries(&edit.text));
-            let again = CheckQuery::parse(&after.remove(index)).0;
-            // Without a lease time, Redisson's lease is configured elsewhere.
-            for key in edit.keys.iter().filter(|it| !again.unknown.contains(it)) {
-                assert_eq!(again.lock.get(key), proposed.get(key), "{}: {}", key.name, edit.text);
+        "wait=25",
+        "work=100&pause=3",
+    ] {
+        for Config { text, .. } in configs() {
+            for (index, lock) in locks(text).into_iter().enumerate() {
+                let check = |lock: &FoundLock| {
+                    assess(&Input::new(Some(lock.clone()), requirements).0.query)
+                };
+                let before = check(&lock);
+                let keys: Vec<&Key> = before.changes().iter().map(|setting| setting.key).collect();
+                let Some(edit) = before
+                    .proposed
+                    .as_ref()
+                    .and_then(|fixed| edit(text, &lock, &fixed.query.lock, &keys))
+                else {
+                    continue;
+                };
+                let after = check(&locks(&edit.text)[index]).current;
+                assert_eq!(after.query, before.after_fix().query, "{}", edit.text);
+                assert!(
+                    !after.has_errors()
+                        && before
+                            .fixed_findings()
+                            .all(|finding| after.finding(finding.id).is_none()),
+                    "{}",
+                    edit.text
+                );
+                let [old, new] = [text, &edit.text].map(|text| {
+                    let mut others = queries(text);
+                    others.remove(index);
+                    others
+                });
+                assert_eq!(old, new, "other locks changed: {}", edit.text);
+                edited_libraries.push(lock.kind.library);
             }
-            before.remove(index);
-            assert_eq!(before, after, "other locks changed: {}", edit.text);
-            edited_libraries.extend((!edit.keys.is_empty()).then_some(lock.library));
         }
     }
-    assert!(LibrarySpec::all().all(|it| edited_libraries.contains(&it.id)), "{edited_libraries:?}");
+    let mut kinds = LibrarySpec::all().map(|library| Some(library.id)).chain([None]);
+    assert!(kinds.all(|kind| edited_libraries.contains(&kind)), "{edited_libraries:?}");
+}
+
+#[test]
+fn lock_with_known_lease_gets_an_answer_without_any_argument() {
+    let queries = configs().flat_map(|config| locks(config.text)).map(|lock| lock.query());
+    for query in queries.filter(|query| {
+        !query.lacks(&schema::LEASE) && !query.unmodeled.contains(Unmodeled::QueuedJob)
+    }) {
+        assert_ne!(Report::of(&assess(&query)).limits, [], "{}", query.print());
+    }
+}
+
+#[test]
+fn each_example_of_the_empty_page_is_drawn_failing() {
+    for example in EXAMPLES {
+        let figures = Report::of(&assess(&locks(example.code)[0].query())).figures;
+        assert!(
+            run_query(figures[0].query.as_ref().expect("a run")).outcome.class().is_violation(),
+            "{}",
+            example.title
+        );
+    }
+}
+
+#[test]
+fn unrelated_words_elsewhere_do_not_hide_a_lock() {
+    for Config { text, .. } in configs() {
+        let longer = format!(
+            "{text}\n\nlog(hazelcast, etcd, kazoo, pottery, redis_lock, TimeUnit, x, expire=3);"
+        );
+        assert_eq!(queries(&longer), queries(text));
+    }
 }
 
 #[test]
@@ -407,10 +465,10 @@ fn every_fragment_is_part_of_the_example_client_that_the_harness_runs() {
 /// Does everything with `text` that the page does before it asks the adviser.
 fn exercise(text: &str) {
     look_up(text);
-    for lock in read(text, None).unwrap_or_default().iter().take(2) {
+    for lock in read(text).unwrap_or_default().locks.iter().take(2) {
         excerpt(text, lock);
         let proposed = Params { lease: seconds(120), hold: seconds(7), ..lock.query().lock };
-        edit(text, lock, &proposed, &[&schema::LEASE, &schema::HOLD, &schema::RENEW]);
+        edit(text, lock, &proposed, &[&schema::LEASE, &schema::HOLD]);
     }
 }
 
@@ -449,6 +507,9 @@ fn megabyte_of_hostile_text_gets_an_answer() {
         "f(&A,",
         "---\nloop_wait: 1\n",
         "l.extend(1)\n",
+        "r.set(k,v,'EX',A);",
+        "@Scheduled(cron=A)",
+        "// locksim: a\n",
         "items.extend(A)\n",
         "timeout=1,",
         "lockAtMostFor=(",
@@ -463,9 +524,6 @@ fn megabyte_of_hostile_text_gets_an_answer() {
         let repeated = unit.repeat((MAX_TEXT_LEN - prefix.len()) / unit.len());
         exercise(&[prefix, &repeated].concat());
     }
-    assert_eq!(read(&"x".repeat(MAX_TEXT_LEN + 1), None), Err(ReadError::TooLong));
-    assert_eq!(
-        read(&"@SchedulerLock() void a() {}\n".repeat(101), None),
-        Err(ReadError::TooManyLocks)
-    );
+    assert_eq!(read(&"x".repeat(MAX_TEXT_LEN + 1)), Err(ReadError::TooLong));
+    assert_eq!(read(&"@SchedulerLock() void a() {}\n".repeat(101)), Err(ReadError::TooManyLocks));
 }

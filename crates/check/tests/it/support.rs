@@ -1,7 +1,7 @@
 //! Helpers and random inputs for the checker's tests.
 
-use locksim_check::adviser::{Advice, FindingId, advise};
-use locksim_check::query::{CheckQuery, Requirements, Setting, default_lock};
+use locksim_check::adviser::{Assessment, FindingId, assess};
+use locksim_check::query::{CheckQuery, Requirements, Setting, default_lock, keys_in};
 use locksim_check::text::Report;
 use locksim_model::{Duration, ServiceKind, StorageCheckKind, WorkloadKind};
 use locksim_params::library::LibraryId;
@@ -18,26 +18,43 @@ pub fn query(text: &str) -> CheckQuery {
     query
 }
 
-pub fn advice(text: &str) -> Advice {
-    advise(&query(text))
+/// Checks a query. One that omits its lease or its period gets that of the simulator's run.
+pub fn assessment(text: &str) -> Assessment {
+    let query = query(text);
+    let unknown = query.unknown.keys().filter(|key| keys_in(text).contains(key)).collect();
+    assess(&CheckQuery { unknown, ..query })
 }
 
-/// Returns the fault-free run with the recommended settings.
+/// Returns the keys that stand for the advice.
+pub fn advised(text: &str) -> Vec<&'static str> {
+    assessment(text).advice.iter().map(|advice| advice.key.name).collect()
+}
+
+/// Returns the settings that result from following the first advice, and then its fix.
+pub fn redesigned(text: &str) -> Resolved {
+    let design = assess(&assessment(text).advice.first().expect(text).query);
+    assert!(!design.after_fix().has_errors(), "{text}");
+    design.after_fix().query.run()
+}
+
+/// Returns the fault-free run after the fix, which must leave no error.
 pub fn proposed(text: &str) -> Resolved {
-    advice(text).recommended().expect(text).query.run()
+    let assessment = assessment(text);
+    assert!(!assessment.after_fix().has_errors(), "{text}");
+    assessment.after_fix().query.run()
 }
 
 /// Returns the proposed changes as a query string.
 pub fn changes(input: &str) -> String {
-    let advice = advice(input);
-    let lock = advice.recommended().expect(input).query.lock;
+    let assessment = assessment(input);
+    let lock = assessment.after_fix().query.lock;
     let pair = |it: Setting| format!("{}={}", it.key.name, it.key.kind.print(it.value(&lock)));
-    advice.changes().into_iter().map(pair).collect::<Vec<String>>().join("&")
+    assessment.changes().into_iter().map(pair).collect::<Vec<String>>().join("&")
 }
 
 /// Returns the kinds of the findings about the current settings, starting with the worst.
 pub fn findings(input: &str) -> Vec<FindingId> {
-    advice(input).current.findings.iter().map(|it| it.id).collect()
+    assessment(input).current.findings.iter().map(|it| it.id).collect()
 }
 
 /// Asserts that the report contains all `parts`, in this order.
@@ -55,7 +72,7 @@ pub fn assert_report_contains(input: &str, parts: &[&str]) {
 /// Returns the full report as JSON, with non-breaking spaces replaced by regular ones.
 pub fn report_text(text: &str) -> String {
     let report =
-        serde_json::to_string(&Report::of(&advice(text))).expect("report should serialize");
+        serde_json::to_string(&Report::of(&assessment(text))).expect("report should serialize");
     report.replace('\u{a0}', " ")
 }
 

@@ -1,42 +1,71 @@
 //! The JSON output of `locksim check`. `docs/command-line.md` documents its keys.
 
-use locksim_check::adviser::{Advice, Diagnosis, Measurement};
+use locksim_check::adviser::{Assessment, Diagnosis, Measurement};
 use locksim_check::input::{Input, ValueSource};
 use locksim_check::query::Setting;
-use locksim_check::text::FindingText;
+use locksim_check::symptoms::symptom_info;
+use locksim_check::text::excerpt::NOT_MODELED;
+use locksim_check::text::{AdviceText, FindingText, describe_reason};
 use locksim_params::{Keyword, Resolved};
 use serde_json::{Map, Value, json};
 
 use super::CheckedLock;
+use super::files::SourceFile;
 
-pub fn format(lock: &CheckedLock) -> Value {
-    let CheckedLock { file, input, advice, report } = lock;
-    let recommended = advice.recommended().map(|it| it.query);
-    let change = |setting: Setting| {
-        let value = |it: &Diagnosis| setting.key.kind.print(setting.value(&it.query.lock));
-        json!({ "key": setting.key.name, "name": setting.name(), "from": value(&advice.current), "to": advice.proposed.as_ref().map(value) })
-    };
-    let conflict = advice.conflict.as_ref().map(|it| {
-        let requirements: Vec<&str> = [it.requirement].into_iter().chain(it.conflicts_with).map(|it| it.keyword()).collect();
-        json!({ "needs": requirements, "ways_out": it.relaxations.iter().map(|it| it.query.print()).collect::<Vec<_>>() })
+/// Returns one line for each lock, whether it was checked or not.
+pub fn format(locks: &[CheckedLock], files: &[SourceFile]) -> String {
+    let others = files.iter().flat_map(|file| {
+        file.document.others.iter().map(|other| {
+            json!({
+                "file": file.name,
+                "line": other.line,
+                "library": null,
+                "settings": {},
+                "findings": [],
+                "not_checked": [format!("{}. {NOT_MODELED}", other.description)],
+                "changes": [],
+                "proposed": null,
+                "run": null,
+            })
+        })
     });
-    let finding = |it: &FindingText| json!({ "id": it.id, "severity": it.severity, "message": format!("{} {}", it.title(), it.explanation), "witness": it.witness });
+    locks.iter().map(format_lock).chain(others).map(|lock| lock.to_string() + "\n").collect()
+}
+
+fn format_lock(lock: &CheckedLock) -> Value {
+    let CheckedLock { file, input, assessment, report } = lock;
+    let fixed = assessment.after_fix();
+    let usable = (!fixed.has_errors() && !fixed.measurements.is_empty()).then_some(fixed);
+    let usable = assessment.proposed.as_ref().or(usable).map(|diagnosis| diagnosis.query);
+    let change = |setting: Setting| {
+        let value =
+            |diagnosis: &Diagnosis| setting.key.kind.print(setting.value(&diagnosis.query.lock));
+        json!({ "key": setting.key.name, "name": setting.name(), "from": value(&assessment.current), "to": value(fixed) })
+    };
+    let conflict = assessment.conflict.map(|conflict| {
+        json!({ "requirement": conflict.requirement.keyword(), "best_us": conflict.best.limit.duration.ok(), "message": report.conflict })
+    });
+    let finding = |text: &FindingText| json!({ "id": text.id, "severity": text.severity, "message": format!("{} {}", text.title(), text.explanation), "witness": text.witness });
+    let advice = |text: &AdviceText| json!({ "message": format!("{} {}", text.title, text.explanation).trim_end(), "query": text.query });
+    let causes = input.query.symptom.into_iter().flat_map(|id| symptom_info(id).causes);
     json!({
-        "file": file.map(|it| &it.name),
-        "line": input.found.as_ref().map(|it| it.line),
-        "library": input.query.lock.library().map(|it| it.id.keyword()),
+        "file": file.map(|file| &file.name),
+        "line": input.found.as_ref().map(|lock| lock.line),
+        "library": input.query.lock.library().map(|library| library.id.keyword()),
         "settings": settings(input),
         "query": input.query.print(),
-        "verdict": advice.verdict().keyword(),
-        "headline": report.headline.title,
+        "headline": report.headline(),
         "findings": report.findings.iter().map(finding).collect::<Vec<_>>(),
-        "missing": report.questions.iter().map(|it| &it.key).collect::<Vec<_>>(),
-        "needs": needs(advice),
-        "changes": advice.changes().into_iter().map(change).collect::<Vec<_>>(),
-        "proposed": recommended.map(|it| it.print()),
-        "run": recommended.map(|it| it.run().print()),
-        "code": report.example_code.as_ref().map(|it| &it.text),
+        "not_checked": report.unchecked.iter().map(|entry| &entry.text).collect::<Vec<_>>(),
+        "missing": report.unchecked.iter().flat_map(|entry| &entry.key).collect::<Vec<_>>(),
+        "requirements": requirements(assessment),
+        "changes": assessment.changes().into_iter().map(change).collect::<Vec<_>>(),
+        "proposed": usable.map(|query| query.print()),
+        "run": usable.map(|query| query.run().print()),
+        "code": report.example_code.as_ref().map(|example| &example.text),
         "conflict": conflict,
+        "advice": report.advice.iter().map(advice).collect::<Vec<_>>(),
+        "causes": causes.map(|cause| cause.text).collect::<Vec<_>>(),
     })
 }
 
@@ -54,7 +83,7 @@ fn settings(input: &Input) -> Map<String, Value> {
     input.settings().into_iter().map(entry).collect()
 }
 
-fn needs(advice: &Advice) -> Map<String, Value> {
+fn requirements(assessment: &Assessment) -> Map<String, Value> {
     let limit = |measurement: &Measurement| {
         let Measurement { is_met, limit, .. } = measurement;
         let witness = measurement.witness().as_ref().map(Resolved::print_minimal);
@@ -67,17 +96,23 @@ fn needs(advice: &Advice) -> Map<String, Value> {
         }
         json
     };
-    let (current, recommended) = (&advice.current, advice.recommended());
+    let (current, fixed) = (&assessment.current, assessment.proposed.as_ref());
     let requirements = current.measurements.iter().map(|(requirement, now)| {
-        let proposed = recommended.and_then(|it| it.measurement(*requirement));
+        let proposed = fixed.and_then(|it| it.measurement(*requirement));
         (
             requirement.keyword().into(),
             json!({ "now": limit(now), "proposed": proposed.map(limit) }),
         )
     });
     let protection = current.protection.map(|now| {
-        let proposed = recommended.and_then(|it| it.protection).map(|it| limit(&it));
-        ("guards".into(), json!({ "now": limit(&now), "proposed": proposed }))
+        let proposed = fixed.and_then(|it| it.protection).map(|it| limit(&it));
+        ("protection".into(), json!({ "now": limit(&now), "proposed": proposed }))
     });
-    requirements.chain(protection).collect()
+    let skipped = current.skipped.iter().map(|(requirement, reason)| {
+        (
+            requirement.keyword().into(),
+            json!({ "not_checked": describe_reason(*reason, &current.query) }),
+        )
+    });
+    requirements.chain(skipped).chain(protection).collect()
 }

@@ -1,21 +1,23 @@
 //! The `locksim check` command.
 
+mod files;
 mod json;
 mod text;
 
-use std::fs::File;
-use std::io::{self, Read as _};
 use std::path::Path;
 use std::process::ExitCode;
 
 use clap::Args;
 use clap::builder::{PossibleValuesParser, TypedValueParser};
-use locksim_check::adviser::{Advice, FindingId, advise};
+use files::{SourceFile, read_argument};
+use locksim_check::adviser::{Assessment, FindingId, assess};
 use locksim_check::input::Input;
-use locksim_check::query::CheckQuery;
-use locksim_check::reader::{MAX_TEXT_LEN, read};
+use locksim_check::query::{CheckQuery, Requirements, keys_in};
+use locksim_check::reader::FoundLock;
+use locksim_check::symptoms::symptom_info;
 use locksim_check::text::Report;
-use locksim_check::text::lookup::unsupported_tool;
+use locksim_check::text::excerpt::STRAY_COMMENT;
+use locksim_check::text::lookup::{look_up, unsupported_tool};
 use locksim_params::library::LibrarySpec;
 use locksim_params::{Keyword, Notice, schema};
 
@@ -24,9 +26,10 @@ use super::{Format, extract_query, replace_nbsp, text_output, write_output};
 /// The arguments of `locksim check`.
 #[derive(Args)]
 pub struct CheckArgs {
-    /// Files to read locks from, `-` for stdin, and settings or requirements as `key=value` pairs or
-    /// as a URL. Pairs override what was read, and apply to every lock.
-    #[arg(value_name = "FILE|KEY=VALUE|URL", required = true)]
+    /// Files or directories to read locks from, `-` for stdin, and settings or requirements as
+    /// `key=value` pairs or as a URL. With one lock, pairs override what was read. With several,
+    /// they fill only what is unknown.
+    #[arg(value_name = "PATH|KEY=VALUE|URL", required = true)]
     arguments: Vec<String>,
     /// Accept a risk: do not report findings with this ID. May be repeated.
     #[arg(long, value_name = "ID", value_delimiter = ',', value_parser = finding_parser(), hide_possible_values = true)]
@@ -34,7 +37,7 @@ pub struct CheckArgs {
     /// Exit with status 1 if there are warnings too.
     #[arg(long)]
     deny_warnings: bool,
-    /// Also print the assumptions and a complete example.
+    /// Also print the notes in full, the settings, all limits, the runs and a complete example.
     #[arg(long, short)]
     verbose: bool,
     /// Output format.
@@ -47,72 +50,122 @@ fn finding_parser() -> impl TypedValueParser<Value = FindingId> {
         .try_map(|it| FindingId::from_keyword(&it).ok_or("unknown ID"))
 }
 
-/// The result of a check, from the best to the worst. The discriminant is the exit status.
+/// The result of a check, from the best to the worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Status {
-    Passed = 0,
-    Failed = 1,
-    /// The input is bad or lacks a value, or the output cannot be written.
-    Incomplete = 2,
-}
-
-/// A text to read locks from.
-struct SourceFile {
-    name: String,
-    text: String,
-}
-
-impl SourceFile {
-    fn read(argument: &str) -> Result<SourceFile, String> {
-        // One more byte shows that the text is too long, without reading an endless stream.
-        let (limit, mut bytes) = (MAX_TEXT_LEN as u64 + 1, Vec::new());
-        let (name, result) = match argument {
-            "-" => ("<stdin>", io::stdin().take(limit).read_to_end(&mut bytes)),
-            path => (path, File::open(path).and_then(|it| it.take(limit).read_to_end(&mut bytes))),
-        };
-        result.map_err(|error| format!("cannot read {name}: {error}. An argument is a file, - for stdin, a key=value pair or a URL."))?;
-        // A replacement character is three bytes, which would push a binary file over the limit.
-        let text = bytes
-            .utf8_chunks()
-            .flat_map(|it| [it.valid(), if it.invalid().is_empty() { "" } else { "?" }])
-            .collect();
-        Ok(SourceFile { name: name.into(), text })
-    }
+    Passed,
+    /// The input is bad, a stated requirement was not checked, or the output cannot be written.
+    Incomplete,
+    Failed,
 }
 
 /// One lock that has been checked.
 struct CheckedLock<'a> {
     file: Option<&'a SourceFile>,
     input: Input,
-    advice: Advice,
+    assessment: Assessment,
     report: Report,
 }
 
-impl<'a> CheckedLock<'a> {
-    fn new(file: Option<&'a SourceFile>, input: Input, allowed: &[FindingId]) -> CheckedLock<'a> {
-        let mut advice = advise(&input.query);
-        advice.allow(allowed);
-        let report = match file.zip(input.found.as_ref()) {
-            Some((file, lock)) => Report::of(&advice).with_edits(&file.text, lock),
-            None => Report::of(&advice),
-        };
-        CheckedLock { file, input, advice, report }
+/// The state of one invocation of the command.
+struct Session<'a> {
+    args: &'a CheckArgs,
+    /// The pairs on the command line, as a query string.
+    pairs: String,
+    locks: Vec<CheckedLock<'a>>,
+    status: Status,
+}
+
+impl<'a> Session<'a> {
+    fn reject(&mut self, message: &str) {
+        eprintln!("error: {}", text::printable(message));
+        self.status = self.status.max(Status::Incomplete);
     }
 
-    fn status(&self, denies_warnings: bool) -> Status {
-        let current = &self.advice.current;
-        if !current.questions.is_empty() {
-            Status::Incomplete
-        } else if current.has_errors() || denies_warnings && !current.findings.is_empty() {
-            Status::Failed
-        } else {
-            Status::Passed
+    fn check_lock(&mut self, found: Option<(&'a SourceFile, &FoundLock)>, pairs: &str) {
+        let (file, lock) = found.unzip();
+        let (mut input, notices) = Input::new(lock.cloned(), pairs);
+        if !notices.is_empty() {
+            let place = found.map(|(file, lock)| format!("{}:{}: ", file.name, lock.line));
+            let messages: Vec<String> = notices.iter().map(Notice::message).collect();
+            return self.reject(&(place.unwrap_or_default() + &messages.join(" ")));
+        }
+        input.query.allowed = input.query.allowed.with(self.args.allow.iter().copied());
+        let assessment = assess(&input.query);
+        let (current, mut report) = (&assessment.current, Report::of(&assessment));
+        report.fix =
+            report.fix.map(|fix| fix.with_diff(file.map_or("", |file| &file.text), &input));
+        if current.has_errors() || self.args.deny_warnings && current.problems().next().is_some() {
+            self.status = Status::Failed;
+        } else if current.is_incomplete() {
+            self.status = self.status.max(Status::Incomplete);
+        }
+        self.locks.push(CheckedLock { file, input, assessment, report });
+    }
+
+    fn check_files(&mut self, files: &'a [SourceFile]) {
+        let (pairs, stated) = (self.pairs.clone(), CheckQuery::parse(&self.pairs).0);
+        let all =
+            files.iter().flat_map(|file| file.document.locks.iter().map(move |lock| (file, lock)));
+        let locks: Vec<_> = all
+            .filter(|(_, lock)| !names_lock(&pairs) || lock.kind.describes(&stated.lock))
+            .collect();
+        let mut unused = keys_in(&pairs);
+        for &(file, lock) in &locks {
+            let own = if locks.len() > 1 { Input::open_pairs(lock, &pairs) } else { pairs.clone() };
+            unused = keys_in(&own).keys().fold(unused, |keys, key| keys.without(key));
+            self.check_lock(Some((file, lock)), &own);
+        }
+        for key in unused.keys().filter(|_| locks.len() > 1) {
+            eprintln!(
+                "notice: {} was not used. With several locks, it fills only a value that is unknown.",
+                key.name
+            );
+        }
+        for file in files {
+            for line in &file.document.stray_comments {
+                self.reject(&format!("{}:{line}: {STRAY_COMMENT}", file.name));
+            }
+        }
+        let has_others = files.iter().any(|file| !file.document.others.is_empty());
+        if has_others && stated.requirements != Requirements::default() {
+            self.status = self.status.max(Status::Incomplete);
+        } else if !has_others && locks.is_empty() && self.status == Status::Passed {
+            self.check_message(if let [file] = files { &file.text } else { "" });
+        }
+    }
+
+    /// Checks the lock that logs the error message in `text`, or reports that there is no lock.
+    fn check_message(&mut self, text: &str) {
+        let known = look_up(text).filter(|result| result.is_certain);
+        if let Some(symptom) = known.as_ref().and_then(|result| result.matches.first()) {
+            let lock = symptom.apply_to(&CheckQuery::parse("").0).print();
+            return self.check_lock(None, &Input::merge_pairs(&lock, &self.pairs));
+        }
+        let names: Vec<&str> = LibrarySpec::all().map(|library| library.name).collect();
+        let hint = unsupported_tool(text).map_or_else(
+            || format!("We can read {} and Redis SET NX.", names.join(", ")),
+            |(tool, query)| format!("We do not model {tool}, but you can check the lease beneath it: locksim check '{query}' lease=… work=…"),
+        );
+        self.reject(&format!("no lock found. {hint}"));
+    }
+
+    /// Checks the lock that the pairs describe by themselves.
+    fn check_pairs(&mut self) {
+        let symptom = CheckQuery::parse(&self.pairs).0.symptom;
+        match symptom.map(|id| symptom_info(id).lock_query) {
+            _ if names_lock(&self.pairs) => self.check_lock(None, &self.pairs.clone()),
+            Some(lock) => self.check_lock(
+                None,
+                &Input::merge_pairs(&format!("{lock}&lease=unknown"), &self.pairs),
+            ),
+            None => self.reject("there is no lock to check. Give a path, library=… or service=…."),
         }
     }
 }
 
-fn is_file(argument: &str) -> bool {
-    !(argument.contains('=') || argument.contains("://")) || Path::new(argument).is_file()
+fn is_path(argument: &str) -> bool {
+    !(argument.contains('=') || argument.contains("://")) || Path::new(argument).exists()
 }
 
 fn names_lock(pairs: &str) -> bool {
@@ -120,72 +173,36 @@ fn names_lock(pairs: &str) -> bool {
         .any(|(name, _)| name == schema::LIBRARY.name || name == schema::SERVICE.name)
 }
 
-/// Returns the inputs for the locks in `file`, or for the pairs alone if there is no file.
-fn inputs(file: Option<&SourceFile>, pairs: &str) -> Result<Vec<Input>, String> {
-    let locks = match file {
-        None if !names_lock(pairs) => {
-            return Err("there is no lock to check. Give a file, library=… or service=….".into());
-        }
-        None => vec![None],
-        Some(SourceFile { name, text }) => {
-            let locks = read(text, CheckQuery::parse(pairs).0.lock.library)
-                .map_err(|error| format!("{name}: {error}"))?;
-            if locks.is_empty() {
-                return Err(describe_no_lock(name, text));
-            }
-            locks.into_iter().map(Some).collect()
-        }
-    };
-    let input = |lock| match Input::new(lock, pairs) {
-        (input, notices) if notices.is_empty() => Ok(input),
-        (_, notices) => {
-            Err(notices.iter().map(Notice::message).collect::<Vec<String>>().join("\n"))
-        }
-    };
-    locks.into_iter().map(input).collect()
-}
-
-fn describe_no_lock(name: &str, text: &str) -> String {
-    let hint = unsupported_tool(text).map_or_else(
-        || format!("We can read {}.", LibrarySpec::all().map(|it| it.name).collect::<Vec<&str>>().join(", ")),
-        |(tool, query)| format!("We do not model {tool}, but you can check the lease beneath it: locksim check '{query}' lease=… work=…"),
-    );
-    format!("no lock found in {name}. {hint}")
-}
-
 /// Checks every lock, prints the reports, and returns the worst status.
 pub fn check(args: &CheckArgs) -> ExitCode {
     let (paths, pairs): (Vec<&String>, Vec<&String>) =
-        args.arguments.iter().partition(|it| is_file(it));
-    let pairs = pairs.into_iter().map(|it| extract_query(it)).collect::<Vec<&str>>().join("&");
-    let sources = paths
-        .iter()
-        .map(|it| SourceFile::read(it).map(Some))
-        .chain(paths.is_empty().then_some(Ok(None)));
-    let (mut worst, mut outputs) = (Status::Passed, Vec::new());
-    for source in sources {
-        let checked = source.and_then(|file| {
-            for input in inputs(file.as_ref(), &pairs)? {
-                let lock = CheckedLock::new(file.as_ref(), input, &args.allow);
-                text::describe_missing_values(&lock)
-                    .for_each(|it| eprintln!("{}\n", replace_nbsp(&it)));
-                worst = worst.max(lock.status(args.deny_warnings));
-                outputs.push(match args.format {
-                    Format::Text => text::format(&lock, args.verbose),
-                    Format::Json => json::format(&lock).to_string(),
-                });
+        args.arguments.iter().partition(|argument| is_path(argument));
+    let pairs = pairs.into_iter().map(|pair| extract_query(pair)).collect::<Vec<&str>>().join("&");
+    let mut files = Vec::new();
+    let mut session = Session { args, pairs, locks: Vec::new(), status: Status::Passed };
+    let is_malformed =
+        |notice: &Notice| matches!(notice, Notice::UnknownKey { .. } | Notice::InvalidValue { .. });
+    if let Some(notice) = CheckQuery::parse(&session.pairs).1.into_iter().find(is_malformed) {
+        session.reject(&notice.message());
+    } else if paths.is_empty() {
+        session.check_pairs();
+    } else {
+        for path in paths {
+            match read_argument(path) {
+                Ok(found) => files.extend(found),
+                Err(message) => session.reject(&message),
             }
-            Ok(())
-        });
-        if let Err(message) = checked {
-            eprintln!("error: {message}");
-            worst = Status::Incomplete;
         }
+        session.check_files(&files);
     }
-    let output = replace_nbsp(&outputs.join("\n"));
-    // Status 1 would claim that a lock has an error.
-    if !output.trim().is_empty() && write_output(text_output(&output)) != ExitCode::SUCCESS {
-        worst = Status::Incomplete;
-    }
-    ExitCode::from(worst as u8)
+    let output = replace_nbsp(&match args.format {
+        Format::Text => text::format(&session.locks, &files, args.verbose),
+        Format::Json => json::format(&session.locks, &files),
+    });
+    let is_written = output.is_empty() || write_output(text_output(&output)) == ExitCode::SUCCESS;
+    ExitCode::from(match session.status {
+        Status::Failed => 1,
+        Status::Passed if is_written => 0,
+        Status::Passed | Status::Incomplete => 2,
+    })
 }

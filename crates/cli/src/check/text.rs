@@ -1,115 +1,212 @@
-//! The text output of `locksim check`: findings as compiler diagnostics, then the fix.
+//! The text output of `locksim check`: each lock's answer, its findings as compiler diagnostics, and
+//! the fix.
+
+use std::collections::{BTreeMap, BTreeSet};
 
 use annotate_snippets::{AnnotationKind, Group, Level, Renderer, Snippet};
-use locksim_check::adviser::{Question, Severity};
+use locksim_check::adviser::{Finding, Severity};
 use locksim_check::input::ValueSource;
 use locksim_check::query::{RequirementKey, Setting};
-use locksim_check::text::form::{FormField, describe_source, format_setting_for_prose, lock_name};
-use locksim_check::text::{Cell, LinkedText, Recommendation, Report};
-use locksim_params::Key;
+use locksim_check::symptoms::symptom_info;
+use locksim_check::text::excerpt::NOT_MODELED;
+use locksim_check::text::form::{
+    FormField, describe_source, format_setting_for_prose, lock_name, main_requirement,
+};
+use locksim_check::text::{Cell, CodeSnippet, FindingText, Report, Unchecked};
+use locksim_params::{KEYS, schema};
 
 use super::CheckedLock;
+use super::files::SourceFile;
 
-/// Renders one diagnostic. In a file, it points at the first of `keys` that the text sets, or else
-/// at the lock.
-fn diagnostic<'a>(
-    lock: &CheckedLock<'a>,
-    title: annotate_snippets::Title<'a>,
-    keys: &[&Key],
-    notes: Vec<String>,
-) -> String {
-    let input = &lock.input;
-    let snippet = lock.file.zip(input.found.as_ref()).map(|(file, found)| {
-        let reading = keys
-            .iter()
-            .filter(|it| input.source(it) != ValueSource::Stated)
-            .find_map(|it| found.reading(it));
-        let span = reading.map_or(&found.span, |it| &it.span).clone();
-        Snippet::source(&file.text).path(&file.name).annotation(AnnotationKind::Primary.span(span))
+/// Returns the output for all locks, which ends with one line of notes for each library.
+pub fn format(locks: &[CheckedLock], files: &[SourceFile], is_verbose: bool) -> String {
+    let mut notes: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
+    for lock in locks.iter().filter(|_| !is_verbose) {
+        for note in lock.report.findings_of(Severity::Note) {
+            notes.entry(name(lock)).or_default().insert(&note.id);
+        }
+    }
+    let others = files.iter().flat_map(|file| {
+        file.document.others.iter().map(|other| {
+            format!("{}:{}: {}\n  {NOT_MODELED}", file.name, other.line, other.description)
+        })
     });
-    let notes = notes.into_iter().map(|it| Level::NOTE.message(it));
-    Renderer::plain().render(&[Group::with_title(title).elements(snippet).elements(notes)])
+    let sections: Vec<String> =
+        locks.iter().map(|lock| format_lock(lock, is_verbose)).chain(others).collect();
+    let mut output = sections.join("\n\n") + if sections.len() > 1 { "\n" } else { "" };
+    for (name, ids) in notes {
+        output += &format!("\nnote: {name}: {} (see --verbose)", Vec::from_iter(ids).join(", "));
+    }
+    printable(&output)
 }
 
-/// Returns a diagnostic for each value on which the answer depends, but that is unknown.
-pub fn describe_missing_values(lock: &CheckedLock) -> impl Iterator<Item = String> {
-    let questions = lock.advice.current.questions.iter().zip(&lock.report.questions);
-    questions.map(|(question, text)| {
-        let (keys, allowed, details) = match *question {
-            Question::Requirement(_) => (vec![], RequirementKey::KIND.describe_allowed(), vec![]),
-            Question::Setting(key) => {
-                let setting = Setting::of(key, &lock.input.query.lock);
-                let source = format!("{} is {}", setting.name(), describe_source(&lock.input, key));
-                let offer = FormField::Setting(setting).offer(&lock.input).map(|it| {
-                    format!("{}, with {}={}", it.label, key.name, key.kind.print(it.value))
-                });
-                (
-                    vec![key],
-                    key.kind.describe_allowed(),
-                    [source].into_iter().chain(offer).collect(),
-                )
-            }
-        };
-        let title = format!("Missing key: {}. {} Expected {allowed}.", text.key, text.text);
-        diagnostic(lock, Level::ERROR.primary_title(title), &keys, details)
-    })
+/// Removes the escape sequences that a user's text could send to the terminal.
+pub fn printable(text: &str) -> String {
+    text.replace(|letter: char| letter.is_control() && !matches!(letter, '\n' | '\t'), "?")
 }
 
-pub fn format(lock: &CheckedLock, is_verbose: bool) -> String {
+fn name(lock: &CheckedLock) -> String {
+    let found = lock.input.found.as_ref();
+    found.map_or_else(|| lock_name(&lock.input.query.lock), |found| found.kind.name().into())
+}
+
+fn format_lock(lock: &CheckedLock, is_verbose: bool) -> String {
     let report = &lock.report;
-    let findings =
-        lock.advice.current.findings.iter().zip(&report.findings).map(|(finding, text)| {
-            let level = match text.severity {
-                Severity::Error => Level::ERROR,
-                Severity::Warning => Level::WARNING,
-            };
-            let run = text.witness.as_ref().map(|it| format!("locksim run '{it}'"));
-            let notes = [text.explanation.clone()].into_iter().chain(run).collect();
-            diagnostic(
-                lock,
-                level.primary_title(&text.summary).id(&text.id),
-                &finding.id.keys(),
-                notes,
-            )
-        });
-    let mut sections: Vec<String> = findings.collect();
-    if sections.is_empty() && !report.questions.is_empty() {
-        return String::new();
+    let mut lines = vec![title(lock)];
+    lines.extend(answer(lock, is_verbose).into_iter().map(|line| format!("  {line}")));
+    let causes = lock.input.query.symptom.into_iter().flat_map(|id| symptom_info(id).causes);
+    let causes = causes
+        .zip(&report.causes)
+        .map(|(cause, likelihood)| format!("{} ({})", cause.text, likelihood.label()));
+    lines.extend(list("Possible causes, most common first", &causes.collect::<Vec<String>>()));
+    let findings = lock.assessment.current.findings.iter().zip(&report.findings);
+    let shown = findings.filter(|(finding, _)| is_verbose || finding.severity != Severity::Note);
+    lines.extend(shown.map(|(finding, text)| diagnostic(lock, finding, text, is_verbose)));
+    if let Some(fix) = &report.fix {
+        lines.push(format!("fix: {}", fix.title));
+        lines.extend(fix.code.iter().flat_map(format_code));
+        lines.extend(fix.notes.iter().map(|note| format!("  {note}")));
+        lines.extend(fix.costs.iter().map(|cost| format!("cost: {cost}")));
+        lines.extend(is_verbose.then(|| format!("  locksim check '{}'", fix.query)));
     }
-    // Any other headline repeats the first finding.
-    if sections.is_empty() || lock.advice.conflict.is_some() {
-        sections.push(format!("{} {}", report.headline.title, report.headline.explanation));
+    lines.extend(report.conflict.iter().map(|conflict| format!("no fix: {conflict}")));
+    for advice in &report.advice {
+        lines.push(format!("advice: {} {}", advice.title, advice.explanation).trim_end().into());
+        lines.extend(
+            advice.query.iter().map(|query| format!("  locksim check --verbose '{query}'")),
+        );
+        lines.extend(advice.example.iter().flat_map(format_code));
     }
-    sections.extend(report.relaxations.iter().map(format_alternative));
-    sections.extend(
-        (1..).zip(&report.recommendations).map(|(number, it)| format_recommendation(number, it)),
-    );
-    sections.extend(list("Trade-offs", &report.tradeoffs));
-    sections.extend(
-        report.alternatives.iter().map(|it| format!("Alternative: {}", format_alternative(it))),
-    );
-    sections.extend([format_settings(lock), format_table(report)]);
-    sections.extend(report.caveats.clone());
     if is_verbose {
-        sections.extend(list("Assumptions", &report.assumptions));
-        sections.extend(
-            report.example_code.iter().map(|it| format!("{}\n\n{}", it.provenance, it.text)),
+        let example = report
+            .example_code
+            .iter()
+            .map(|example| format!("{}\n\n{}", example.provenance, example.text));
+        let details = [format_settings(lock), format_table(report)]
+            .into_iter()
+            .chain(list("Assumptions", &report.assumptions));
+        lines.extend(details.chain(example).map(|section| format!("\n{section}")));
+    }
+    lines.join("\n")
+}
+
+/// Returns the first line for a lock: its place, its library and its main durations.
+fn title(lock: &CheckedLock) -> String {
+    let (input, params) = (&lock.input, &lock.input.query.lock);
+    let place = lock
+        .file
+        .zip(input.found.as_ref())
+        .map(|(file, found)| format!("{}:{}: ", file.name, found.line));
+    let is_main = |setting: &Setting| {
+        [&schema::LEASE, &schema::HOLD, &schema::DEADLINE, &schema::INTERVAL].contains(&setting.key)
+            && !matches!(input.source(setting.key), ValueSource::Unknown | ValueSource::Assumed)
+            && setting.value(params).duration().is_some_and(|duration| !duration.is_zero())
+    };
+    input.settings().into_iter().filter(is_main).fold(
+        place.unwrap_or_default() + &name(lock),
+        |title, setting| {
+            let name = setting.field.map_or(setting.key.name, |field| field.name);
+            format!("{title}, {name} {}", format_setting_for_prose(&setting, params))
+        },
+    )
+}
+
+fn answer(lock: &CheckedLock, is_verbose: bool) -> Vec<String> {
+    let (report, query) = (&lock.report, &lock.input.query);
+    let mut lines = Vec::new();
+    for limit in &report.limits {
+        lines.push(limit.text.clone());
+        lines.extend(
+            limit.query.iter().filter(|_| is_verbose).map(|run| format!("  locksim run '{run}'")),
         );
     }
-    sections.extend(
-        report
-            .proposed
-            .iter()
-            .map(|it| format!("To check the proposed settings:\n  locksim check '{it}'")),
+    let results: Vec<&str> =
+        report.results.iter().chain(&report.condition).map(String::as_str).collect();
+    lines.extend((!results.is_empty()).then(|| results.join(" ")));
+    lines.extend(report.unchecked.iter().map(|entry| describe_unchecked(lock, entry)));
+    let current = &lock.assessment.current;
+    let hint = match main_requirement(query) {
+        key if query.requirements.get(key).is_some()
+            || current.skipped.iter().any(|entry| entry.0.key() == Some(key)) =>
+        {
+            ""
+        }
+        RequirementKey::Outage => " State the outage that it must survive with outage=…",
+        _ => " State your longest run with work=…",
+    };
+    lines.extend(
+        (!current.measurements.is_empty()).then(|| format!("Only timing was checked.{hint}")),
     );
-    sections.retain(|it| !it.is_empty());
-    // The user's lines could contain escape sequences for the terminal.
-    (sections.join("\n\n") + "\n")
-        .replace(|it: char| it.is_control() && !matches!(it, '\n' | '\t'), "?")
+    lines
 }
 
-fn format_alternative(link: &LinkedText) -> String {
-    format!("{}\n  locksim check '{}'", link.text, link.query.as_deref().unwrap_or_default())
+/// Adds where an unknown value comes from, and how to state it.
+fn describe_unchecked(lock: &CheckedLock, entry: &Unchecked) -> String {
+    const MAX_QUOTE_LEN: usize = 80;
+    let is_missing = |name| entry.key.as_deref() == Some(name) && name != schema::WORK.name;
+    let Some(key) = KEYS.iter().find(|key| is_missing(key.name)) else { return entry.text.clone() };
+    let origin = lock.file.map(|file| match lock.input.reading(key) {
+        Some(reading) => {
+            let code = file.text[reading.span.clone()].lines().next().unwrap_or_default();
+            format!(
+                " Line {} has `{}`: {}.",
+                reading.line,
+                &code[..code.floor_char_boundary(MAX_QUOTE_LEN)],
+                reading.remark
+            )
+        }
+        None => " This text does not show it.".into(),
+    });
+    let offer = FormField::Setting(Setting::of(key, &lock.input.query.lock)).offer(&lock.input);
+    let how = match offer.filter(|_| lock.input.reading(key).is_some()) {
+        Some(offer) => {
+            format!("{}, with {}={}", offer.label, key.name, key.kind.print(offer.value))
+        }
+        None if *key == &schema::RENEW => "State it with renew=on or renew=off".into(),
+        None => format!("State it with {}=…", key.name),
+    };
+    format!("{}\n   {} {how}", entry.text, origin.unwrap_or_default())
+}
+
+/// Renders one finding. In a file, an error or a warning points at its setting, or else at the lock.
+fn diagnostic(
+    lock: &CheckedLock,
+    finding: &Finding,
+    text: &FindingText,
+    is_verbose: bool,
+) -> String {
+    let input = &lock.input;
+    let level = match finding.severity {
+        Severity::Error => Level::ERROR,
+        Severity::Warning => Level::WARNING,
+        Severity::Note => Level::NOTE,
+    };
+    let file = lock.file.filter(|_| finding.severity != Severity::Note);
+    let snippet = file.zip(input.found.as_ref()).map(|(file, found)| {
+        let mut keys =
+            finding.id.keys().into_iter().filter(|key| input.source(key) != ValueSource::Stated);
+        let span =
+            keys.find_map(|key| found.reading(key)).map_or(&found.span, |reading| &reading.span);
+        Snippet::source(&file.text)
+            .path(&file.name)
+            .annotation(AnnotationKind::Primary.span(span.clone()))
+    });
+    let run =
+        text.witness.iter().filter(|_| is_verbose).map(|query| format!("locksim run '{query}'"));
+    let details = [text.explanation.clone()]
+        .into_iter()
+        .chain(run)
+        .map(|line| Level::NOTE.no_name().message(line));
+    let title = level.primary_title(&text.summary).id(&text.id);
+    Renderer::plain().render(&[Group::with_title(title).elements(snippet).elements(details)])
+}
+
+fn format_code(code: &CodeSnippet) -> impl Iterator<Item = String> {
+    let sign = if code.old.is_empty() && !code.label.starts_with("Insert") { ' ' } else { '+' };
+    [format!("  {}:", code.label)]
+        .into_iter()
+        .chain(code.old.iter().map(|line| format!("  - {line}")))
+        .chain(code.new.iter().map(move |line| format!("  {sign} {line}")))
 }
 
 fn list(title: &str, lines: &[String]) -> Option<String> {
@@ -118,15 +215,14 @@ fn list(title: &str, lines: &[String]) -> Option<String> {
 
 fn format_settings(lock: &CheckedLock) -> String {
     let (input, params) = (&lock.input, &lock.input.query.lock);
-    let place = lock
-        .file
-        .zip(input.found.as_ref())
-        .map(|(file, found)| format!(" in {}:{}", file.name, found.line));
     let line = |setting: Setting| {
         let source = describe_source(input, setting.key);
         match input.source(setting.key) {
             ValueSource::Unknown => format!("{}: {source}", setting.name()),
-            ValueSource::Stated | ValueSource::Read | ValueSource::Default => format!(
+            ValueSource::Stated
+            | ValueSource::Read
+            | ValueSource::Default
+            | ValueSource::Assumed => format!(
                 "{}: {} ({source})",
                 setting.name(),
                 format_setting_for_prose(&setting, params)
@@ -134,13 +230,12 @@ fn format_settings(lock: &CheckedLock) -> String {
         }
     };
     let lines: Vec<String> = input.settings().into_iter().map(line).collect();
-    list(&format!("Settings of {}{}", lock_name(params), place.unwrap_or_default()), &lines)
-        .unwrap_or_default()
+    list("Settings", &lines).unwrap_or_default()
 }
 
 fn format_table(report: &Report) -> String {
     let cell = |it: &Cell| {
-        let status = it.is_met.map_or("", |is_met| if is_met { "ok: " } else { "NO: " });
+        let status = it.is_met.map_or("", |is_met| if is_met { "met: " } else { "missed: " });
         [status, &it.text].concat()
             + &it.condition.as_ref().map(|it| format!(", {it}")).unwrap_or_default()
     };
@@ -148,7 +243,7 @@ fn format_table(report: &Report) -> String {
         let cells: String = cells.iter().map(|it| format!("{it:<35} ")).collect();
         format!("{name:<26}{required:<22}{cells}").trim_end().to_string()
     };
-    let titles = ["now"].into_iter().chain(report.proposed.as_ref().map(|_| "proposed"));
+    let titles = ["now"].into_iter().chain(report.fix.as_ref().map(|_| "after the fix"));
     let header =
         (!report.rows.is_empty()).then(|| row("", "required", titles.map(String::from).collect()));
     let rows = report.rows.iter().flat_map(|it| {
@@ -156,18 +251,4 @@ fn format_table(report: &Report) -> String {
         [row(&it.name, &it.required, it.cells.iter().map(cell).collect())].into_iter().chain(note)
     });
     header.into_iter().chain(rows).collect::<Vec<String>>().join("\n")
-}
-
-fn format_recommendation(number: u32, recommendation: &Recommendation) -> String {
-    let mut lines = vec![format!("{number}. {}", recommendation.title)];
-    lines.extend(
-        (!recommendation.explanation.is_empty()).then(|| recommendation.explanation.clone()),
-    );
-    for code in &recommendation.code {
-        lines.push(format!("{}:", code.label));
-        let sign = if code.old.is_empty() { ' ' } else { '+' };
-        lines.extend(code.old.iter().map(|line| format!("- {line}")));
-        lines.extend(code.new.iter().map(|line| format!("{sign} {line}")));
-    }
-    lines.join("\n   ")
 }

@@ -1,5 +1,6 @@
 //! Tests of `locksim check`.
 
+use std::fs;
 use std::io::Write as _;
 use std::process::{Command, Stdio};
 
@@ -13,16 +14,16 @@ fn run_check(query: &str) -> (Option<i32>, Value) {
 }
 
 #[test]
-fn exit_code_reflects_verdict_and_printed_queries_can_be_run() {
+fn exit_code_reflects_errors_and_printed_queries_can_be_run() {
     let (code, change) =
         run_check("https://example.org/check.html?library=redis-py&lease=30&work=40&protects=work");
-    assert_eq!((code, &change["verdict"]), (Some(1), &json!("change")));
+    assert_eq!(code, Some(1));
     assert_eq!(
         change["changes"],
         json!([{ "key": "lease", "name": "timeout", "from": "30", "to": "60" }])
     );
     assert!(change["code"].as_str().is_some_and(|it| it.contains("timeout=60")));
-    let work = &change["needs"]["work"];
+    let work = &change["requirements"]["work"];
     assert!(
         work["now"]["met"] == false
             && work["proposed"]["met"] == true
@@ -35,18 +36,17 @@ fn exit_code_reflects_verdict_and_printed_queries_can_be_run() {
         );
     }
     let (code, keep) = run_check(change["proposed"].as_str().expect("a query string"));
-    assert_eq!((code, &keep["verdict"], &keep["changes"]), (Some(0), &json!("keep"), &json!([])));
+    assert_eq!((code, &keep["changes"]), (Some(0), &json!([])));
     let (code, conflict) = run_check("library=redisson&work=40&pause=30&wait=10");
-    assert_eq!((code, &conflict["verdict"]), (Some(1), &json!("conflict")));
+    assert_eq!(code, Some(1));
     assert!(["proposed", "run", "code"].iter().all(|key| conflict[key].is_null()));
 }
 
 #[test]
 fn invalid_or_incomplete_query_exits_with_2_and_explains_error() {
     for (query, message) in [
-        ("library=redsync", "Missing key: work."),
         ("no-such-file.java", "cannot read no-such-file.java"),
-        ("../../Cargo.toml", "no lock found in ../../Cargo.toml"),
+        ("../../Cargo.toml", "no lock found"),
         ("work=45", "there is no lock to check"),
         ("service=etcd&work=1&wait=soon", "Invalid value for wait: soon. Expected 0 to 48h"),
     ] {
@@ -57,7 +57,7 @@ fn invalid_or_incomplete_query_exits_with_2_and_explains_error() {
 }
 
 #[test]
-fn text_output_contains_full_report() {
+fn text_output_has_findings_fix_and_advice() {
     let queries = [
         "library=laravel&every=5m&work=40&wait=10m&skew=5",
         "library=patroni&outage=15&wait=60&protects=work",
@@ -74,7 +74,7 @@ const JOBS: &str = "Jobs.java";
 #[test]
 fn findings_in_file_are_printed_with_source_line_and_edit() {
     let output = locksim("check", &[JOBS, "work=45s"]);
-    assert_eq!(output.status.code(), Some(2));
+    assert_eq!(output.status.code(), Some(1));
     insta::assert_snapshot!(
         "file",
         [text(&output.stdout), text(&output.stderr)].join("===== stderr\n")
@@ -83,7 +83,7 @@ fn findings_in_file_are_printed_with_source_line_and_edit() {
 
 #[test]
 fn json_has_one_line_per_lock_even_if_value_is_missing() {
-    let output = locksim("check", &[JOBS, "work=45", "hold=20", "--format", "json"]);
+    let output = locksim("check", &[JOBS, "work=45", "db-time=on", "--format", "json"]);
     let locks: Vec<Value> = text(&output.stdout)
         .lines()
         .map(|it| serde_json::from_str(it).expect("a JSON line"))
@@ -99,7 +99,7 @@ fn json_has_one_line_per_lock_even_if_value_is_missing() {
         json!({ "name": "lockAtMostFor", "value": null, "source": "unknown", "line": null })
     );
     assert_eq!(
-        [&first["settings"]["hold"]["source"], &first["settings"]["renew"]["source"]],
+        [&first["settings"]["db-time"]["source"], &first["settings"]["renew"]["source"]],
         ["stated", "default"]
     );
     let finding = &first["findings"][0];
@@ -113,13 +113,10 @@ fn warnings_fail_only_if_denied_and_not_allowed() {
     let code = |options: &[&str]| {
         locksim("check", &[&["library=patroni"], options].concat()).status.code()
     };
-    assert_eq!(code(&[]), Some(0));
-    assert_eq!(code(&["--deny-warnings"]), Some(1));
-    assert_eq!(code(&["--deny-warnings", "--allow", "hung-holder"]), Some(1));
-    assert_eq!(
-        code(&["--deny-warnings", "--allow", "hung-holder", "--allow", "orphaned-child-process"]),
-        Some(0)
-    );
+    assert_eq!(code(&["--deny-warnings"]), Some(0), "notes do not count");
+    assert_eq!(code(&["outage=6"]), Some(0));
+    assert_eq!(code(&["outage=6", "--deny-warnings"]), Some(1));
+    assert_eq!(code(&["outage=6", "--deny-warnings", "--allow", "low-margin"]), Some(0));
     assert_eq!(code(&["--allow", "everything"]), Some(2));
 }
 
@@ -140,7 +137,7 @@ fn stdin_may_be_text_binary_or_too_long() {
     let cases: [(&[u8], _, _); 4] = [
         (b"\xff\x1b ttl: 30\nloop_wait: 10", 0, ""),
         (b"sqs.receive(VisibilityTimeout=30)", 2, "We do not model SQS"),
-        (&binary, 2, "no lock found in <stdin>"),
+        (&binary, 2, "no lock found"),
         (&[b' '; (1 << 20) + 1], 2, "longer than 1 MB"),
     ];
     for (input, code, message) in cases {
@@ -164,4 +161,66 @@ fn stdin_may_be_text_binary_or_too_long() {
             "{message}"
         );
     }
+}
+
+#[test]
+fn inputs_that_once_misled_the_checker_get_the_right_answer() {
+    let (folder, mut failures) = (tempfile::tempdir().expect("a temporary folder"), String::new());
+    for case in include_str!("check_cases.txt").split("\n=== ").skip(1) {
+        let (header, body) = case.split_once('\n').expect("a header");
+        let words: Vec<&str> = header.split(' ').collect();
+        let (expected, source): (Vec<&str>, Vec<&str>) =
+            body.lines().partition(|line| line.starts_with("+++ ") || line.starts_with("--- "));
+        let file = folder.path().join(if source.is_empty() { "empty" } else { words[1] });
+        fs::write(&file, source.join("\n")).expect("the folder is writable");
+        let mut command = Command::new(env!("CARGO_BIN_EXE_locksim"));
+        command
+            .current_dir(&folder)
+            .arg("check")
+            .args(&words[1..])
+            .stdin(fs::File::open(file).expect("it was written"));
+        let output = command.output().expect("locksim should start");
+        let printed = [text(&output.stdout), text(&output.stderr)].concat();
+        let wrong: Vec<_> = expected
+            .iter()
+            .filter(|line| printed.contains(&line[4..]) != line.starts_with('+'))
+            .collect();
+        if !wrong.is_empty() || output.status.code() != words[0].parse().ok() {
+            failures += &format!("=== {header}: {}, {wrong:?}\n{printed}", output.status);
+        }
+    }
+    assert!(failures.is_empty(), "{failures}");
+}
+
+#[cfg(unix)]
+#[test]
+fn awkward_entries_of_a_directory_do_not_hide_the_other_results() {
+    use std::os::unix::fs::{DirBuilderExt as _, symlink};
+
+    let folder = tempfile::tempdir().expect("a temporary folder");
+    let path = |name| folder.path().join(name);
+    let lock = b"r.lock('a', timeout=30)";
+    let files: [(_, &[u8]); 6] = [
+        ("binary.js", &[0, 159, 255]),
+        ("huge.js", &vec![b'x'; 2 << 20]),
+        ("plain.py", b"print(1)"),
+        (".gitignore", b"ignored.py"),
+        ("ignored.py", lock),
+        ("worker.py", lock),
+    ];
+    files
+        .into_iter()
+        .try_for_each(|(name, bytes)| fs::write(path(name), bytes))
+        .expect("the folder is writable");
+    symlink(&folder, path("loop")).expect("the folder is writable");
+    fs::DirBuilder::new().mode(0o100).create(path("private")).expect("the folder is writable");
+    let output = locksim("check", &[folder.path().to_str().expect("a UTF-8 path")]);
+    fs::remove_dir(path("private")).expect("the folder is empty");
+    let (printed, skipped) = (text(&output.stdout), text(&output.stderr));
+    assert_eq!((output.status.code(), printed.lines().count()), (Some(0), 5), "{printed}");
+    assert!(
+        printed.contains("worker.py:1")
+            && skipped.contains("huge.js")
+            && !skipped.contains("plain.py")
+    );
 }

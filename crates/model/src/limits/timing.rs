@@ -3,18 +3,14 @@
 
 use super::limit::{Limit, NoLimit, bisect};
 use super::tolerance::{Disruption, ToleranceSearch};
-use super::worst_case::{A, B, baseline, first_event_time, with_max_latency};
-use crate::event::{AbortReason, EventKind};
+use super::worst_case::{A, B, baseline, with_max_latency};
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
-use crate::setup::{ClientSetup, RenewalPolicy, Setup};
+use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::workload::Workload;
 
-/// The number of seeds to try for a waiter's random backoff.
-const SEED_COUNT: u32 = 8;
-
-/// One year, used for a job period or lease that must not end during a run.
+/// One year, used for a job period that must not end during a run.
 const YEAR: Duration = Duration::from_secs(365 * 86_400);
 
 /// Returns the longest work duration for which a holder keeps its lock in the absence of faults, in
@@ -86,25 +82,23 @@ pub fn min_hold_ends_before_next_run(lock: &Setup) -> bool {
         || Outcome::of(with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
 }
 
-/// Returns the minimum time that a waiter keeps trying to acquire the lock, if its attempts or its
-/// waiting time are limited.
+/// Returns a lower bound on the time that a waiter keeps trying to acquire the lock, if its
+/// attempts or its waiting time are limited. For attempts, the bound is that of the shortest
+/// backoffs on a network without latency, so most waiters try for longer.
 pub fn acquire_timeout(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let unbounded = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
     let Protocol::Keys(rules) = lock.profile().protocol else { return unbounded };
-    let busy = Setup { service: lock.service.with_lease(YEAR), ..lock.with_first_clients(2) }
-        .map_clients(|_, it| ClientSetup { work: YEAR, renewal: RenewalPolicy::Never, ..it });
-    let is_exhausted = |kind| kind == EventKind::Aborted { reason: AbortReason::AttemptsExhausted };
-    let wait = |seed| {
-        Some(first_event_time(Setup { seed, ..busy }, is_exhausted)?.since(lock.clients[B].start))
-    };
-    // Over many attempts, the random backoffs average out.
-    let seeds = match rules.polling.max_attempts {
-        Some(..=100) => SEED_COUNT,
-        Some(_) | None => rules.polling.is_bounded().into(),
-    };
-    (0..seeds).filter_map(wait).min().map_or(unbounded, |timeout| Limit {
-        duration: Ok(timeout),
-        witness: lock.with_work(timeout + rules.polling.retry_delay * 4),
+    let (polling, client) = (rules.polling, lock.client_rules.keys());
+    let backoff = polling.retry_delay.saturating_sub(client.retry_jitter.unwrap_or_default());
+    let attempts = polling.max_attempts.map(|count| backoff * u64::from(count.saturating_sub(1)));
+    // A waiter that polls gives up as soon as its next attempt would be too late.
+    let last_sleep =
+        if client.subscribes_to_release { Duration::ZERO } else { polling.retry_delay };
+    let deadline = polling.max_wait.map(|wait| wait.saturating_sub(last_sleep));
+    attempts.into_iter().chain(deadline).min().map_or(unbounded, |timeout| {
+        let round = polling.retry_delay * 2 + lock.max_latency() * 4;
+        let longest = polling.max_attempts.map_or(timeout, |count| round * u64::from(count));
+        Limit { duration: Ok(timeout), witness: lock.with_work(longest + round * 2) }
     })
 }

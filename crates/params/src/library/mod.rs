@@ -11,9 +11,11 @@
 
 mod field;
 mod lookup;
+mod set_nx;
 mod settings;
 mod snippet;
 mod spec;
+mod spring;
 pub mod syntax;
 
 mod client_go;
@@ -28,6 +30,7 @@ mod redsync;
 mod shedlock;
 
 pub use lookup::RuleViolation;
+pub use set_nx::SET_NX;
 pub use settings::Relation;
 pub use snippet::Snippet;
 pub use spec::{

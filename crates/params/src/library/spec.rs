@@ -35,8 +35,9 @@ pub struct LibrarySpec {
     pub(super) rules: fn(&Params) -> Vec<Rule>,
     /// The library's settings, and how they are labeled, printed and parsed.
     pub fields: &'static [Field],
-    /// Whether the library adjusts settings that violate its rules instead of rejecting them.
-    pub adjusts_invalid_settings: bool,
+    /// Replaces settings that violate the library's rules with those that it really uses. `None` if
+    /// the library rejects such settings.
+    pub adjust: Option<fn(&mut Params)>,
     /// Whether the lock holder is itself the storage, as with Patroni's PostgreSQL primary. In that
     /// case, no separate system can check the holder's writes.
     pub manages_storage: bool,
@@ -216,7 +217,7 @@ pub enum NoteTopic {
     LongWait,
     /// The outage tolerance.
     Outage,
-    /// The alternative of not tolerating an outage, as an instruction and its reason.
+    /// The reason that a restart in an outage may be acceptable.
     OutageAlternative,
     /// The duration of a split brain after a network partition.
     Partition,

@@ -3,8 +3,35 @@
 
 use std::ops::RangeInclusive;
 
+use crate::keyword_enum;
 use crate::params::Params;
-use crate::schema::{Key, WORKLOAD};
+use crate::schema::Key;
+
+keyword_enum! {
+    /// Something in a text that changes how its lock behaves, and that the model does not have.
+    Unmodeled {
+        /// The shared side of a read-write lock.
+        ReadLock = "read-lock",
+        /// A Laravel task that only dispatches a job to a queue.
+        QueuedJob = "queued-job",
+        /// A Curator client that decides differently when its connection counts as lost.
+        ErrorPolicy = "error-policy",
+        /// A ShedLock provider for a store other than a SQL database.
+        Provider = "provider",
+        /// A client-go lock whose requests may have no timeout.
+        OwnClient = "own-client",
+        /// Request timeouts or retries other than those of the example client.
+        Timeouts = "timeouts",
+        /// A waiter's own backoff or time limit.
+        Backoff = "backoff",
+        /// Another way to choose the next holder, such as a fair lock's queue.
+        Succession = "succession",
+        /// Patroni's `failsafe_mode`.
+        Failsafe = "failsafe",
+        /// Patroni's required watchdog.
+        Watchdog = "watchdog",
+    }
+}
 
 /// How one library's locks and settings appear in code and configuration files.
 ///
@@ -16,8 +43,9 @@ pub struct ConfigSyntax {
     pub dialect: Dialect,
     /// Strings that show that a text without any code is YAML or a command line instead.
     pub yaml_markers: &'static [&'static str],
-    /// Evidence that the text is about another library with similar names.
-    pub excluded_by: &'static [&'static str],
+    /// Evidence that the text uses this library. A whole source file without it has no lock of this
+    /// library. Empty if the names of the `locks` are distinctive enough.
+    pub package: &'static [&'static str],
     /// The constructs that create one lock each.
     pub locks: &'static [LockSyntax],
     /// The options that turn a lock off if they are `false`.
@@ -28,23 +56,31 @@ pub struct ConfigSyntax {
     pub excerpt_markers: &'static [&'static str],
     /// The options to look for.
     pub options: &'static [OptionSyntax],
-    /// The settings that are unknown, rather than at their defaults, if the text omits them.
+    /// Further options, which several libraries have in common.
+    pub shared_options: &'static [OptionSyntax],
+    /// The settings that may be made elsewhere if the text omits them.
     pub external: &'static [ExternalSetting],
     /// The code that adds a setting. The first template that applies is used.
     pub templates: &'static [Template],
 }
 
 impl ConfigSyntax {
+    /// Returns the library's own and its shared options.
+    pub fn all_options(&self) -> impl Iterator<Item = &'static OptionSyntax> + use<> {
+        self.options.iter().chain(self.shared_options)
+    }
+
     pub(super) const fn new(dialect: Dialect) -> ConfigSyntax {
         ConfigSyntax {
             dialect,
             yaml_markers: &[],
-            excluded_by: &[],
+            package: &[],
             locks: &[],
             switches: &[],
             clients: &[],
             excerpt_markers: &[],
             options: &[],
+            shared_options: &[],
             external: &[],
             templates: &[],
         }
@@ -78,8 +114,11 @@ pub struct LockSyntax {
     pub scope: LockScope,
     /// The allowed number of arguments.
     pub arguments: RangeInclusive<usize>,
-    /// Evidence that the text uses this library. Empty if the name is distinctive enough.
+    /// Evidence that the call belongs to this library, within the call or the lines that declare its
+    /// receiver. Empty if the name is distinctive enough.
     pub evidence: &'static [&'static str],
+    /// Evidence in the same places that the call belongs to another library.
+    pub foreign: &'static [&'static str],
     /// Whether the call creates no lock unless one of the [`ConfigSyntax::switches`] turns it on.
     pub needs_switch: bool,
     /// The types and factory methods from which the call's receiver must come. Empty for any.
@@ -96,6 +135,7 @@ impl LockSyntax {
             scope: LockScope::Arguments,
             arguments: 0..=usize::MAX,
             evidence: &[],
+            foreign: &[],
             needs_switch: false,
             receivers: &[],
             option_prefix: None,
@@ -122,6 +162,8 @@ pub struct OptionSyntax {
     /// The URL parameter that the option sets. `None` for an option that is not modeled, but that
     /// could be mistaken for one that is.
     pub key: Option<&'static Key>,
+    /// What the option adds to the lock, unless it is switched off.
+    pub adds: Option<Unmodeled>,
     /// The places in which the option can be written.
     pub sites: &'static [Site],
     /// How the option's value is written.
@@ -141,13 +183,15 @@ pub struct OptionSyntax {
 }
 
 impl OptionSyntax {
-    /// The shared side of a Java read-write lock, which must not pass for an exclusive lock.
-    pub(super) const READ_LOCK: OptionSyntax = OptionSyntax::new(
-        "readLock()",
-        &WORKLOAD,
-        ValueSyntax::Opaque("readers share this lock, and only an exclusive lock is modeled"),
-        &[Site::Call(".readLock")],
-    );
+    /// Describes an option whose presence changes the behavior of every lock in the text.
+    pub(super) const fn adding(
+        name: &'static str,
+        feature: Unmodeled,
+        sites: &'static [Site],
+    ) -> OptionSyntax {
+        let option = OptionSyntax::unmodeled(name, ValueSyntax::Fixed("on"), sites);
+        OptionSyntax { adds: Some(feature), reach: Reach::AllLocks, ..option }
+    }
 
     pub(super) const fn new(
         name: &'static str,
@@ -166,6 +210,7 @@ impl OptionSyntax {
         OptionSyntax {
             name,
             key: None,
+            adds: None,
             sites,
             value,
             reach: Reach::None,
@@ -233,6 +278,17 @@ pub enum Site {
     Call(&'static str),
     /// A call without arguments.
     EmptyCall(&'static str),
+    /// A name, whether it is called or only passed on.
+    Mention(&'static str),
+    /// The argument that follows this word of a Redis command, in upper or lower case.
+    AfterWord(&'static str),
+    /// `name: value` with exactly this value.
+    Pair {
+        /// The key of the entry.
+        name: &'static str,
+        /// The value, without quotes.
+        value: &'static str,
+    },
 }
 
 /// How an option's value is written.
@@ -280,6 +336,12 @@ pub enum Reach {
     None,
     /// The lock on which the option's method is called, if the text shows which one that is.
     Receiver,
+    /// The locks of the method that the option annotates.
+    Method,
+    /// The locks whose key is an argument of the option's call.
+    SameKey,
+    /// The locks whose receiver is assigned from the option's call.
+    Factory,
     /// The lock of a text that has only one.
     SoleLock,
     /// All locks, because the option configures the client or the server.
@@ -295,15 +357,21 @@ pub struct ExternalSetting {
     pub when: &'static [&'static str],
     /// Evidence that the text includes the place where the setting would be made.
     pub unless: &'static [&'static str],
+    /// Whether most users leave the setting at its default, so that an answer for that is useful.
+    pub is_usually_default: bool,
 }
 
 impl ExternalSetting {
     pub(super) const fn unless(key: &'static Key, evidence: &'static [&'static str]) -> Self {
-        ExternalSetting { key, when: &[], unless: evidence }
+        ExternalSetting { key, when: &[], unless: evidence, is_usually_default: false }
     }
 
     pub(super) const fn when(key: &'static Key, evidence: &'static [&'static str]) -> Self {
-        ExternalSetting { key, when: evidence, unless: &[] }
+        ExternalSetting { when: evidence, ..ExternalSetting::unless(key, &[]) }
+    }
+
+    pub(super) const fn usually_default(self) -> Self {
+        ExternalSetting { is_usually_default: true, ..self }
     }
 }
 
@@ -342,8 +410,6 @@ pub enum Place {
     Property(usize),
     /// In place of the call, which the code repeats. The call must have no arguments.
     WholeCall,
-    /// After the call, as the next call of its chain.
-    Chained,
     /// On a new line below another setting.
     NextLine,
     /// Somewhere that the reader cannot find.

@@ -59,14 +59,12 @@ pub fn validation_error(run: &Resolved) -> Option<String> {
         None => format_exact(bound),
         Some(name) => format!("{name} ({})", format_exact(bound)),
     };
-    let verb = if library.adjusts_invalid_settings {
-        "adjusts its settings when given"
-    } else {
-        "rejects"
-    };
+    let verb = if library.adjust.is_some() { "adjusts" } else { "rejects" };
     Some(format!(
-        "{} {verb} {}={value}: {} {relation} {bound}.",
-        library.name, field.key.name, field.name
+        "{} {verb} these settings: {} is {}, but {relation} {bound}.",
+        library.name,
+        field.name,
+        format_exact(value)
     ))
 }
 

@@ -102,7 +102,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             ]),
         ),
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[
         LogMessage { text: "Failed to renew lease", symptom: SymptomId::LeaderElectionLost },
@@ -134,13 +134,10 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             text: "Updates to Kubernetes objects are already conditional on resourceVersion. If \
                 you write nothing else, set “Storage checks” to “a version”.",
         },
-        Note {
-            topic: NoteTopic::Change(&LEASE),
-            text: "Use the same values on all replicas. If you use ptr.To, import k8s.io/utils/ptr.",
-        },
+        Note { topic: NoteTopic::Change(&LEASE), text: "Use the same values on all replicas." },
         Note {
             topic: NoteTopic::OutageAlternative,
-            text: "Accept the restart. A leader that steps down loses no data, \
+            text: "A leader that steps down loses no data, \
                 and it cannot reconcile anything while the API server is down.",
         },
         Note {

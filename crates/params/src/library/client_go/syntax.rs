@@ -2,11 +2,13 @@
 
 use crate::library::syntax::Site::{Call, Named};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, Unmodeled,
+    ValueSyntax,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, SHUTDOWN};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    package: &["leaderelect", "leader-elect", "renewdeadline"],
     yaml_markers: &[
         "--leader-elect",
         "leaderElection:",
@@ -14,9 +16,18 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         "leaseDuration:",
         "renewDeadline:",
     ],
-    switches: &["LeaderElection", "leaderElection", "leaderElect", "--leader-elect"],
+    switches: &[
+        "LeaderElection",
+        "leaderElection",
+        "leaderElect",
+        "--leader-elect",
+        "--leader-election",
+    ],
     locks: &[
-        LockSyntax::new("LeaderElectionConfig"),
+        LockSyntax {
+            evidence: &["leaderelection.", "leaseduration", "renewdeadline"],
+            ..LockSyntax::new("LeaderElectionConfig")
+        },
         LockSyntax { needs_switch: true, ..LockSyntax::new("ctrl.Options") },
         LockSyntax { needs_switch: true, ..LockSyntax::new("manager.Options") },
     ],
@@ -30,8 +41,20 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         "--leader-elect",
         "--leader-elect-lease-duration",
         "--leader-elect-renew-deadline",
+        "--leader-election",
+        "--leader-election-lease-duration",
+        "--leader-election-renew-deadline",
     ],
     options: &[
+        OptionSyntax::adding(
+            "the lock’s client",
+            Unmodeled::OwnClient,
+            &[Call("LeaseLock"), Call("resourcelock.New")],
+        ),
+        OptionSyntax {
+            value: ValueSyntax::Switch(["off", "on"]),
+            ..OptionSyntax::adding("Coordinated", Unmodeled::Succession, &[Named("Coordinated")])
+        },
         OptionSyntax::new(
             "LeaseDuration",
             &LEASE,
@@ -95,6 +118,10 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::unless(&LEASE, HAS_DEFAULTS),
         ExternalSetting::unless(&DEADLINE, HAS_DEFAULTS),
         ExternalSetting::unless(&INTERVAL, HAS_DEFAULTS),
+        // A flag turns the election on, but the program has its own defaults.
+        ExternalSetting::when(&LEASE, FLAG).usually_default(),
+        ExternalSetting::when(&DEADLINE, FLAG).usually_default(),
+        ExternalSetting::when(&INTERVAL, FLAG).usually_default(),
         // Each operator has its own names for these flags and environment variables.
         ExternalSetting::when(&LEASE, &["lease-duration", "lease_duration"]),
         ExternalSetting::when(&DEADLINE, &["renew-deadline", "renew_deadline"]),
@@ -124,3 +151,5 @@ const HAS_DEFAULTS: &[&str] = &[
     "--leader-elect",
     "leaderelect:",
 ];
+
+const FLAG: &[&str] = &["--leader-elect"];

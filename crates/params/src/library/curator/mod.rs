@@ -107,7 +107,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         )
         .only_when(FieldCondition::NotLeader),
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[
         LogMessage {

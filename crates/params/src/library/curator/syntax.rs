@@ -3,16 +3,27 @@
 use crate::library::syntax::Site::{Argument, Call, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
-    ValueSyntax,
+    Unmodeled, ValueSyntax,
 };
 use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK, WORKLOAD};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     locks: &[LockSyntax::new("InterProcessMutex"), LockSyntax::new("LeaderLatch")],
     clients: &["CuratorFrameworkFactory.newClient", "CuratorFrameworkFactory.builder"],
-    excerpt_markers: &["CuratorFrameworkFactory"],
     options: &[
-        OptionSyntax::READ_LOCK,
+        OptionSyntax {
+            unless: &["(newstandardconnectionstateerrorpolicy("],
+            ..OptionSyntax::adding(
+                "connectionStateErrorPolicy",
+                Unmodeled::ErrorPolicy,
+                &[Call(".connectionStateErrorPolicy")],
+            )
+        },
+        OptionSyntax::adding(
+            "simulatedSessionExpirationPercent",
+            Unmodeled::ErrorPolicy,
+            &[Call(".simulatedSessionExpirationPercent")],
+        ),
         OptionSyntax::new(
             "LeaderLatch",
             &WORKLOAD,
@@ -39,19 +50,19 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         .reaching(Reach::AllLocks),
         OptionSyntax::new("tickTime", &TICK, ValueSyntax::MILLIS, &[Named("tickTime")])
             .reaching(Reach::AllLocks),
-        OptionSyntax::unmodeled(
+        OptionSyntax::adding(
             "acquire",
-            ValueSyntax::DurationWithTimeUnit,
+            Unmodeled::Backoff,
             &[Positional { call: ".acquire", index: 0, count: Some(2) }],
-        )
-        .reaching(Reach::SoleLock),
+        ),
     ],
     external: &[
         ExternalSetting::unless(
             &LEASE,
             &["curatorframeworkfactory.newclient(", "curatorframeworkfactory.builder("],
-        ),
-        ExternalSetting::unless(&ABORT, &["leaderlatch("]),
+        )
+        .usually_default(),
+        ExternalSetting::unless(&ABORT, &["leaderlatch("]).usually_default(),
     ],
     templates: &[
         Template::new(&LEASE, ".sessionTimeoutMs({})", Place::Elsewhere),

@@ -89,7 +89,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         )
         .only_when(FieldCondition::Leader),
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[LogMessage {
         text: "etcdserver: requested lease not found",

@@ -8,6 +8,7 @@ use crate::library::syntax::{
 use crate::schema::{LEASE, RECHECK, WORKLOAD};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    package: &[".newmutex(", ".newlocker(", ".newelection("],
     locks: &[LockSyntax {
         option_prefix: Some("concurrency.With"),
         ..LockSyntax::new("concurrency.NewSession")
@@ -40,26 +41,13 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[Call("concurrency.NewElection")],
         )
         .reaching(Reach::AllLocks),
-        OptionSyntax {
-            unless: &[".proclaim("],
-            ..OptionSyntax::new(
-                "Campaign",
-                &RECHECK,
-                ValueSyntax::Fixed("off"),
-                &[Call(".Campaign")],
-            )
-            .reaching(Reach::AllLocks)
-        },
         OptionSyntax::new("Proclaim", &RECHECK, ValueSyntax::Fixed("on"), &[Call(".Proclaim")])
             .reaching(Reach::SoleLock),
     ],
     external: &[
-        ExternalSetting::unless(&LEASE, &["newsession("]),
+        ExternalSetting::unless(&LEASE, &["newsession("]).usually_default(),
         ExternalSetting::unless(&RECHECK, &["concurrency.newmutex(", "concurrency.newlocker("]),
     ],
-    templates: &[
-        Template::new(&LEASE, "concurrency.WithTTL({})", Place::LastArgument),
-        Template::new(&RECHECK, "err := election.Proclaim(ctx, id)", Place::Elsewhere),
-    ],
+    templates: &[Template::new(&LEASE, "concurrency.WithTTL({})", Place::LastArgument)],
     ..ConfigSyntax::new(Dialect::Go)
 };

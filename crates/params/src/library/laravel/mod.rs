@@ -64,7 +64,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("withoutOverlapping", &LEASE, Unit::Minutes),
         Field::new("onOneServer()", &ONCE, Unit::Choice(&[("off", "no"), ("on", "yes")])),
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[],
     remedies: &[

@@ -2,8 +2,8 @@
 
 use crate::library::syntax::Site::{Argument, Call, Keyword};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Place, Template,
-    ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Place, Reach,
+    Template, Unmodeled, ValueSyntax,
 };
 use crate::schema::{EVERY, LEASE, ONCE};
 
@@ -17,6 +17,7 @@ macro_rules! frequency {
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     locks: &[LockSyntax { scope: LockScope::Statement, ..LockSyntax::new("withoutOverlapping") }],
     options: &[
+        OptionSyntax::adding("job()", Unmodeled::QueuedJob, &[Call("job")]).reaching(Reach::None),
         OptionSyntax::new(
             "withoutOverlapping",
             &LEASE,
@@ -105,9 +106,6 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         frequency!("yearlyOn", "8760h"),
     ],
     external: &[ExternalSetting::unless(&EVERY, &[])],
-    templates: &[
-        Template::new(&LEASE, "withoutOverlapping({})", Place::WholeCall),
-        Template::new(&ONCE, "->onOneServer()", Place::Chained),
-    ],
+    templates: &[Template::new(&LEASE, "withoutOverlapping({})", Place::WholeCall)],
     ..ConfigSyntax::new(Dialect::Php)
 };

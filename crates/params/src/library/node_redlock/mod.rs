@@ -129,7 +129,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("automaticExtensionThreshold", &RENEW_THRESHOLD, Unit::Millis),
         Field::KEY_PER_PERIOD,
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[
         LogMessage {

@@ -1,9 +1,9 @@
 //! How node-redlock is configured in code.
 
-use crate::library::syntax::Site::{Argument, Call, Positional, Property};
+use crate::library::syntax::Site::{Argument, Call, Named, Positional, Property};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Site, Template,
-    ValueSyntax,
+    Unmodeled, ValueSyntax,
 };
 use crate::schema::{Key, LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
 
@@ -12,7 +12,12 @@ const EVIDENCE: &[&str] = &["redlock", ".using([", ".acquire(["];
 /// Describes an option of the client, which a whole module that does not create one gets from
 /// another.
 const fn imported(key: &'static Key) -> ExternalSetting {
-    ExternalSetting { key, when: &["import", "require(", "constructor("], unless: &["newredlock("] }
+    ExternalSetting {
+        key,
+        when: &["import", "require(", "constructor("],
+        unless: &["newredlock("],
+        is_usually_default: true,
+    }
 }
 
 /// The options objects of the two methods, and that of the constructor.
@@ -23,16 +28,22 @@ const OPTIONS: &[Site] = &[
 ];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    excluded_by: &["fromredlockimport", "pottery", "timeunit"],
+    package: &["redlock"],
     locks: &[
         LockSyntax { arguments: 2..=3, evidence: EVIDENCE, ..LockSyntax::new(".acquire") },
         LockSyntax { arguments: 3..=4, evidence: EVIDENCE, ..LockSyntax::new(".using") },
         // This is `acquire()` in version 4.
-        LockSyntax { arguments: 2..=3, ..LockSyntax::new("redlock.lock") },
+        LockSyntax {
+            arguments: 2..=3,
+            evidence: &["redlock"],
+            foreign: &["timeunit"],
+            ..LockSyntax::new(".lock")
+        },
     ],
     clients: &["Redlock"],
-    excerpt_markers: &["automaticExtensionThreshold", "retryJitter"],
     options: &[
+        OptionSyntax::adding("retryJitter", Unmodeled::Backoff, &[Named("retryJitter")]),
+        OptionSyntax::adding("commandTimeout", Unmodeled::Timeouts, &[Named("commandTimeout")]),
         OptionSyntax::new(
             "duration",
             &LEASE,
@@ -40,7 +51,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[
                 Positional { call: ".acquire", index: 1, count: None },
                 Positional { call: ".using", index: 1, count: None },
-                Positional { call: "redlock.lock", index: 1, count: None },
+                Positional { call: ".lock", index: 1, count: None },
             ],
         ),
         OptionSyntax::new("using()", &RENEW, ValueSyntax::Fixed("on"), &[Call(".using")]),

@@ -24,6 +24,10 @@ use super::{
 use crate::Params;
 use crate::schema::{DEADLINE, INTERVAL, LEASE, RETRY_WORK, STORAGE, WORKLOAD};
 
+const MIN_TTL: Duration = Duration::from_secs(20);
+const MIN_LOOP_WAIT: Duration = Duration::from_secs(1);
+const MIN_RETRY_TIMEOUT: Duration = Duration::from_secs(3);
+
 /// The timeouts in Patroni's dynamic configuration. `None` corresponds to `auto` in a URL.
 struct Settings {
     ttl: Duration,
@@ -58,13 +62,26 @@ impl Settings {
         let Settings { ttl, loop_wait, retry_timeout } = *self;
         let longest_loop = loop_wait.unwrap_or_default() + retry_timeout.unwrap_or_default() * 2;
         vec![
-            Rule::new(&LEASE, ttl, Relation::AtLeast, Duration::from_secs(20)),
-            Rule::new(&INTERVAL, loop_wait, Relation::AtLeast, Duration::from_secs(1)),
-            Rule::new(&DEADLINE, retry_timeout, Relation::AtLeast, Duration::from_secs(3)),
+            Rule::new(&LEASE, ttl, Relation::AtLeast, MIN_TTL),
+            Rule::new(&INTERVAL, loop_wait, Relation::AtLeast, MIN_LOOP_WAIT),
+            Rule::new(&DEADLINE, retry_timeout, Relation::AtLeast, MIN_RETRY_TIMEOUT),
             Rule::new(&LEASE, ttl, Relation::AtLeast, longest_loop)
                 .with_bound_name("loop_wait + 2 × retry_timeout"),
         ]
     }
+}
+
+/// Raises each timeout to its minimum, and then lowers `loop_wait` and `retry_timeout`, in this
+/// order, until they fit into `ttl`.
+fn adjust_timeouts(params: &mut Params) {
+    let given = Settings::from_params(&params.with_auto_resolved());
+    let ttl = given.ttl.max(MIN_TTL);
+    let longest_retry = Duration::from_secs(ttl.saturating_sub(MIN_LOOP_WAIT).as_millis() / 2_000);
+    let retry_timeout = given.retry_timeout.unwrap_or_default().max(MIN_RETRY_TIMEOUT);
+    let loop_wait = given.loop_wait.unwrap_or_default().min(ttl.saturating_sub(retry_timeout * 2));
+    params.lease = ttl;
+    params.interval = Some(loop_wait.max(MIN_LOOP_WAIT));
+    params.deadline = Some(retry_timeout.min(longest_retry));
 }
 
 const BEHAVIOR: &str = "The primary renews every loop_wait and demotes itself if renewals fail \
@@ -101,7 +118,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("loop_wait", &INTERVAL, Unit::WholeSeconds),
         Field::new("retry_timeout", &DEADLINE, Unit::WholeSeconds),
     ],
-    adjusts_invalid_settings: true,
+    adjust: Some(adjust_timeouts),
     manages_storage: true,
     messages: &[
         LogMessage { text: "Violated the rule", symptom: SymptomId::PrimaryDemoted },
@@ -147,10 +164,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
                 primary_start_timeout (300 s by default). Lower that timeout to fit your failover \
                 time.",
         },
-        Note {
-            topic: NoteTopic::ChildProcess,
-            text: "watchdog.mode: required prevents this, so you can allow this finding once that is set.",
-        },
+        Note { topic: NoteTopic::ChildProcess, text: "watchdog.mode: required prevents this." },
     ],
 };
 

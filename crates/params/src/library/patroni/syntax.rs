@@ -1,7 +1,9 @@
 //! How Patroni is configured in code.
 
-use crate::library::syntax::Site::{Entry, Named};
-use crate::library::syntax::{ConfigSyntax, Dialect, OptionSyntax, Place, Template, ValueSyntax};
+use crate::library::syntax::Site::{Entry, Named, Pair};
+use crate::library::syntax::{
+    ConfigSyntax, Dialect, OptionSyntax, Place, Template, Unmodeled, ValueSyntax,
+};
 use crate::schema::{DEADLINE, INTERVAL, LEASE};
 
 /// The mappings that hold the dynamic configuration, in Patroni’s own file and in those of its
@@ -9,6 +11,7 @@ use crate::schema::{DEADLINE, INTERVAL, LEASE};
 const PARENTS: &[&str] = &["dcs", "patroni", "dynamicConfiguration"];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    package: &["patroni", "loop_wait", "dcs:", "maximum_lag_on_failover"],
     excerpt_markers: &["loop_wait", "retry_timeout", "maximum_lag_on_failover", "dcs"],
     options: &[
         OptionSyntax::new(
@@ -24,12 +27,15 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::SECONDS,
             &[Entry { name: "retry_timeout", parents: PARENTS }],
         ),
-        OptionSyntax::unmodeled(
-            "failsafe_mode",
-            ValueSyntax::Switch(["off", "on"]),
-            &[Named("failsafe_mode")],
+        OptionSyntax {
+            value: ValueSyntax::Switch(["off", "on"]),
+            ..OptionSyntax::adding("failsafe_mode", Unmodeled::Failsafe, &[Named("failsafe_mode")])
+        },
+        OptionSyntax::adding(
+            "watchdog",
+            Unmodeled::Watchdog,
+            &[Pair { name: "mode", value: "required" }],
         ),
-        OptionSyntax::unmodeled("watchdog", ValueSyntax::Fixed("on"), &[Named("watchdog")]),
     ],
     templates: &[
         Template::new(&LEASE, "ttl: {}", Place::NextLine),

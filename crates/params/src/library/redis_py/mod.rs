@@ -95,7 +95,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("blocking_timeout", &MAX_WAIT, Unit::Seconds),
         Field::KEY_PER_PERIOD,
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[
         LogMessage {

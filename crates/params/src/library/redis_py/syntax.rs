@@ -1,31 +1,29 @@
 //! How redis-py is configured in code.
 
-use crate::library::syntax::Site::{Call, Keyword, Positional};
+use crate::library::syntax::Site::{Call, Keyword, Mention, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Place, Reach, Template, ValueSyntax,
+    ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Place, Reach, Template, Unmodeled, ValueSyntax,
 };
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    excluded_by: &[
-        "timeunit",
-        "redisson",
-        "redlock",
-        "redis_lock",
-        "etcd",
-        "kazoo",
-        "zookeeper",
-        "portalocker",
-        ",expire=",
-        ",ttl=",
-        ");",
-    ],
     locks: &[LockSyntax {
         arguments: 1..=8,
         evidence: &["redis", "timeout="],
+        foreign: &[
+            "timeunit",
+            "redisson",
+            "redlock",
+            "etcd",
+            "kazoo",
+            "portalocker",
+            ",expire=",
+            ",ttl=",
+        ],
         ..LockSyntax::new(".lock")
     }],
     options: &[
+        OptionSyntax::adding("socket_timeout", Unmodeled::Timeouts, &[Named("socket_timeout")]),
         OptionSyntax::new(
             "timeout",
             &LEASE,
@@ -76,7 +74,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ],
         )
         .reaching(Reach::Receiver),
-        OptionSyntax::new("reacquire()", &RENEW, ValueSyntax::RENEWAL, &[Call(".reacquire")]),
+        OptionSyntax::new("reacquire()", &RENEW, ValueSyntax::RENEWAL, &[Mention(".reacquire")]),
         OptionSyntax::new(
             "extend()",
             &RENEW,

@@ -109,7 +109,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Field::new("waitTime", &MAX_WAIT, Unit::Millis),
         Field::KEY_PER_PERIOD,
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[
         LogMessage { text: "None of slaves were synced", symptom: SymptomId::TwoHolders },
@@ -135,7 +135,8 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         Note::LOCK_LOSS_UNREPORTED,
         Note {
             topic: NoteTopic::Change(&RENEW),
-            text: "Passing any lease time disables the watchdog.",
+            text: "Do this only if your code always calls unlock(). Otherwise, the watchdog holds \
+                the lock forever.",
         },
         Note {
             topic: NoteTopic::Outage,

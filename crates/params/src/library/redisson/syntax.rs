@@ -1,9 +1,12 @@
 //! How Redisson is configured in code.
 
-use crate::library::syntax::Site::{Argument, EmptyCall, Named, Positional};
+use std::ops::RangeInclusive;
+
+use crate::library::spring;
+use crate::library::syntax::Site::{Argument, Call, EmptyCall, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
-    ValueSyntax,
+    Unmodeled, ValueSyntax,
 };
 use crate::params::Params;
 use crate::schema::{LEASE, MAX_WAIT, RENEW};
@@ -11,24 +14,34 @@ use crate::schema::{LEASE, MAX_WAIT, RENEW};
 /// The types and methods that yield an `RLock`. The JDK’s locks have methods of the same names.
 const RECEIVERS: &[&str] = &["RLock", "getLock", "getFairLock", "getFencedLock"];
 
+const fn method(call: &'static str, arguments: RangeInclusive<usize>) -> LockSyntax {
+    let foreign = &["hazelcast", "getcpsubsystem", "imap<"];
+    LockSyntax { arguments, receivers: RECEIVERS, foreign, ..LockSyntax::new(call) }
+}
+
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    excluded_by: &["hazelcast"],
+    package: &["redisson"],
     locks: &[
-        LockSyntax { arguments: 0..=2, receivers: RECEIVERS, ..LockSyntax::new(".lock") },
-        LockSyntax {
-            arguments: 0..=2,
-            receivers: RECEIVERS,
-            ..LockSyntax::new(".lockInterruptibly")
-        },
-        LockSyntax { arguments: 0..=3, receivers: RECEIVERS, ..LockSyntax::new(".tryLock") },
+        method(".lock", 0..=2),
+        method(".lockInterruptibly", 0..=2),
+        method(".tryLock", 0..=3),
         // The JDK has no overloads with a lease time.
-        LockSyntax { arguments: 2..=2, evidence: &["timeunit."], ..LockSyntax::new(".lock") },
-        LockSyntax { arguments: 3..=3, evidence: &["timeunit."], ..LockSyntax::new(".tryLock") },
+        LockSyntax { receivers: &[], evidence: &["timeunit."], ..method(".lock", 2..=2) },
+        LockSyntax { receivers: &[], evidence: &["timeunit."], ..method(".tryLock", 3..=3) },
     ],
+    shared_options: spring::SCHEDULED,
     clients: &["Redisson.create"],
     excerpt_markers: &["setLockWatchdogTimeout", "lockWatchdogTimeout"],
     options: &[
-        OptionSyntax::READ_LOCK,
+        OptionSyntax::adding("readLock()", Unmodeled::ReadLock, &[Call(".readLock")])
+            .reaching(Reach::Factory),
+        OptionSyntax::adding("getFairLock()", Unmodeled::Succession, &[Call(".getFairLock")])
+            .reaching(Reach::Factory),
+        OptionSyntax::adding(
+            "the client’s retries",
+            Unmodeled::Timeouts,
+            &[Call(".setRetryAttempts"), Call(".setRetryDelay"), Call(".setRetryInterval")],
+        ),
         OptionSyntax::new(
             "leaseTime",
             &LEASE,
@@ -64,13 +77,12 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[EmptyCall(".tryLock")],
         ),
     ],
-    external: &[ExternalSetting::unless(&LEASE, &[])],
+    external: &[ExternalSetting::unless(&LEASE, &[]).usually_default()],
     templates: &[
         Template::new(&LEASE, "config.setLockWatchdogTimeout({});", Place::Elsewhere)
             .when(Params::renews),
         Template::new(&LEASE, ".lock({}, TimeUnit.MILLISECONDS)", Place::Elsewhere)
             .when(|it| it.max_wait.is_none()),
-        Template::new(&RENEW, ".lock()", Place::Elsewhere).when(|it| it.max_wait.is_none()),
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };

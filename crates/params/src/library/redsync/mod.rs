@@ -101,7 +101,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
         ),
         Field::KEY_PER_PERIOD,
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[
         LogMessage {

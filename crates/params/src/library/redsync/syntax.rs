@@ -1,21 +1,32 @@
 //! How redsync is configured in code.
 
-use crate::library::syntax::Site::{Argument, Call, EmptyCall};
+use crate::library::syntax::Site::{Argument, Call, Mention};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, Unmodeled,
+    ValueSyntax,
 };
 use crate::schema::{LEASE, RENEW, RETRY, TRIES};
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
-    excluded_by: &["concurrency.newmutex("],
+    package: &["redsync"],
     locks: &[LockSyntax {
         arguments: 1..=usize::MAX,
-        evidence: &["redsync", "rs.newmutex("],
+        foreign: &["concurrency."],
         option_prefix: Some("redsync.With"),
         ..LockSyntax::new(".NewMutex")
     }],
     excerpt_markers: &["redsync.WithExpiry", "redsync.WithTries"],
     options: &[
+        OptionSyntax::adding(
+            "the backoff",
+            Unmodeled::Backoff,
+            &[Call("WithRetryDelay"), Call("WithRetryDelayFunc")],
+        ),
+        OptionSyntax::adding(
+            "WithTimeoutFactor",
+            Unmodeled::Timeouts,
+            &[Call("WithTimeoutFactor")],
+        ),
         OptionSyntax::new("WithExpiry", &LEASE, ValueSyntax::NANOS, &[Argument("WithExpiry")]),
         OptionSyntax::new("WithTries", &TRIES, ValueSyntax::Attempts, &[Argument("WithTries")]),
         OptionSyntax::new(
@@ -28,7 +39,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             "Extend()",
             &RENEW,
             ValueSyntax::RENEWAL,
-            &[EmptyCall(".Extend"), Call(".ExtendContext")],
+            &[Mention(".Extend"), Mention(".ExtendContext")],
         ),
     ],
     external: &[ExternalSetting::unless(&LEASE, &[".newmutex("])],

@@ -111,7 +111,7 @@ pub static LIBRARY: LibrarySpec = LibrarySpec {
             ]),
         ),
     ],
-    adjusts_invalid_settings: false,
+    adjust: None,
     manages_storage: false,
     messages: &[LogMessage { text: "Can't extend lock", symptom: SymptomId::RenewalFailed }],
     remedies: &[

@@ -1,9 +1,10 @@
 //! How ShedLock is configured in code.
 
+use crate::library::spring;
 use crate::library::syntax::Site::{Call, Keyword, Named, Positional};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Place, Reach,
-    Template, ValueSyntax,
+    Template, Unmodeled, ValueSyntax,
 };
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE};
 
@@ -11,6 +12,7 @@ use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE};
 const OLD_ANNOTATION: &[&str] = &["forstring="];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
+    package: &["shedlock", "schedulerlock", "lockatmostfor"],
     locks: &[
         LockSyntax { scope: LockScope::Annotations, ..LockSyntax::new("SchedulerLock") },
         LockSyntax { arguments: 4..=4, ..LockSyntax::new("LockConfiguration") },
@@ -61,41 +63,36 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             &[Named("defaultLockAtLeastFor")],
         )
         .reaching(Reach::AllLocks),
+        OptionSyntax::adding(
+            "the lock provider",
+            Unmodeled::Provider,
+            &[
+                Call("RedisLockProvider"),
+                Call("ReactiveRedisLockProvider"),
+                Call("JedisLockProvider"),
+                Call("LettuceLockProvider"),
+                Call("MongoLockProvider"),
+                Call("ReactiveStreamsMongoLockProvider"),
+                Call("DynamoDBLockProvider"),
+                Call("ZookeeperCuratorLockProvider"),
+                Call("HazelcastLockProvider"),
+                Call("CassandraLockProvider"),
+                Call("CouchbaseLockProvider"),
+                Call("ConsulLockProvider"),
+                Call("EtcdLockProvider"),
+                Call("ElasticsearchLockProvider"),
+                Call("OpenSearchLockProvider"),
+                Call("MemcachedLockProvider"),
+                Call("S3LockProvider"),
+                Call("InMemoryLockProvider"),
+            ],
+        ),
         OptionSyntax::new(
-            "cron",
-            &EVERY,
-            ValueSyntax::Cron,
-            &[Keyword { call: "Scheduled", name: "cron" }],
-        )
-        .implying(&SCHEDULE, "cron"),
-        OptionSyntax::new(
-            "fixedRate",
-            &EVERY,
-            ValueSyntax::SpringDuration,
-            &[Keyword { call: "Scheduled", name: "fixedRate" }],
-        )
-        .implying(&SCHEDULE, "fixed-rate"),
-        OptionSyntax::new(
-            "fixedRateString",
-            &EVERY,
-            ValueSyntax::SpringDuration,
-            &[Keyword { call: "Scheduled", name: "fixedRateString" }],
-        )
-        .implying(&SCHEDULE, "fixed-rate"),
-        OptionSyntax::new(
-            "fixedDelay",
-            &EVERY,
-            ValueSyntax::SpringDuration,
-            &[Keyword { call: "Scheduled", name: "fixedDelay" }],
-        )
-        .implying(&SCHEDULE, "fixed-delay"),
-        OptionSyntax::new(
-            "fixedDelayString",
-            &EVERY,
-            ValueSyntax::SpringDuration,
-            &[Keyword { call: "Scheduled", name: "fixedDelayString" }],
-        )
-        .implying(&SCHEDULE, "fixed-delay"),
+            "LockExtender",
+            &RENEW,
+            ValueSyntax::RENEWAL,
+            &[Call("extendActiveLock")],
+        ),
         OptionSyntax::unmodeled(
             "initialDelay",
             ValueSyntax::SpringDuration,
@@ -121,6 +118,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         )
         .reaching(Reach::AllLocks),
     ],
+    shared_options: spring::SCHEDULED,
     external: &[
         ExternalSetting::unless(&LEASE, &[]),
         ExternalSetting::unless(&EVERY, &[]),
@@ -136,7 +134,6 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             unless: OLD_ANNOTATION,
             ..Template::new(&HOLD, "lockAtLeastFor = \"{}\"", Place::LastArgument)
         },
-        Template::new(&DB_TIME, ".usingDbTime()", Place::Elsewhere),
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };

@@ -1,0 +1,153 @@
+//! Changes of a lock's design. Whether one is safe depends on code that we cannot see, so it is
+//! never an edit, and no fix relies on it.
+
+use locksim_model::{
+    Duration, JobTrigger, ReleaseMode, ReleaseTiming, RenewMode, StorageCheckKind,
+};
+use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, schema};
+use locksim_view::Resource;
+
+use super::requirement::RequiredValues;
+use super::waiting::with_skew_protection;
+use crate::finding_id::FindingId;
+use crate::query::{CheckQuery, Setting, default_lock, is_configurable};
+
+/// A change of the lock's design that addresses a finding.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Advice {
+    /// The setting that stands for the change.
+    pub key: &'static Key,
+    /// The check of the changed design, whose durations may need a fix of their own.
+    pub query: CheckQuery,
+}
+
+impl Advice {
+    /// Returns the advice to give the setting `key` its value in `target`, if that is a change that
+    /// the user can make.
+    fn of(query: &CheckQuery, key: &'static Key, target: Params) -> Option<Advice> {
+        let is_new = query.lock.get(key) != target.get(key) && is_configurable(&query.lock, key);
+        (is_new || query.lacks(key))
+            .then(|| Advice { key, query: query.with_value(key, target.get(key)) })
+    }
+
+    /// Returns the change that removes the finding `id` whatever the lease, if there is one.
+    pub(super) fn for_finding(id: FindingId, query: &CheckQuery) -> Option<Advice> {
+        let lock = query.lock;
+        let advise = |key, target| Advice::of(query, key, target);
+        match id {
+            FindingId::SharedConnection => {
+                advise(&schema::POOL, Params { pool: PoolMode::Session, ..lock })
+            }
+            FindingId::ClientClocks => advise(&schema::DB_TIME, Params { db_time: true, ..lock }),
+            FindingId::StaleCandidate => advise(&schema::RECHECK, Params { recheck: true, ..lock }),
+            FindingId::UncheckedRelease => {
+                advise(&schema::RELEASE, Params { release: ReleaseMode::Safe, ..lock })
+            }
+            FindingId::UncheckedRenewal => {
+                advise(&schema::EXTEND, Params { extend: RenewMode::Safe, ..lock })
+            }
+            FindingId::ReleaseBeforeCommit => advise(
+                &schema::UNLOCK,
+                Params { unlock: ReleaseTiming::AfterWriteConfirmed, ..lock },
+            ),
+            FindingId::SplitBrain | FindingId::SlowRelease
+                if lock.profile().is_timed_by_waiters() =>
+            {
+                advise(&schema::SHUTDOWN, Params { shutdown: ShutdownMode::Auto, ..lock })
+            }
+            FindingId::SplitBrain => (!lock.abort_on_lease_loss
+                && lock.library_field(&schema::DEADLINE).is_none())
+            .then(|| Advice {
+                key: &schema::ABORT,
+                query: query.with_settings(Params { abort_on_lease_loss: true, ..lock }),
+            }),
+            FindingId::SkewNotTolerated | FindingId::JobCanRepeat => {
+                Advice::against_repetition(query)
+            }
+            FindingId::LockNotNeeded | FindingId::UnfencedWrites | FindingId::NotIdempotent => {
+                Some(Advice { key: &schema::STORAGE, query: with_storage_check(query) })
+            }
+            _ => None,
+        }
+    }
+
+    fn against_repetition(query: &CheckQuery) -> Option<Advice> {
+        let lock = query.lock;
+        let hold = match lock.schedule {
+            JobTrigger::Cron => {
+                let once = Advice::of(query, &schema::ONCE, Params { once: true, ..lock });
+                if once.is_some() || lock.library_field(&schema::HOLD).is_some() {
+                    return once;
+                }
+                with_skew_protection(&query.run(), RequiredValues::of(query)).params().hold
+            }
+            // A fixed delay starts only after the run, so the lock is free when it ends.
+            JobTrigger::FixedDelay if lock.library_field(&schema::HOLD).is_some() => lock.every,
+            JobTrigger::FixedDelay | JobTrigger::FixedRate => rate_limiting_hold(lock.every),
+        };
+        Advice::of(query, &schema::HOLD, Params { hold, ..lock })
+    }
+
+    /// Returns the other ways to keep the lock, which may meet requirements that no durations do.
+    pub(super) fn alternatives(query: &CheckQuery) -> impl Iterator<Item = Advice> + use<> {
+        let lock = query.lock;
+        let renew = if lock.renewal() == RenewalChoice::Off {
+            RenewalChoice::On
+        } else {
+            RenewalChoice::Off
+        };
+        let expiring = query.with_settings(Params { lease: lock.profile().finite_lease(), ..lock });
+        let renewal =
+            Advice::of(&expiring, &schema::RENEW, Params { renew, ..lock }).map(|mut advice| {
+                // If another option now sets the lease, it starts from its own default.
+                let lease = Setting::of(&schema::LEASE, &advice.query.lock);
+                if lease != Setting::of(&schema::LEASE, &lock) && lease.has_default() {
+                    advice.query.lock.lease = default_lock(lock.library, lock.service).lease;
+                }
+                advice.query.assumed = advice.query.assumed.without(&schema::LEASE);
+                advice
+            });
+        let deadline =
+            Params { deadline: lock.deadline.or(Some(lock.profile().finite_lease() / 2)), ..lock };
+        let has_work = query.requirements.work.is_some();
+        [
+            Advice::of(query, &schema::TRIES, Params { tries: None, ..lock }),
+            renewal.filter(|_| renew == RenewalChoice::On || has_work),
+            Advice::of(query, &schema::DEADLINE, deadline),
+        ]
+        .into_iter()
+        .flatten()
+    }
+}
+
+/// Returns the shortest minimum hold that counts as limiting a job to one run per `period`.
+pub fn rate_limiting_hold(period: Duration) -> Duration {
+    period * 9 / 10
+}
+
+/// Returns `query` with a storage check that protects its resource, or unchanged if it needs none
+/// or no check helps.
+fn with_storage_check(query: &CheckQuery) -> CheckQuery {
+    let with = |storage, fence_reads| CheckQuery {
+        lock: Params { storage, fence_reads, ..query.lock },
+        ..*query
+    };
+    let current = query.lock;
+    let candidates = match query.requirements.protects {
+        None | Some(Resource::Work) => return *query,
+        Some(Resource::Effect) => {
+            [Some(with(StorageCheckKind::IdempotencyKey, current.fence_reads)), None]
+        }
+        // If the data is in the lock's own database, the write can share its transaction.
+        Some(Resource::Data) if query.shares_database() => {
+            [Some(with(StorageCheckKind::Transaction, current.fence_reads)), None]
+        }
+        Some(Resource::Data) => [
+            (current.storage == StorageCheckKind::Fencing)
+                .then(|| with(StorageCheckKind::Fencing, true)),
+            Some(with(StorageCheckKind::Conditional, current.fence_reads)),
+        ],
+    };
+    let mut all = [*query].into_iter().chain(candidates.into_iter().flatten());
+    all.find(|it| it.is_protected() == Some(true)).unwrap_or(*query)
+}

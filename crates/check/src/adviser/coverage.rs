@@ -1,0 +1,71 @@
+//! Decides which requirements can be checked with what is known about a lock.
+
+use locksim_params::Key;
+use locksim_params::library::syntax::Unmodeled;
+use locksim_params::schema::{self, name};
+
+use super::requirement::Requirement::{
+    self, Attempts, FailoverTime, LibraryRules, Outage, Partition, Pause, Period, Skew, Work,
+};
+use crate::query::CheckQuery;
+
+/// The reason that a requirement is not checked.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum SkipReason {
+    /// The result depends on a setting whose value is unknown.
+    UnknownSetting(&'static Key),
+    /// The result depends on the duration of the work, which is not stated.
+    UnknownWork,
+    /// The lock has something that the model does not.
+    Unmodeled(Unmodeled),
+    /// The requirement has no meaning for this lock.
+    NotApplicable,
+    /// The model cannot determine the limit.
+    UnknownLimit,
+}
+
+/// Returns why the settings in `query` do not allow `requirement` to be measured, if they do not.
+pub fn skip_reason(query: &CheckQuery, requirement: Requirement) -> Option<SkipReason> {
+    let feature =
+        query.unmodeled.iter().find(|feature| affected_by(*feature).contains(&requirement));
+    let is_missing = |key: &&Key| query.lacks(key) && depends_on(query, requirement, key);
+    let setting = || [&schema::LEASE].into_iter().chain(query.unknown.keys()).find(is_missing);
+    // No value is worth asking for if the whole lock is not modeled.
+    let is_modeled = feature.is_none_or(|feature| affected_by(feature) != Requirement::ALL);
+    setting()
+        .filter(|_| is_modeled)
+        .map(SkipReason::UnknownSetting)
+        .or(feature.map(SkipReason::Unmodeled))
+}
+
+fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
+    match feature {
+        Unmodeled::ReadLock | Unmodeled::QueuedJob => Requirement::ALL,
+        Unmodeled::ErrorPolicy => &[Pause, Outage, Partition],
+        Unmodeled::Provider | Unmodeled::OwnClient | Unmodeled::Timeouts | Unmodeled::Failsafe => {
+            &[Outage]
+        }
+        Unmodeled::Backoff => &[Attempts],
+        Unmodeled::Succession => &[FailoverTime],
+        Unmodeled::Watchdog => &[],
+    }
+}
+
+/// Returns whether the result for `requirement` depends on the setting `key`.
+pub fn depends_on(query: &CheckQuery, requirement: Requirement, key: &Key) -> bool {
+    let affected: &[Requirement] = match key.name {
+        name::DB_TIME | name::NODES | name::MANAGER | name::RECHECK | name::RELEASE => &[],
+        name::EVERY if query.lock.once => &[Work, Pause, Outage, Period, Skew, FailoverTime],
+        name::EVERY | name::SCHEDULE => &[Period, Skew, FailoverTime],
+        name::TRIES if query.lock.workload.is_scheduled() => &[],
+        name::TRIES | name::MAX_WAIT => &[Attempts, Skew],
+        name::RETRY if query.lock.profile().expires() => &[Attempts, FailoverTime],
+        name::RETRY => &[Attempts],
+        name::HOLD => &[LibraryRules, Period, Skew],
+        name::SHUTDOWN => &[Partition],
+        name::ABORT => &[Pause, Outage, Partition],
+        name::DEADLINE | name::RENEW_THRESHOLD => &[LibraryRules, Work, Pause, Outage, Partition],
+        _ => Requirement::ALL,
+    };
+    affected.contains(&requirement)
+}

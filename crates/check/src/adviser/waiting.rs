@@ -1,0 +1,95 @@
+//! Sizes what does not depend on the lease: a job's minimum hold, and a waiter's attempts.
+
+use locksim_model::limits::{min_hold_ends_before_next_run, runs_once};
+use locksim_model::{Duration, JobTrigger};
+use locksim_params::library::Unit;
+use locksim_params::{Resolved, ranges, schema};
+
+use super::requirement::{RequiredValues, Requirement};
+use super::rounding::{DurationGrid, SECOND};
+use crate::query::CheckQuery;
+
+/// Returns `lock` with a minimum hold that suits its job, or with enough attempts for a waiter.
+pub fn with_hold_and_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
+    let params = lock.params();
+    // With other libraries, a minimum hold takes new code.
+    let has_hold = params.library().is_none()
+        || params.library_field(&schema::HOLD).is_some()
+        || !params.hold.is_zero();
+    match lock.setup().workload.trigger() {
+        Some(JobTrigger::Cron) if has_hold => with_skew_protection(lock, required),
+        Some(_) => *lock,
+        // The retries of node-redlock's `using()` count against its lease.
+        None if CheckQuery::of_lock(*params).counts_wait_against_lease() => *lock,
+        None => with_enough_attempts(lock, required),
+    }
+}
+
+/// Returns `lock` with this minimum hold, and with a lease that does not cut it short.
+fn with_covered_hold(lock: &Resolved, hold: Duration) -> Resolved {
+    lock.edit(|it| (it.hold, it.lease) = (hold, it.lease.max(hold)))
+}
+
+/// Returns `lock` with a minimum hold that ends within its period, and that keeps a late instance
+/// from repeating the job if the user has stated how late it can be.
+pub fn with_skew_protection(lock: &Resolved, required: RequiredValues) -> Resolved {
+    let period = lock.params().every;
+    let fits = |hold| {
+        hold < period && min_hold_ends_before_next_run(with_covered_hold(lock, hold).setup())
+    };
+    let longest =
+        |max| DurationGrid::fine(SECOND).up_to(max).longest_passing(fits).unwrap_or_default();
+    // Release the lock well before the next scheduled run, to avoid racing with it.
+    let comfortable = period * 9 / 10;
+    let current =
+        Some(lock.params().hold).filter(|it| fits(*it)).unwrap_or_else(|| longest(comfortable));
+    let with_hold = |lock: &Resolved, hold| lock.edit(|it| it.hold = hold);
+    let covers = |lock: &Resolved, hold, late| {
+        [Duration::ZERO, late]
+            .iter()
+            .all(|late| runs_once(with_covered_hold(lock, hold).setup(), *late))
+    };
+    let Some((late, padded)) = required.late_start().zip(required.with_margin().late_start())
+    else {
+        return with_hold(lock, current);
+    };
+    if covers(lock, current, padded) {
+        return with_hold(lock, current);
+    }
+    let shortest = |grid: DurationGrid, late| {
+        let holds = grid.starting_at(current).up_to(period);
+        let hold = holds.passing_suffix(|it| covers(lock, it, late)).first().copied();
+        hold.filter(|hold| fits(*hold))
+    };
+    let hold = shortest(DurationGrid::coarse(SECOND).up_to(comfortable), padded);
+    let without_margin = || {
+        let widest = Some(longest(comfortable).max(current)).filter(|it| covers(lock, *it, late));
+        widest.or_else(|| shortest(DurationGrid::around(late, SECOND / 10), late))
+    };
+    with_hold(lock, hold.or_else(without_margin).unwrap_or(current))
+}
+
+/// Returns `lock` with enough attempts and time for the required wait. If a limit is too low,
+/// raises it to a round number such as 50 or 100.
+fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
+    let is_enough = |it: &Resolved| {
+        !Requirement::Attempts.applies_to(it.setup())
+            || required.acquire_time.is_none()
+            || !required.measure(Requirement::Attempts, it).fails()
+    };
+    let params = lock.params();
+    if let Some(current) = lock.setup().profile().max_wait().filter(|_| !is_enough(lock)) {
+        let with = |max_wait| lock.edit(|it| it.max_wait = max_wait);
+        let waits =
+            DurationGrid::coarse(SECOND).starting_at(current).up_to(*ranges::MAX_WAIT.end());
+        let enough = waits.passing_suffix(|it| is_enough(&with(Some(it)))).first().copied();
+        return with(enough.or(Some(current)));
+    }
+    let counts_retries =
+        params.library_field(&schema::TRIES).is_some_and(|it| it.unit == Unit::Retries);
+    let counts = [20, 50, 100, 200, 300, 500, 1_000, 2_000, 3_000, 4_500]
+        .map(|it| Some(it + u32::from(counts_retries)));
+    let more = counts.into_iter().filter(|it| *it > params.tries);
+    let with = |tries| lock.edit(|it| it.tries = tries);
+    [params.tries].into_iter().chain(more).map(with).find(is_enough).unwrap_or(*lock)
+}

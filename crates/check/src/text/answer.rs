@@ -1,0 +1,279 @@
+//! The short answer: where a lock breaks, which requirements it meets, and what was not checked.
+
+use locksim_model::limits::NoLimit;
+use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup, WorkloadKind};
+use locksim_params::library::syntax::Unmodeled;
+use locksim_params::{Key, Keyword, ranges, schema};
+use locksim_view::Resource;
+use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
+use locksim_view::text::{format_approx, join_with_and};
+
+use super::changes::setting_name;
+use super::findings::describe_requirement;
+use super::form::format_setting_for_prose;
+use super::{LinkedText, Unchecked};
+use crate::adviser::{Diagnosis, FindingId, Requirement, SkipReason};
+use crate::query::{CheckQuery, Setting};
+
+/// Returns the sentences that say where the lock breaks, each with its run if it has one.
+pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
+    let query = &diagnosis.query;
+    let sentences: Vec<LinkedText> =
+        [exclusion_limit(diagnosis), failover_limit(diagnosis)].into_iter().flatten().collect();
+    let lease =
+        query.run().setup().granted_lease().finite().filter(|_| !query.lacks(&schema::LEASE));
+    match lease.filter(|_| sentences.is_empty() && !query.unmodeled.contains(Unmodeled::QueuedJob))
+    {
+        Some(lease) => {
+            let text = format!(
+                "Unless it is renewed, the lock expires after {}.",
+                format_exact_nowrap(lease)
+            );
+            vec![LinkedText { text, query: None }]
+        }
+        None => sentences,
+    }
+}
+
+fn exclusion_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
+    let mut limits = [Requirement::Work, Requirement::Pause].into_iter();
+    let (requirement, limit) =
+        limits.find_map(|requirement| Some((requirement, diagnosis.limit(requirement)?)))?;
+    let limit = format_exact_nowrap(round_down(limit));
+    let text = match (requirement, diagnosis.query.lock.workload) {
+        (Requirement::Work, WorkloadKind::Cron) => {
+            format!("Two runs can overlap if work and pauses exceed {limit}.")
+        }
+        (Requirement::Work, _) => {
+            format!("Two holders can overlap if work and pauses exceed {limit}.")
+        }
+        (_, WorkloadKind::Leader) => {
+            format!("The leader can lose its leadership in a pause of more than {limit}.")
+        }
+        (_, WorkloadKind::Cron | WorkloadKind::Update) => {
+            format!("The holder can lose the lock in a pause of more than {limit}.")
+        }
+    };
+    Some(LinkedText {
+        text,
+        query: diagnosis.breaking_run(requirement).map(|run| run.print_minimal()),
+    })
+}
+
+fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
+    let failover = diagnosis.measurement(Requirement::FailoverTime)?;
+    // A finding says the same, with its cause.
+    if diagnosis.problems().any(|finding| finding.requirement == Some(Requirement::FailoverTime)) {
+        return None;
+    }
+    let time = match failover.limit.duration {
+        Ok(time) => format!("for up to {}", format_exact_nowrap(round_up(time))),
+        Err(NoLimit::Unbounded) => "until someone releases the lock".into(),
+        Err(NoLimit::Impossible | NoLimit::Unknown) => return None,
+    };
+    let text = match diagnosis.query.lock.workload {
+        WorkloadKind::Cron if failover.base.params().every == *ranges::EVERY.end() => {
+            "After a crash, the job does not run until it is next due after the lock has expired."
+                .into()
+        }
+        WorkloadKind::Cron => format!("After a crash, the job does not run {time}."),
+        WorkloadKind::Leader => format!("After a crash, there is no leader {time}."),
+        WorkloadKind::Update => format!("After a crash, others are blocked {time}."),
+    };
+    Some(LinkedText { text, query: failover.witness().map(|run| run.print_minimal()) })
+}
+
+/// Names the assumed settings on which the answer depends, if there are any.
+pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
+    let lock = &diagnosis.query.lock;
+    let matters = |key: &&Key| {
+        let mut shown = diagnosis
+            .measurements
+            .iter()
+            .map(|entry| entry.0)
+            .filter(|requirement| is_prominent(diagnosis, *requirement));
+        shown.any(|requirement| diagnosis.assumptions(requirement).any(|other| other == *key))
+    };
+    let describe = |key| {
+        let setting = Setting::of(key, lock);
+        let value = format_setting_for_prose(&setting, lock);
+        if key == &schema::ABORT {
+            format!("the work stops on {value}")
+        } else {
+            format!("{} is the default ({value})", setting_name(&setting))
+        }
+    };
+    let clauses: Vec<String> =
+        diagnosis.query.assumed.keys().filter(matters).map(describe).collect();
+    (!clauses.is_empty()).then(|| format!("This holds if {}.", join_with_and(&clauses)))
+}
+
+/// Returns whether the short answer covers `requirement`.
+fn is_prominent(diagnosis: &Diagnosis, requirement: Requirement) -> bool {
+    diagnosis.is_stated(requirement)
+        || matches!(
+            requirement,
+            Requirement::Work
+                | Requirement::Pause
+                | Requirement::FailoverTime
+                | Requirement::Partition
+        )
+}
+
+/// Names the stated requirements that are met, and those that are missed without a finding of their
+/// own, because it is allowed or follows from another.
+pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
+    let (mut met, mut missed) = (Vec::new(), Vec::new());
+    for (requirement, measurement) in
+        diagnosis.measurements.iter().filter(|entry| diagnosis.is_stated(entry.0))
+    {
+        let goal = describe_requirement(diagnosis, *requirement);
+        if !measurement.fails() {
+            met.push(match requirement {
+                Requirement::Work => format!("outlasts {goal}"),
+                Requirement::FailoverTime | Requirement::Attempts => format!("allows {goal}"),
+                _ => format!("tolerates {goal}"),
+            });
+        } else if diagnosis.problems().all(|finding| finding.requirement != Some(*requirement)) {
+            missed.push(goal);
+        }
+    }
+    let is_protected = diagnosis.protection.is_some_and(|protection| !protection.fails())
+        && diagnosis.finding(FindingId::LockNotNeeded).is_none();
+    let sentence = |start, parts: &[String]| {
+        (!parts.is_empty()).then(|| format!("{start} {}.", join_with_and(parts)))
+    };
+    let protection =
+        is_protected.then(|| "Your storage check rejects a stale or repeated request.".into());
+    [sentence("The lock", &met), sentence("Missed:", &missed), protection]
+        .into_iter()
+        .flatten()
+        .collect()
+}
+
+/// Returns what was not checked, with one entry for each reason.
+pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
+    let query = &diagnosis.query;
+    let is_shown = |(requirement, reason): &&(Requirement, SkipReason)| match reason {
+        SkipReason::UnknownWork => diagnosis.is_stated(*requirement),
+        SkipReason::Unmodeled(_) => true,
+        _ => is_prominent(diagnosis, *requirement) || *requirement == Requirement::LibraryRules,
+    };
+    let shown: Vec<_> = diagnosis.skipped.iter().filter(is_shown).collect();
+    let firsts = shown
+        .iter()
+        .enumerate()
+        .filter(|(index, entry)| shown[..*index].iter().all(|earlier| earlier.1 != entry.1));
+    let describe = |reason: SkipReason| {
+        let affected = shown.iter().filter(|entry| entry.1 == reason).map(|entry| entry.0);
+        let is_all = diagnosis.measurements.is_empty();
+        let listed = affected.filter(|requirement| !is_all || diagnosis.is_stated(*requirement));
+        let mut names: Vec<String> =
+            listed.map(|requirement| subject(query, requirement)).collect();
+        names.extend((is_all && reason != SkipReason::NotApplicable).then(|| "all limits".into()));
+        names.extend(
+            (query.is_protected().is_some() && diagnosis.protection.is_none())
+                .then(|| "what the lock protects".into()),
+        );
+        let key = match reason {
+            SkipReason::UnknownSetting(key) => Some(key.name.into()),
+            SkipReason::UnknownWork => Some(Requirement::Work.keyword().into()),
+            SkipReason::Unmodeled(_) | SkipReason::NotApplicable | SkipReason::UnknownLimit => None,
+        };
+        Unchecked {
+            text: format!(
+                "Not checked: {}, because {}.",
+                join_with_and(&names),
+                describe_reason(reason, query)
+            ),
+            key,
+        }
+    };
+    firsts.map(|(_, entry)| describe(entry.1)).collect()
+}
+
+fn subject(query: &CheckQuery, requirement: Requirement) -> String {
+    let name = match requirement {
+        Requirement::LibraryRules => "the library’s rules",
+        Requirement::Work => "the work",
+        Requirement::Attempts => "the acquire timeout",
+        Requirement::Period => "the minimum hold",
+        Requirement::Skew => "scheduler skew",
+        Requirement::Pause => "pauses",
+        Requirement::Outage => "outages",
+        Requirement::FailoverTime => "the failover time",
+        Requirement::Partition => "split brain",
+    };
+    let value = requirement.key().and_then(|key| query.requirements.get(key));
+    value.map_or(name.into(), |value| format!("{name} of {}", format_exact_nowrap(value)))
+}
+
+/// Returns why something was not checked, as a clause that can follow "because".
+pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
+    match reason {
+        SkipReason::UnknownSetting(key) if key == &schema::RENEW => "it is unknown whether the lock is renewed",
+        SkipReason::UnknownSetting(key) if key == &schema::WORKLOAD => "it is unknown what the lock is used for",
+        SkipReason::UnknownSetting(key) => return format!("{} is unknown", setting_name(&Setting::of(key, &query.lock))),
+        SkipReason::UnknownWork => "the result depends on how long the work takes",
+        SkipReason::UnknownLimit => "the model cannot determine the limit for these settings",
+        SkipReason::NotApplicable => match query.lock.workload {
+            WorkloadKind::Leader => "that does not apply to a leader",
+            WorkloadKind::Cron if query.lock.schedule == JobTrigger::Cron => "a job does not wait for its lock",
+            WorkloadKind::Cron => "each instance of this job has its own timer, and makes one attempt",
+            WorkloadKind::Update => "we know of no schedule or time limit for this lock",
+        },
+        SkipReason::Unmodeled(feature) => match feature {
+            Unmodeled::ReadLock => "readers share this lock, and only exclusive locks are modeled",
+            Unmodeled::QueuedJob => "for a queued job, the mutex covers only the dispatch",
+            Unmodeled::ErrorPolicy => "with this error policy, a holder may keep working while its connection is suspended",
+            Unmodeled::Provider => "only ShedLock’s SQL providers are modeled",
+            Unmodeled::OwnClient => "the request timeout of the lock’s own client is unknown",
+            Unmodeled::Timeouts => "the client’s own timeouts and retries are not modeled",
+            Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
+            Unmodeled::Succession => "a fair or coordinated choice of the next holder is not modeled",
+            Unmodeled::Failsafe => "failsafe_mode is not modeled",
+            Unmodeled::Watchdog => "the watchdog is not modeled",
+        },
+    }
+    .into()
+}
+
+/// Returns the caption for the report's timelines.
+pub fn caption(query: &CheckQuery, setup: &Setup) -> String {
+    let fault = setup.faults.first().map(|fault| {
+        let (client, duration) =
+            (fault.target.client().unwrap_or(ClientId::A), format_approx(fault.duration()));
+        match fault.kind {
+            FaultKind::Pause => format!("Client {client} pauses for {duration}."),
+            FaultKind::Crash => format!("Client {client} crashes while holding the lock."),
+            FaultKind::Partition => {
+                format!("Client {client} is partitioned from the lock service.")
+            }
+            FaultKind::Delay => format!("Client {client}’s request is delayed by {duration}."),
+            FaultKind::Failover => "The lock service fails over.".into(),
+            FaultKind::Restart => "A lock server restarts.".into(),
+            kind if OutageMode::from_kind(kind).is_some() => {
+                format!("The lock service is unavailable for {duration}.")
+            }
+            _ => "A single fault occurs.".into(),
+        }
+    });
+    let skew = setup.last_start().since(setup.first_start());
+    let timer = (setup.workload.kind().is_scheduled() && skew >= Duration::from_secs(1))
+        .then(|| format!("Client B’s timer fires {} after A’s.", format_approx(skew)));
+    let events: Vec<String> = timer.into_iter().chain(fault).collect();
+    let events = if events.is_empty() { "Nothing fails.".into() } else { events.join(" ") };
+    let has_invoices =
+        query.drawn_resource() == Resource::Effect && !setup.workload.kind().is_leader();
+    let invoices = if has_invoices { " Each payment shows its invoice number." } else { "" };
+    let end = match setup.workload.trigger() {
+        Some(JobTrigger::Cron | JobTrigger::FixedRate) => {
+            " Each timeline ends once the pattern repeats."
+        }
+        Some(JobTrigger::FixedDelay) => {
+            " Each client waits for one period after its own run, so the timers drift."
+        }
+        None => "",
+    };
+    format!("Clients A and B are two of your processes. {events}{invoices}{end}")
+}

@@ -1,0 +1,78 @@
+//! Describes changes to lock settings, in the terms of the user's library.
+
+use locksim_params::schema::name;
+use locksim_params::{Key, Params, RenewalChoice};
+use locksim_view::text::settings::describe_setting;
+use locksim_view::text::{capitalize, join_with_and};
+
+use super::form::format_setting_for_prose;
+use crate::query::Setting;
+
+/// Lists new values, as in "ttl to 50 s and retry_timeout to 20 s".
+pub fn describe_values(settings: &[Setting], lock: &Params) -> String {
+    let describe = |setting| {
+        format!("{} to {}", setting_name(setting), format_setting_for_prose(setting, lock))
+    };
+    join_with_and(&settings.iter().map(describe).collect::<Vec<String>>())
+}
+
+/// Returns the setting's name for use in a sentence.
+pub fn setting_name(setting: &Setting) -> String {
+    let generic = duration_name(setting.key).filter(|_| setting.field.is_none());
+    generic.map_or(setting.name().into(), |it| format!("the {it}"))
+}
+
+/// Returns the library-independent name of a duration setting, such as "lease". Returns `None` for
+/// other parameters.
+pub fn duration_name(key: &Key) -> Option<&'static str> {
+    Some(match key.name {
+        name::LEASE => "lease",
+        name::DEADLINE => "renewal deadline",
+        name::INTERVAL => "renewal interval",
+        name::HOLD => "minimum hold",
+        name::MAX_SESSION => "maximum session timeout",
+        name::LOCK_DELAY => "lock-delay",
+        name::KEEPALIVE => "TCP keepalive",
+        name::MAX_WAIT => "maximum wait",
+        name::EVERY => "period",
+        _ => return None,
+    })
+}
+
+/// Returns the title for a change to a non-numeric setting. Uses the library's own wording for the
+/// fix if there is any.
+pub fn remedy_title(key: &Key, lock: &Params) -> String {
+    let value = key.kind.print((key.get)(&(*lock).into()));
+    let change = [(key, value.as_str())];
+    let remedy = lock.library().and_then(|it| it.remedies.iter().find(|it| it.change == change));
+    remedy.map_or_else(|| capitalize(&describe_change(key, lock)), |it| it.name.into())
+}
+
+/// Returns an instruction to set `key` to its value in `lock`, such as "use the database’s clock".
+pub fn describe_change(key: &Key, lock: &Params) -> String {
+    match key.name {
+        name::RENEW if lock.renewal() == RenewalChoice::Off => "stop renewing the lease",
+        name::RENEW => "renew the lease while working",
+        name::ABORT if lock.library_field(key).is_some() => "stop the work on SUSPENDED",
+        name::ABORT if lock.workload.is_leader() => {
+            "step down as soon as the connection is lost or the local lease deadline passes"
+        }
+        name::ABORT => "abort at the local lease deadline",
+        name::POOL => "hold the lock on a dedicated connection",
+        name::DB_TIME => "use the database’s clock",
+        name::ONCE => "acquire the lock only once per period",
+        name::UNLOCK => "release the lock after the commit",
+        name::RELEASE => "release the lock only if you still own it",
+        name::EXTEND => "renew the lock only if you still own it",
+        name::RECHECK if lock.library_field(key).is_some() => "call Proclaim after Campaign",
+        name::RECHECK => "after waiting, check that your key still exists",
+        name::SHUTDOWN => "turn off ReleaseOnCancel",
+        name::TRIES => {
+            return lock.tries.map_or("let a waiter retry forever".into(), |it| {
+                format!("let a waiter make {it} attempts")
+            });
+        }
+        _ => return describe_setting(key, &lock.resolve()),
+    }
+    .into()
+}

@@ -1,0 +1,112 @@
+//! How a hand-written Redis lock, `SET` with `NX` and an expiry, looks in the usual clients.
+
+use super::spring;
+use super::syntax::Site::{AfterWord, Argument, Call, Named, Positional};
+use super::syntax::{
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, ValueSyntax,
+};
+use crate::schema::{LEASE, RELEASE, RENEW, TRIES};
+
+/// The syntax of a hand-written Redis lock in Java, JavaScript, Python and Go.
+pub static SET_NX: [ConfigSyntax; 4] = [
+    ConfigSyntax {
+        locks: &[
+            LockSyntax { arguments: 3..=4, ..LockSyntax::new(".setIfAbsent") },
+            set(".set", &[".nx()", "\"nx\""]),
+        ],
+        options: &[
+            expiry(
+                ValueSyntax::DurationWithTimeUnit,
+                &[Positional { call: ".setIfAbsent", index: 2, count: Some(4) }],
+            ),
+            expiry(
+                ValueSyntax::SECONDS,
+                &[Positional { call: ".setIfAbsent", index: 2, count: Some(3) }],
+            ),
+            expiry(ValueSyntax::SECONDS, &[Argument(".ex"), AfterWord("EX")])
+                .reaching(Reach::SoleLock),
+            expiry(ValueSyntax::MILLIS, &[Argument(".px"), AfterWord("PX")])
+                .reaching(Reach::SoleLock),
+            DELETE,
+            EXPIRE,
+        ],
+        shared_options: spring::SCHEDULED,
+        ..base(Dialect::Java)
+    },
+    ConfigSyntax {
+        locks: &[set(".set", &["'nx'", "\"nx\"", "nx:true"])],
+        options: &[
+            expiry(ValueSyntax::SECONDS, &[AfterWord("EX"), Named("EX"), Named("ex")]),
+            expiry(ValueSyntax::MILLIS, &[AfterWord("PX"), Named("PX"), Named("px")]),
+            DELETE,
+            EXPIRE,
+        ],
+        ..base(Dialect::JavaScript)
+    },
+    ConfigSyntax {
+        locks: &[set(".set", &["nx=true"])],
+        options: &[
+            expiry(ValueSyntax::SECONDS, &[Named("ex")]),
+            expiry(ValueSyntax::MILLIS, &[Named("px")]),
+            DELETE,
+            EXPIRE,
+        ],
+        ..base(Dialect::Python)
+    },
+    ConfigSyntax {
+        locks: &[
+            LockSyntax { arguments: 3..=4, ..LockSyntax::new(".SetNX") },
+            set(".Do", &["\"nx\""]),
+        ],
+        options: &[
+            expiry(
+                ValueSyntax::NANOS,
+                &[
+                    Positional { call: ".SetNX", index: 3, count: Some(4) },
+                    Positional { call: ".SetNX", index: 2, count: Some(3) },
+                ],
+            ),
+            expiry(ValueSyntax::SECONDS, &[AfterWord("EX")]),
+            expiry(ValueSyntax::MILLIS, &[AfterWord("PX")]),
+            DELETE,
+            EXPIRE,
+        ],
+        ..base(Dialect::Go)
+    },
+];
+
+const DELETE: OptionSyntax = OptionSyntax::new(
+    "the release",
+    &RELEASE,
+    ValueSyntax::Fixed("naive"),
+    &[Call(".delete"), Call(".del"), Call(".Del"), Call(".unlink"), AfterWord("DEL")],
+)
+.reaching(Reach::SameKey);
+
+const EXPIRE: OptionSyntax = OptionSyntax::new(
+    "the renewal",
+    &RENEW,
+    ValueSyntax::RENEWAL,
+    &[Call(".expire"), Call(".pexpire"), Call(".pExpire"), Call(".Expire"), Call(".PExpire")],
+)
+.reaching(Reach::SameKey);
+
+const EXTERNAL: &[ExternalSetting] = &[
+    ExternalSetting::unless(&LEASE, &[]),
+    ExternalSetting::unless(&RELEASE, &[]),
+    ExternalSetting::unless(&TRIES, &[]),
+    // A Lua script renews the lock.
+    ExternalSetting::when(&RENEW, &["expire',", "expire\",", "expire\\\","]),
+];
+
+const fn base(dialect: Dialect) -> ConfigSyntax {
+    ConfigSyntax { external: EXTERNAL, ..ConfigSyntax::new(dialect) }
+}
+
+const fn set(call: &'static str, evidence: &'static [&'static str]) -> LockSyntax {
+    LockSyntax { arguments: 3..=7, evidence, ..LockSyntax::new(call) }
+}
+
+const fn expiry(value: ValueSyntax, sites: &'static [Site]) -> OptionSyntax {
+    OptionSyntax::new("the expiry", &LEASE, value, sites)
+}
