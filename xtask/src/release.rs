@@ -35,6 +35,7 @@ const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wa
 pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
     step("Finalizing the release", || {
         let esbuild = tools::npm_program(sh, "esbuild")?;
+        // Minifying changes their hashes, so `index.html` links the styles without `integrity`.
         let styles = APP_FILES.into_iter().filter(|name| name.ends_with(".css"));
         for name in styles.chain(["lock-simulator.js", "start.js", "sw.js"]) {
             let file = Path::new("dist").join(name);
