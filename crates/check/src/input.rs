@@ -50,6 +50,9 @@ impl Input {
                 .map(|key| Notice::NoEffect { key })
                 .collect();
         }
+        if found.as_ref().is_some_and(|lock| !lock.kind.describes(&query.lock)) {
+            notices.push(Notice::NoEffect { key: schema::LIBRARY.name });
+        }
         (Input { query, stated: keys, found }.without_moved_lease(), notices)
     }
 
@@ -78,7 +81,12 @@ impl Input {
     pub fn contradicts_text(&self) -> bool {
         self.found.as_ref().is_some_and(|lock| {
             let read = lock.query();
-            let is_known = |key: &&Key| !read.unknown.contains(key) && lock.reading(key).is_some();
+            // The code that renews a lock has durations of its own, which we do not read.
+            let renews = self.query.run().setup().has_renewals();
+            let is_known = |key: &&Key| {
+                *key == &schema::RENEW && renews
+                    || !read.unknown.contains(key) && lock.reading(key).is_some()
+            };
             self.stated
                 .keys()
                 .filter(is_known)

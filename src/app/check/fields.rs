@@ -34,14 +34,15 @@ pub fn Fields(check: CheckState) -> impl IntoView {
         };
         view! { <For each=move || inputs(form.get()) key let:input><Field check input /></For> }
     };
-    // Expand the advanced settings if any of them is changed or invalid.
+    // Expand the advanced settings if any of them is invalid, or is changed and no excerpt shows it.
     let shows_advanced = move || {
         check.load_count.track();
         let (query, errors) = (check.query.get_untracked(), check.field_errors.get_untracked());
+        let has_text = check.found.read_untracked().is_some();
         CheckForm::of(&query)
             .advanced
             .iter()
-            .any(|it| it.is_changed(&query) || errors.contains_key(it.key()))
+            .any(|it| !has_text && it.is_changed(&query) || errors.contains_key(it.key()))
     };
     view! {
         <fieldset>

@@ -180,6 +180,9 @@ pub fn CheckPage() -> impl IntoView {
 }
 
 fn focus_field(key: &str) {
+    if let Ok(Some(section)) = document().query_selector(&format!("details:has(#field-{key})")) {
+        let _ = section.set_attribute("open", "");
+    }
     browser::focus(&format!("#field-{key}"));
     browser::scroll_into_view(&format!("#field-{key}"));
 }

@@ -47,6 +47,7 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         }
         Unmodeled::Backoff => &[Attempts],
         Unmodeled::Succession => &[FailoverTime],
+        Unmodeled::NoRelease => &[Skew, Period],
         Unmodeled::Watchdog => &[],
     }
 }

@@ -1,7 +1,7 @@
 //! Measures one set of settings, and turns the measurements into findings.
 
 use locksim_model::limits::{NoLimit, has_too_many_renewals};
-use locksim_model::{Duration, Outcome, Setup};
+use locksim_model::{Duration, Outcome, ReleaseMode, Setup};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Resolved, Scenario, schema};
 use locksim_view::Resource;
@@ -56,6 +56,11 @@ impl Diagnosis {
                 query.is_protected().map(|is_met| measure_protection(query, is_met));
             let warnings = diagnosis.warnings();
             diagnosis.findings.extend(warnings.into_iter().chain(risks(query, diagnosis.required)));
+        } else if query.lock.release == ReleaseMode::Naive
+            && differs_from_default(&query.lock, &schema::RELEASE)
+        {
+            // This holds for any lease, but only a known one has a run.
+            diagnosis.findings.push(Finding::new(FindingId::UncheckedRelease, None));
         }
         let allowed =
             diagnosis.findings.extract_if(.., |finding| query.allowed.contains(finding.id));
@@ -111,7 +116,9 @@ impl Diagnosis {
     pub fn assumptions(&self, requirement: Requirement) -> impl Iterator<Item = &'static Key> {
         let query = &self.query;
         query.assumed.keys().filter(move |key| {
-            (key.is_relevant)(&query.lock) && depends_on(query, requirement, key)
+            let is_unrelated = *key == &schema::LEASE
+                && matches!(requirement, Requirement::Attempts | Requirement::Skew);
+            (key.is_relevant)(&query.lock) && !is_unrelated && depends_on(query, requirement, key)
         })
     }
 

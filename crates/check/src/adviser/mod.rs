@@ -40,6 +40,7 @@ pub use evidence::{Evidence, replay_with_settings};
 pub use finding::Finding;
 pub use likelihood::{Likelihood, likelihoods};
 use locksim_model::{Duration, OutageMode};
+use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
 use propose::propose;
 use requirement::RequiredValues;
@@ -48,7 +49,7 @@ pub use tradeoff::{LeaseTradeoff, lease_tradeoffs};
 pub use tuning::drift_tolerance;
 
 pub use crate::finding_id::{FindingId, Severity};
-use crate::query::{CheckQuery, Setting, changed_settings};
+use crate::query::{CheckQuery, RequirementKey, Setting, changed_settings};
 
 /// The result of checking a lock.
 #[derive(Clone, PartialEq, Debug)]
@@ -116,7 +117,10 @@ pub fn with_proposed_settings(run: &Resolved) -> Option<Resolved> {
         FindingId::UncheckedRenewal,
         FindingId::ReleaseBeforeCommit,
     ];
-    let query = safeguards.into_iter().fold(original, follow);
+    let mut query = safeguards.into_iter().fold(original, follow);
+    if query.lock.library.is_none() && query.is_applicable(RequirementKey::Skew) {
+        query.lock.hold = waiting::with_skew_protection(&query.run(), required).params().hold;
+    }
     let redesigned = follow(
         query,
         if query.lock.workload.is_leader() {
@@ -150,7 +154,10 @@ impl Assessment {
         // Without the work, nobody knows whether a new or shorter lease would outlast it.
         let is_blind = query.lacks_work() && current.fails(Requirement::FailoverTime)
             || [Requirement::LibraryRules, Requirement::Partition].into_iter().any(is_unchecked);
-        if is_blind || !current.can_simulate() {
+        // A lock that is held across runs sets the job's real rate, which a fix must not change.
+        let sets_rate = query.unmodeled.contains(Unmodeled::NoRelease)
+            || current.fails(Requirement::Period) && query.lock.hold >= query.lock.every * 2;
+        if is_blind || sets_rate || !current.can_simulate() {
             return;
         }
         let Some(lock) = propose(&query.run(), current.required) else {

@@ -3,16 +3,21 @@
 
 use locksim_params::Resolved;
 
-use super::requirement::{RequiredValues, Requirement};
+use super::requirement::{RequiredValues, Requirement, effective_settings};
 use super::sizing::{Goal, size};
-use super::tuning::{Tuning, outlasts_release};
+use super::tuning::Tuning;
 use super::waiting::with_hold_and_attempts;
 
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
 /// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    // If the values that the library really uses are enough, writing them down changes nothing.
+    let effective = effective_settings(lock);
+    if effective != *lock && required.is_met_with_margin_by(&effective) {
+        return Some(effective);
+    }
     let mut best = with_hold_and_attempts(lock, required);
-    if !required.is_met_by(&best) || !outlasts_release(&best) {
+    if !required.is_met_by(&best) {
         let mut tunings = Tuning::new(best).escalations().into_iter();
         best = tunings.find_map(|tuning| resize(tuning, required))?;
     }

@@ -12,6 +12,7 @@ use locksim_params::{Key, Params, Resolved, Scenario, ranges, schema};
 use locksim_view::text::library::child_process_caveat;
 
 use super::advice::rate_limiting_hold;
+use super::coverage::skip_reason;
 use super::evidence::Evidence;
 use super::finding::Finding;
 use super::requirement::{RequiredValues, Requirement};
@@ -156,7 +157,7 @@ impl Scenarios<'_> {
 
     fn repeated_job(&self) -> Option<Resolved> {
         let (params, period) = (self.params(), self.setup().workload.period()?);
-        let is_known = !self.query.lacks(&schema::HOLD) && !self.query.lacks(&schema::SCHEDULE);
+        let is_known = skip_reason(self.query, Requirement::Period).is_none();
         let is_exposed = is_known
             && match params.schedule {
                 JobTrigger::Cron => params.hold.is_zero() && self.required.late_start().is_none(),

@@ -1,7 +1,7 @@
 //! Sizes what does not depend on the lease: a job's minimum hold, and a waiter's attempts.
 
 use locksim_model::limits::{min_hold_ends_before_next_run, runs_once};
-use locksim_model::{Duration, JobTrigger};
+use locksim_model::{Duration, JobTrigger, ServiceKind};
 use locksim_params::library::Unit;
 use locksim_params::{Resolved, ranges, schema};
 
@@ -13,11 +13,11 @@ use crate::query::CheckQuery;
 pub fn with_hold_and_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
     let params = lock.params();
     // With other libraries, a minimum hold takes new code.
-    let has_hold = params.library().is_none()
-        || params.library_field(&schema::HOLD).is_some()
-        || !params.hold.is_zero();
+    let has_hold = params.service == ServiceKind::ShedLock || !params.hold.is_zero();
     match lock.setup().workload.trigger() {
-        Some(JobTrigger::Cron) if has_hold => with_skew_protection(lock, required),
+        Some(JobTrigger::Cron) if has_hold && !required.waived.contains(Requirement::Period) => {
+            with_skew_protection(lock, required)
+        }
         Some(_) => *lock,
         // The retries of node-redlock's `using()` count against its lease.
         None if CheckQuery::of_lock(*params).counts_wait_against_lease() => *lock,
@@ -91,5 +91,10 @@ fn with_enough_attempts(lock: &Resolved, required: RequiredValues) -> Resolved {
         .map(|it| Some(it + u32::from(counts_retries)));
     let more = counts.into_iter().filter(|it| *it > params.tries);
     let with = |tries| lock.edit(|it| it.tries = tries);
-    [params.tries].into_iter().chain(more).map(with).find(is_enough).unwrap_or(*lock)
+    [params.tries]
+        .into_iter()
+        .chain(more)
+        .map(with)
+        .find(is_enough)
+        .unwrap_or_else(|| with(params.tries.and(counts[counts.len() - 1])))
 }

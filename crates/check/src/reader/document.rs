@@ -11,7 +11,7 @@ use super::source::{Kind, LexerRules, Source, file_dialect};
 pub const MAX_TEXT_LEN: usize = 1 << 20;
 
 /// The word that starts a comment with the requirements of the next lock.
-const COMMENT_MARKER: &str = "locksim:";
+pub const COMMENT_MARKER: &str = "locksim:";
 
 /// The locks that are recognized but not modeled. Each row has the name of a call, lowercase code
 /// that the text must contain too, and a description.
@@ -34,6 +34,7 @@ const OTHER_LOCKS: &[[&str; 3]] = &[
     ["Lock", "redis.lockimport", "redis-py’s Lock constructor"],
     ["Redlock", "fromredlockimport", "A Redlock client for Python"],
     ["zk.Lock", "kazoo", "A Kazoo lock"],
+    [".SetArgs", "mode:\"nx\"", "SET NX through SetArgs"],
     [".setnx", "lock", "SETNX with a separate expiry"],
 ];
 
@@ -74,7 +75,7 @@ pub struct Document {
     pub locks: Vec<FoundLock>,
     /// The locks that are not modeled, in the order of the text.
     pub others: Vec<OtherLock>,
-    /// The lines of the `locksim:` comments whose next lock is not modeled, or that have none.
+    /// The lines of the `locksim:` comments that are not right above one of the `locks`.
     pub stray_comments: Vec<usize>,
 }
 
@@ -115,18 +116,31 @@ pub fn read(text: &str) -> Result<Document, ReadError> {
     let mut document =
         Document { others: other_locks(text, &locks), locks, stray_comments: Vec::new() };
     if text.contains(COMMENT_MARKER) {
-        (1..).zip(text.lines()).for_each(|(number, line)| document.attach_comment(number, line));
+        let lines: Vec<&str> = text.lines().collect();
+        (1..=lines.len()).for_each(|number| document.attach_comment(number, &lines));
     }
     Ok(document)
 }
 
 impl Document {
-    fn attach_comment(&mut self, number: usize, line: &str) {
+    fn attach_comment(&mut self, number: usize, lines: &[&str]) {
+        const MAX_DISTANCE: usize = 8;
         let is_comment = |(before, _): &(&str, &str)| {
             ["//", "#", "*"].iter().any(|start| before.trim_end().ends_with(start))
         };
-        let Some((_, pairs)) = line.split_once(COMMENT_MARKER).filter(is_comment) else { return };
-        let next = self.locks.iter_mut().find(|lock| number <= lock.last_line);
+        let Some((_, pairs)) = lines[number - 1].split_once(COMMENT_MARKER).filter(is_comment)
+        else {
+            return;
+        };
+        let next = self.locks.iter_mut().find(|lock| number <= *lock.lines.end());
+        // The comment may be meant for a lock that was not recognized.
+        let next = next.filter(|lock| {
+            let between = lines.get(number..lock.lines.start() - 1).unwrap_or_default();
+            between.len() <= MAX_DISTANCE
+                && between
+                    .iter()
+                    .all(|line| !line.trim().is_empty() && !line.trim_end().ends_with('}'))
+        });
         match next.filter(|lock| {
             !self.others.iter().any(|other| (number..lock.line).contains(&other.line))
         }) {

@@ -5,7 +5,7 @@
 
 use std::ops::Range;
 
-use locksim_params::library::syntax::{Dialect, Place, Template, ValueSyntax};
+use locksim_params::library::syntax::{Dialect, Place, Reach, Template, ValueSyntax};
 use locksim_params::{Key, Params, Value};
 use similar::{Algorithm, DiffOp, capture_diff_slices};
 
@@ -133,12 +133,24 @@ impl Editor<'_, '_> {
         let claims = self.scan.claims(self.lock, self.key);
         let changes = match &claims[..] {
             [(it, _)] if !(it.option.is_editable)(self.proposed) => Vec::new(),
+            [(option, _)] if self.is_shared_default(option) => Vec::new(),
             [(it, _)] => {
                 vec![self.scale(it), self.rewrite(it), self.change_time_unit(it), self.replace(it)]
             }
             _ => Vec::new(),
         };
         changes.into_iter().chain([self.insert()]).flatten().collect()
+    }
+
+    /// Returns whether `option` also applies to locks in other files, which must be left alone.
+    /// Only a longer value for the whole client is safe for them too.
+    fn is_shared_default(&self, option: &Occurrence) -> bool {
+        let lock = &self.scan.locks[self.lock];
+        let is_own = lock.call.is_some() && lock.scope.contains(&option.tokens.start);
+        let shrinks = || {
+            interpret(self.source(), option).and_then(|old| old.value.seconds()) > self.seconds()
+        };
+        option.option.reach == Reach::AllLocks && !is_own && (self.insert().is_some() || shrinks())
     }
 
     /// Returns the edited text if it has the proposed value, and is otherwise read as before.

@@ -157,8 +157,12 @@ impl<'a> Evaluator<'_, 'a> {
             (Duration(a), "/", Number(b)) => Duration(a / b),
             _ => return None,
         };
-        // Only the first literal is scaled, because the others are usually units: 5 * 60 * 1000.
-        let factor = left.factor.or(right.factor).filter(|_| symbol == "*");
+        // Only the count is scaled, and not a unit: 5 * 60 * 1000, or time.Second * 5.
+        let factor = match (left.value, right.value) {
+            _ if symbol != "*" => None,
+            (Number(first), Number(_)) => left.factor.filter(|_| first != 1e3),
+            _ => left.factor.or(right.factor),
+        };
         let is_fallback = left.is_fallback || right.is_fallback;
         Some(Evaluated { value, is_fallback, origin: Some(tokens), factor })
     }

@@ -1,6 +1,6 @@
 //! Attributes the options in a text to its locks, and turns each lock into a query.
 
-use std::ops::Range;
+use std::ops::{Range, RangeInclusive};
 
 use locksim_model::{Duration, ServiceKind};
 use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, ValueSyntax};
@@ -8,7 +8,7 @@ use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
 use locksim_params::{Key, Keyword, Params, Value, schema};
 
 use super::evaluate::evaluate;
-use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options, receiver};
+use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
 use super::values::{OptionValue, interpret};
 use crate::query::{
@@ -74,8 +74,8 @@ pub struct FoundLock {
     pub ordinal: usize,
     /// The line on which the lock is created, from 1.
     pub line: usize,
-    /// The last line of the code that configures the lock.
-    pub(super) last_line: usize,
+    /// The lines of the code that configures the lock.
+    pub(super) lines: RangeInclusive<usize>,
     /// The byte range of the name that identifies the lock.
     pub span: Range<usize>,
     /// The receiver and the first argument of the call, which tell the lock from that of another
@@ -253,26 +253,8 @@ impl<'a> Scan<'a> {
                     let code = source.annotated_method(method);
                     all(&|lock| lock.call.is_none() || code.contains(&lock.name))
                 }
-                Reach::SameKey => {
-                    let arguments = source.split(method + 1);
-                    all(&|lock| {
-                        arguments
-                            .iter()
-                            .take(2)
-                            .any(|argument| Some(source.slice(argument)) == lock.key(source))
-                    })
-                }
-                Reach::Factory => all(&|lock| {
-                    let name = receiver(source, lock.name).unwrap_or(lock.name);
-                    let mut earlier = source
-                        .occurrences(source.at(name))
-                        .iter()
-                        .take(MAX_EVALUATIONS)
-                        .filter(|at| **at < name);
-                    let assignment = earlier.rfind(|at| source.at(**at + 1) == "=");
-                    name == at
-                        || assignment.is_some_and(|name| source.expression(name + 2).contains(&at))
-                }),
+                Reach::SameKey => all(&|lock| lock.has_key_of(source, method)),
+                Reach::Factory => all(&|lock| lock.is_built_from(source, at)),
                 Reach::Receiver => {
                     let receiver = source.before(method, 2);
                     let owner = locks.iter().zip(&variables).rposition(|(lock, variable)| {
@@ -506,6 +488,17 @@ impl<'a> Scan<'a> {
         let others: Vec<&Occurrence> = others.take(MAX_OCCURRENCES).filter(is_on).collect();
         readings.extend(others.iter().flat_map(|found| self.readings(found, true)));
         let has_release = readings.iter().any(|reading| reading.key == Some(&schema::RELEASE));
+        let reading = |key| readings.iter().find(|reading| reading.key == Some(key));
+        // Code that renews the lock by itself has its own interval.
+        if reading(&schema::RENEW)
+            .map_or(absent.contains(&schema::RENEW), |renew| renew.value.is_none())
+        {
+            absent = absent.with(&schema::INTERVAL);
+        }
+        let is_own_job = reading(&schema::EVERY).is_some()
+            && self.kind.library.is_none_or(|id| !id.default_params().workload.is_scheduled());
+        let no_release = (is_own_job && !has_release && !source.mentions(&["unlock("]))
+            .then_some(Unmodeled::NoRelease);
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));
         let first_argument = site.call.as_ref().and_then(|it| it.arguments.first());
@@ -513,9 +506,11 @@ impl<'a> Scan<'a> {
         FoundLock {
             signature: [source.before(site.name, 2), name].join(" "),
             kind: self.kind,
-            last_line: source.line(site.scope.end.saturating_sub(1).max(site.name)),
+            lines: source.line(site.scope.start)
+                ..=source.line(site.scope.end.saturating_sub(1).max(site.name)),
             assumed,
-            unmodeled: KeywordSet::EMPTY.with(others.iter().filter_map(|found| found.option.adds)),
+            unmodeled: KeywordSet::EMPTY
+                .with(others.iter().filter_map(|found| found.option.adds).chain(no_release)),
             comment: String::new(),
             is_ambiguous: self.is_ambiguous(site, has_release),
             ordinal,
@@ -535,11 +530,16 @@ pub(super) fn has_word(text: &str, name: &str) -> bool {
         && text.split(name).skip(1).any(|rest| !rest.starts_with(char::is_alphanumeric))
 }
 
+/// Returns whether `code` has a word such as "lock", which may be part of a longer name.
 fn names_lock(code: &str) -> bool {
-    let code = ["block", "Block", "BLOCK", "clock", "Clock"]
-        .iter()
-        .fold(code.to_string(), |code, word| code.replace(word, ""));
-    ["lock", "mutex", "leader"].iter().any(|word| code.to_lowercase().contains(word))
+    let lowercase = code.to_ascii_lowercase();
+    ["lock", "locks", "locked", "locker", "lockkey", "mutex", "leader"].iter().any(|word| {
+        lowercase.match_indices(word).any(|(at, _)| {
+            let is_new_word =
+                code[at..].starts_with("Lo") || !lowercase[..at].ends_with(['b', 'c']);
+            is_new_word && !code[at + word.len()..].starts_with(char::is_lowercase)
+        })
+    })
 }
 
 /// Returns the rules that decide what a comment and a string are in `text`.
@@ -580,8 +580,11 @@ fn to_url_value(key: Option<&Key>, value: OptionValue) -> Result<(String, &'stat
     let remark =
         if let OptionValue::Gaps { .. } = value { "the shortest gap of this schedule" } else { "" };
     parsed.map(|it| (key.kind.print(it), remark)).ok_or_else(|| {
-        let shown =
-            value.seconds().map(|it| format!("{it} s")).or(text).unwrap_or("this value".into());
+        let shown = value
+            .seconds()
+            .map(|it| format!("{} s", (it * 1e9).round() / 1e9))
+            .or(text)
+            .unwrap_or("this value".into());
         format!("{shown} is outside the modeled range of {}", key.kind.describe_allowed())
     })
 }

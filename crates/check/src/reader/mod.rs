@@ -22,6 +22,6 @@ mod sites;
 mod source;
 mod values;
 
-pub use document::{Document, MAX_TEXT_LEN, OtherLock, ReadError, read};
+pub use document::{COMMENT_MARKER, Document, MAX_TEXT_LEN, OtherLock, ReadError, read};
 pub use edit::{Edit, Hunk, edit, fragment};
 pub use lock::{FoundLock, LockKind, MAX_LOCKS, Reading};

@@ -27,8 +27,44 @@ pub struct LockSite {
 }
 
 impl LockSite {
+    /// Returns whether the method at `name` is called on this lock's client, with its key.
+    pub fn has_key_of(&self, source: &Source, name: usize) -> bool {
+        let client = receiver(source, name).map_or("", |at| source.at(at)).to_lowercase();
+        let is_same_client = || {
+            client.contains("redis")
+                || source
+                    .line_around(self.name)
+                    .any(|at| at < self.name && source.at(at).eq_ignore_ascii_case(&client))
+                || receiver(source, self.name)
+                    .is_some_and(|at| declarations(source, at).contains(&format!("{client}.")))
+        };
+        source
+            .split(name + 1)
+            .iter()
+            .take(2)
+            .any(|argument| Some(source.slice(argument)) == self.key(source))
+            && is_same_client()
+    }
+
+    /// Returns whether `token` is part of this lock's call, or of the latest value of its receiver or
+    /// its last argument.
+    pub fn is_built_from(&self, source: &Source, token: usize) -> bool {
+        let last = self
+            .call
+            .as_ref()
+            .and_then(|call| call.arguments.last())
+            .map(|argument| argument.start);
+        self.scope.contains(&token)
+            || receiver(source, self.name).into_iter().chain(last).any(|name| {
+                let mut uses = source.occurrences(source.at(name)).iter().take(MAX_CALLS / 10);
+                let assignment = uses.rfind(|at| **at < name && source.at(**at + 1) == "=");
+                name == token
+                    || assignment.is_some_and(|at| source.expression(at + 2).contains(&token))
+            })
+    }
+
     /// Returns the argument that names the lock.
-    pub fn key<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
+    fn key<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
         let call = self.call.as_ref()?;
         // A Go client takes a context or the name of the command first.
         let index = usize::from(source.dialect == Dialect::Go && call.arguments.len() > 3);
@@ -122,7 +158,7 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
 }
 
 /// Returns the name of the variable or function on which the method at `name` is called.
-pub fn receiver(source: &Source, name: usize) -> Option<usize> {
+fn receiver(source: &Source, name: usize) -> Option<usize> {
     let last = name.checked_sub(2).filter(|_| matches!(source.before(name, 1), "." | "?."))?;
     source.partner(last).map_or(Some(last), |open| open.checked_sub(1))
 }

@@ -130,6 +130,9 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
         let goal = describe_requirement(diagnosis, *requirement);
         if !measurement.fails() {
             met.push(match requirement {
+                Requirement::Work if diagnosis.query.lock.once => {
+                    format!("keeps runs apart for {goal}")
+                }
                 Requirement::Work => format!("outlasts {goal}"),
                 Requirement::FailoverTime | Requirement::Attempts => format!("allows {goal}"),
                 _ => format!("tolerates {goal}"),
@@ -170,7 +173,10 @@ pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
         let listed = affected.filter(|requirement| !is_all || diagnosis.is_stated(*requirement));
         let mut names: Vec<String> =
             listed.map(|requirement| subject(query, requirement)).collect();
-        names.extend((is_all && reason != SkipReason::NotApplicable).then(|| "all limits".into()));
+        names.extend(
+            (is_all && reason != SkipReason::NotApplicable)
+                .then(|| if names.is_empty() { "all limits" } else { "everything else" }.into()),
+        );
         names.extend(
             (query.is_protected().is_some() && diagnosis.protection.is_none())
                 .then(|| "what the lock protects".into()),
@@ -232,6 +238,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
             Unmodeled::Succession => "a fair or coordinated choice of the next holder is not modeled",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",
+            Unmodeled::NoRelease => "the text does not show whether the job releases its lock",
             Unmodeled::Watchdog => "the watchdog is not modeled",
         },
     }
@@ -261,8 +268,14 @@ pub fn caption(query: &CheckQuery, setup: &Setup) -> String {
     let skew = setup.last_start().since(setup.first_start());
     let timer = (setup.workload.kind().is_scheduled() && skew >= Duration::from_secs(1))
         .then(|| format!("Client B’s timer fires {} after A’s.", format_approx(skew)));
-    let events: Vec<String> = timer.into_iter().chain(fault).collect();
-    let events = if events.is_empty() { "Nothing fails.".into() } else { events.join(" ") };
+    let work = || {
+        format!(
+            "The work takes {}, and there is no fault.",
+            format_approx(setup.max_work_duration())
+        )
+    };
+    let events =
+        timer.into_iter().chain([fault.unwrap_or_else(work)]).collect::<Vec<String>>().join(" ");
     let has_invoices =
         query.drawn_resource() == Resource::Effect && !setup.workload.kind().is_leader();
     let invoices = if has_invoices { " Each payment shows its invoice number." } else { "" };

@@ -13,7 +13,7 @@ const CONTEXT_LEN: usize = 90;
 pub const NOT_MODELED: &str = "Not checked, because this lock is not modeled.";
 
 /// The message for a `locksim:` comment without a lock.
-pub const STRAY_COMMENT: &str = "This comment is not above a lock that can be checked.";
+pub const STRAY_COMMENT: &str = "This comment is not right above a lock that can be checked.";
 
 /// A text to try the checker with.
 pub struct Example {

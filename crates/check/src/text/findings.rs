@@ -187,7 +187,7 @@ impl Context<'_> {
             FindingId::HoldLongerThanPeriod => wording(
                 "your minimum hold blocks the next run",
                 format!(
-                    "It lasts {}, but the job is due every {period}.",
+                    "It lasts {}, but the job is due every {period}. Either the hold or the schedule is wrong.",
                     format_exact_nowrap(self.params.hold)
                 ),
             ),
@@ -217,7 +217,7 @@ impl Context<'_> {
             ),
             FindingId::SlowRelease => wording(
                 "two leaders can be active, unless your client has a request timeout",
-                "With ReleaseOnCancel, a partitioned leader keeps working while it tries to release the Lease, for up to another RenewDeadline.",
+                "With ReleaseOnCancel, a partitioned leader keeps working while it tries to release the Lease, for up to another RenewDeadline, or without limit in older versions. Create the lock with resourcelock.NewFromKubeconfig, which sets a timeout.",
             ),
             FindingId::LowMargin => wording(
                 "the safety margin is small",
@@ -419,6 +419,11 @@ impl Context<'_> {
             true => format!("You require {}.", self.required(Requirement::FailoverTime)),
             false => "If that is too long, state the failover time that you accept (wait).".into(),
         };
+        let work = if self.diagnosis.query.lacks_work() {
+            " A fix also needs your longest run (work)."
+        } else {
+            ""
+        };
         let sum = failover_sum(&failover.base, time);
         // A longer gap in a schedule is checked as the longest that is modeled.
         let is_capped = failover.base.setup().workload.period() == Some(*ranges::EVERY.end());
@@ -428,7 +433,7 @@ impl Context<'_> {
                 "after a crash, {effect} for up to {}{condition}",
                 self.upper_bound(Requirement::FailoverTime)
             ),
-            format!("That is {sum}. {limit}"),
+            format!("That is {sum}. {limit}{work}"),
         )
     }
 

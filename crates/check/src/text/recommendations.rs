@@ -3,7 +3,7 @@
 use locksim_model::JobTrigger;
 use locksim_params::library::{NoteTopic, SymptomId};
 use locksim_params::schema::{self, name};
-use locksim_params::{Key, Keyword, Params, RenewalChoice};
+use locksim_params::{Key, Keyword, Params, RenewalChoice, ShutdownMode};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::{join_with_and, service_text};
 
@@ -83,6 +83,15 @@ fn notes_on_change(key: &'static Key, lock: &Params) -> impl Iterator<Item = &'s
         name::HOLD if is_own_code => {
             Some("After a short job, wait that long before releasing the lock.")
         }
+        name::LEASE
+            if lock.shutdown == ShutdownMode::Release
+                && lock.profile().is_timed_by_waiters()
+                && !lock.manager =>
+        {
+            Some(
+                "Older versions of client-go wait for the release without limit, unless the lock’s client has a Timeout.",
+            )
+        }
         name::ONCE => Some("An instance whose timer fires late then skips the job."),
         name::SHUTDOWN => {
             Some("A shorter lease will then do, but every rollout waits for it to expire.")
@@ -144,7 +153,7 @@ impl AdviceText {
                 values()
             ),
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
-            name::SHUTDOWN => remedy_title(key, lock) + " instead.",
+            name::SHUTDOWN => "Instead, you can turn off ReleaseOnCancel.".into(),
             _ => remedy_title(key, lock) + ".",
         };
         let explanation = notes_on_change(key, lock).collect::<Vec<&str>>().join(" ");

@@ -1,6 +1,7 @@
 //! Describes what a fix costs.
 
 use locksim_model::Duration;
+use locksim_params::ranges;
 use locksim_params::schema::{self, name};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 
@@ -43,6 +44,16 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
     let (before, after) =
         time(current).zip(time(proposed)).filter(|(before, after)| before < after)?;
     let lock = proposed.query.lock;
+    // A longer gap in a schedule is checked as the longest that is modeled.
+    if proposed.query.longest_gap.unwrap_or(lock.every) == *ranges::EVERY.end() {
+        return Some("After a crash, the lock stays held for longer.".into());
+    }
+    let may_be_left = !lock.workload.repeats() && !proposed.query.run().setup().has_renewals();
+    let cause = if may_be_left {
+        "After a crash, or if you never release the lock"
+    } else {
+        "After a crash"
+    };
     let effect = if lock.workload.is_scheduled() { "the job does not run" } else { "work stops" };
     let release = lock
         .library_field(&schema::SHUTDOWN)
@@ -56,7 +67,7 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
     };
     let [before, after] = [before, after].map(format_exact_nowrap);
     Some(format!(
-        "After a crash, {effect} for up to {after} instead of {before}.{hint}{}",
+        "{cause}, {effect} for up to {after} instead of {before}.{hint}{}",
         rollout.unwrap_or_default()
     ))
 }
@@ -114,6 +125,7 @@ fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> 
         }
         name::LEASE if lock.lease > current.query.lock.lease && current.limit(Requirement::FailoverTime).is_none() => "After a crash, the lock stays held for longer.".into(),
         name::HOLD if lock.hold > current.query.lock.hold => format!("The job cannot start again within {}, even if it has failed.", format_exact_nowrap(lock.hold)),
+        name::HOLD => "The job can start again sooner, so it may run more often than it does now.".into(),
         name::TRIES | name::MAX_WAIT => "A waiter takes longer to report a stuck lock.".into(),
         name::LOCK_DELAY if lock.lock_delay == Some(Duration::ZERO) => "The next client can start while the previous holder is merely paused.".into(),
         _ => return None,

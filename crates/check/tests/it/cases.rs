@@ -268,7 +268,7 @@ fn minimum_hold_fits_within_lease_and_job_period() {
     for input in [
         "service=redis&workload=cron&hold=30&work=1&skew=20",
         "library=shedlock&every=60&work=1&skew=20",
-        "library=shedlock&every=60&hold=5m&work=1",
+        "library=shedlock&every=60&hold=90&work=1",
     ] {
         let lock = *proposed(input).params();
         assert!(

@@ -177,8 +177,8 @@ fn storage_recipe_is_shown_only_for_chosen_store() {
 #[test]
 fn settings_that_exist_are_not_reported_as_conflict() {
     for input in [
-        "service=postgres&workload=cron&work=1&skew=20&wait=2m",
-        "service=etcd&workload=cron&every=5m&work=1&skew=100&wait=320",
+        "service=postgres&workload=cron&hold=1&work=1&skew=20&wait=2m",
+        "service=etcd&workload=cron&every=5m&hold=1&work=1&skew=100&wait=320",
     ] {
         assert!(assessment(input).proposed.is_some(), "{input}");
     }
@@ -235,7 +235,7 @@ fn less_room_for_clock_drift_is_named_as_tradeoff() {
 fn client_go_fix_comes_with_its_alternatives() {
     assert_report_contains(
         "library=client-go&shutdown=release&outage=30",
-        &["an outage of 30 s", "Turn off ReleaseOnCancel", "accept the restart"],
+        &["an outage of 30 s", "turn off ReleaseOnCancel", "accept the restart"],
     );
 }
 

@@ -15,8 +15,8 @@ use locksim_model::limits::{
 };
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageMode, Outcome, Property, Start,
-    StorageCheckKind, Time, Trace, WorkloadKind,
+    ClientId, Duration, Event, EventKind, Fault, FaultKind, OutageMode, Outcome, Property,
+    ServiceKind, Start, StorageCheckKind, Time, Trace, WorkloadKind,
 };
 use locksim_params::library::LibrarySpec;
 use locksim_params::{KEYS, Params, PoolMode, parse_duration, schema};
@@ -365,8 +365,7 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
         let is_new = key == &schema::DEADLINE && query.run().setup().renewal_deadline().is_none()
             || key == &schema::HOLD
                 && current.hold.is_zero()
-                && current.library.is_some()
-                && current.library_field(key).is_none();
+                && current.service != ServiceKind::ShedLock;
         let expand =
             |it: Params| if is_configurable(&it, key) && !is_new { variants(it) } else { vec![it] };
         grid = grid.drain(..).flat_map(expand).collect();

@@ -5,12 +5,12 @@ use std::io::{self, Read};
 use std::path::Path;
 
 use ignore::WalkBuilder;
-use locksim_check::reader::{Document, MAX_TEXT_LEN, read};
+use locksim_check::reader::{COMMENT_MARKER, Document, MAX_TEXT_LEN, read};
 
 /// The extensions of the files that are read in a directory. A file that is named is always read.
 const EXTENSIONS: &[&str] = &[
     "cjs", "go", "groovy", "j2", "java", "js", "json", "jsx", "kt", "mjs", "mts", "php", "py",
-    "scala", "service", "sh", "ts", "tsx", "yaml", "yml",
+    "scala", "service", "sh", "tmpl", "tpl", "ts", "tsx", "yaml", "yml",
 ];
 
 /// The directories that hold other people's code.
@@ -35,7 +35,17 @@ impl SourceFile {
         let text: String = chunks
             .flat_map(|chunk| [chunk.valid(), if chunk.invalid().is_empty() { "" } else { "?" }])
             .collect();
-        let document = read(&text).map_err(|error| format!("{name}: {error}"))?;
+        let document = match read(&text) {
+            Ok(document) => document,
+            // The requirements in a file must not be dropped with it.
+            Err(error) if text.contains(COMMENT_MARKER) => {
+                eprintln!("skipped: {name}: {error}");
+                let line =
+                    text.lines().take_while(|line| !line.contains(COMMENT_MARKER)).count() + 1;
+                Document { stray_comments: vec![line], ..Document::default() }
+            }
+            Err(error) => return Err(format!("{name}: {error}")),
+        };
         Ok(SourceFile { name, text, document })
     }
 

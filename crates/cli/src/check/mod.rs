@@ -107,9 +107,16 @@ impl<'a> Session<'a> {
         let (pairs, stated) = (self.pairs.clone(), CheckQuery::parse(&self.pairs).0);
         let all =
             files.iter().flat_map(|file| file.document.locks.iter().map(move |lock| (file, lock)));
-        let locks: Vec<_> = all
-            .filter(|(_, lock)| !names_lock(&pairs) || lock.kind.describes(&stated.lock))
-            .collect();
+        let (locks, excluded): (Vec<_>, Vec<_>) =
+            all.partition(|(_, lock)| !names_lock(&pairs) || lock.kind.describes(&stated.lock));
+        for (file, lock) in excluded {
+            eprintln!(
+                "skipped: {}:{}: {} is not the library or service that you named.",
+                file.name,
+                lock.line,
+                lock.kind.name()
+            );
+        }
         let mut unused = keys_in(&pairs);
         for &(file, lock) in &locks {
             let own = if locks.len() > 1 { Input::open_pairs(lock, &pairs) } else { pairs.clone() };
@@ -128,7 +135,10 @@ impl<'a> Session<'a> {
             }
         }
         let has_others = files.iter().any(|file| !file.document.others.is_empty());
-        if has_others && stated.requirements != Requirements::default() {
+        if has_others
+            && (stated.requirements != Requirements::default()
+                || locks.is_empty() && !pairs.is_empty())
+        {
             self.status = self.status.max(Status::Incomplete);
         } else if !has_others && locks.is_empty() && self.status == Status::Passed {
             self.check_message(if let [file] = files { &file.text } else { "" });

@@ -162,7 +162,9 @@ fn describe_unchecked(lock: &CheckedLock, entry: &Unchecked) -> String {
         Some(offer) => {
             format!("{}, with {}={}", offer.label, key.name, key.kind.print(offer.value))
         }
-        None if *key == &schema::RENEW => "State it with renew=on or renew=off".into(),
+        None if *key == &schema::RENEW => {
+            "State it with renew=off, or with renew=on interval=…".into()
+        }
         None => format!("State it with {}=…", key.name),
     };
     format!("{}\n   {} {how}", entry.text, origin.unwrap_or_default())

@@ -24,9 +24,9 @@ pub static SET_NX: [ConfigSyntax; 4] = [
                 &[Positional { call: ".setIfAbsent", index: 2, count: Some(3) }],
             ),
             expiry(ValueSyntax::SECONDS, &[Argument(".ex"), AfterWord("EX")])
-                .reaching(Reach::SoleLock),
+                .reaching(Reach::Factory),
             expiry(ValueSyntax::MILLIS, &[Argument(".px"), AfterWord("PX")])
-                .reaching(Reach::SoleLock),
+                .reaching(Reach::Factory),
             DELETE,
             EXPIRE,
         ],
@@ -75,13 +75,17 @@ pub static SET_NX: [ConfigSyntax; 4] = [
     },
 ];
 
-const DELETE: OptionSyntax = OptionSyntax::new(
-    "the release",
-    &RELEASE,
-    ValueSyntax::Fixed("naive"),
-    &[Call(".delete"), Call(".del"), Call(".Del"), Call(".unlink"), AfterWord("DEL")],
-)
-.reaching(Reach::SameKey);
+const DELETE: OptionSyntax = OptionSyntax {
+    // A transaction that watches the key checks its owner.
+    unless: &[".watch("],
+    ..OptionSyntax::new(
+        "the release",
+        &RELEASE,
+        ValueSyntax::Fixed("naive"),
+        &[Call(".delete"), Call(".del"), Call(".Del"), Call(".unlink"), AfterWord("DEL")],
+    )
+    .reaching(Reach::SameKey)
+};
 
 const EXPIRE: OptionSyntax = OptionSyntax::new(
     "the renewal",

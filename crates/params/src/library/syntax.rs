@@ -26,6 +26,8 @@ keyword_enum! {
         Backoff = "backoff",
         /// Another way to choose the next holder, such as a fair lock's queue.
         Succession = "succession",
+        /// A job whose text does not release its lock, which may be left to expire.
+        NoRelease = "no-release",
         /// Patroni's `failsafe_mode`.
         Failsafe = "failsafe",
         /// Patroni's required watchdog.
@@ -338,9 +340,9 @@ pub enum Reach {
     Receiver,
     /// The locks of the method that the option annotates.
     Method,
-    /// The locks whose key is an argument of the option's call.
+    /// The locks whose key is an argument of the option's call, on the same client.
     SameKey,
-    /// The locks whose receiver is assigned from the option's call.
+    /// The locks that contain the option, or whose receiver or last argument is assigned from it.
     Factory,
     /// The lock of a text that has only one.
     SoleLock,
