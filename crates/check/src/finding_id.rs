@@ -94,7 +94,7 @@ impl FindingId {
         let rank = self as usize;
         if rank < FindingId::LockNotNeeded as usize {
             Severity::Error
-        } else if rank < FindingId::SkippedJobs as usize {
+        } else if rank < FindingId::WaiterGivesUp as usize {
             Severity::Warning
         } else {
             Severity::Note

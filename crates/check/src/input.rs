@@ -178,18 +178,22 @@ impl Input {
         KEYS.iter().copied().filter(is_given).collect()
     }
 
-    /// Returns the command line that makes the same check, with `FILE` in place of the text.
+    /// Returns the command line that makes the same check, with `FILE` in place of the text. It
+    /// overrides nothing in that file, so that it cannot pass for settings that the file lacks.
     pub fn command(&self) -> String {
-        if self.found.is_none() {
+        let Some(lock) = &self.found else {
             return format!("locksim check '{}'", self.query.print());
-        }
+        };
         let stated = self.stated.keys().filter(|key| {
             self.source(key) == ValueSource::Stated && has_effect(&self.query.lock, key)
         });
         let settings =
             stated.map(|it| format!("{}={}", it.name, it.kind.print(self.query.lock.get(it))));
-        let pairs = settings.chain(self.query.requirements.pairs());
-        pairs.fold("locksim check FILE".into(), |command, pair| format!("{command} {pair}"))
+        let all: Vec<String> = settings.chain(self.query.requirements.pairs()).collect();
+        let pairs = Input::open_pairs(lock, &all.join("&"));
+        pairs
+            .split_terminator('&')
+            .fold("locksim check FILE".into(), |command, pair| format!("{command} {pair}"))
     }
 
     /// Returns what the user's text says about a setting, if anything.

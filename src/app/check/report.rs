@@ -12,7 +12,6 @@ use locksim_check::text::{
     AdviceText, Cell, CodeSnippet, FindingText, FixText, LinkedText, Report, Row, Unchecked,
 };
 use locksim_params::Keyword;
-use locksim_view::text::join_with_and;
 
 use super::fields::OfferButton;
 use super::figures::{Figures, Plots};
@@ -84,14 +83,23 @@ pub fn Details(check: CheckState, response: Arc<Response<ReportRequest>>) -> imp
         report.clone();
     let fixed = fix.as_ref().map_or(query, |fix| CheckQuery::parse(&fix.query).0);
     let columns = if fix.is_some() { &["now", "after the fix"][..] } else { &["now"] };
+    let figures = (!figures.is_empty())
+        .then(|| view! { <Figures figures caption resource=query.drawn_resource() /> });
+    // What to do about an error comes before its diagram.
+    let (first_figures, later_figures) = if findings_of(Severity::Error).next().is_none() {
+        (figures, None)
+    } else {
+        (None, figures)
+    };
     let has_plots = report.unchecked.is_empty() && fixed.lock.profile().expires();
     view! {
         {fix.map(|fix| view! { <Fix check fix /> })}
         {conflict.map(|text| view! { <h3>"No fix"</h3><p>{text}</p> })}
-        {(!figures.is_empty()).then(|| view! { <Figures figures caption resource=query.drawn_resource() /> })}
+        {first_figures}
         {section("Other errors", findings_of(Severity::Error).skip(1).collect())}
         {section("Warnings", findings_of(Severity::Warning).collect())}
         {(!advice.is_empty()).then(|| view! { <h3>"Advice"</h3><ul class="advice">{advice.into_iter().map(|advice| view! { <AdviceItem check advice /> }).collect_view()}</ul> })}
+        {later_figures}
         {(!notes.is_empty()).then(|| view! { <details><summary>"Notes (" {notes.len()} ")"</summary><Findings findings=notes /></details> })}
         {(!rows.is_empty()).then(|| view! { <details><summary>"All limits"</summary><RequirementsTable rows columns /><p class="small">"Each number links to its run."</p></details> })}
         {example_code.filter(|example| example.is_code).map(|example| view! { <details><summary>"Tested example"</summary><Snippet code=CodeSnippet::new(&example.provenance, &example.text) /></details> })}
@@ -124,7 +132,7 @@ fn UncheckedItem(check: CheckState, query: CheckQuery, entry: Unchecked) -> impl
 /// The fix and its cost, as a diff of the pasted text where possible.
 #[component]
 fn Fix(check: CheckState, fix: FixText) -> impl IntoView {
-    let FixText { title, costs, query, removes, .. } = fix.clone();
+    let FixText { title, costs, query, .. } = fix.clone();
     let edited = Memo::new(move |_| fix.clone().with_diff(&check.text.read(), &check.input()));
     view! {
         <div class="fix">
@@ -132,7 +140,7 @@ fn Fix(check: CheckState, fix: FixText) -> impl IntoView {
             {move || edited.get().code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
             <p>{move || edited.read().notes.join(" ")}</p>
             {(!costs.is_empty()).then(|| view! { <p><b>"Cost. "</b> {costs.join(" ")}</p> })}
-            <p class="small">"This removes " {join_with_and(&removes)} ". " <CheckLink check query text="Check the new settings" /></p>
+            <p class="small"><CheckLink check query text="Check the new settings" /></p>
         </div>
     }
 }

@@ -16,6 +16,8 @@ pub enum SkipReason {
     UnknownSetting(&'static Key),
     /// The result depends on the duration of the work, which is not stated.
     UnknownWork,
+    /// A cron job recovers in time if its instances' timers fire together, but not if they drift apart.
+    TimerAlignment,
     /// The lock has something that the model does not.
     Unmodeled(Unmodeled),
     /// The requirement has no meaning for this lock.

@@ -1,7 +1,7 @@
 //! Measures one set of settings, and turns the measurements into findings.
 
 use locksim_model::limits::{NoLimit, has_too_many_renewals};
-use locksim_model::{Duration, Outcome, ReleaseMode, Setup};
+use locksim_model::{Duration, JobTrigger, Outcome, ReleaseMode, Setup};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Resolved, Scenario, schema};
 use locksim_view::Resource;
@@ -185,13 +185,35 @@ impl Diagnosis {
             }
         };
         let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
-        if measurement.limit.duration == Err(NoLimit::Unknown) {
+        // Failover takes at least a lease, even if that is too long to simulate.
+        let is_too_slow = requirement == Requirement::FailoverTime
+            && required
+                .failover_time
+                .zip(lock.setup().granted_lease().finite())
+                .is_some_and(|(max, lease)| lease > max);
+        if measurement.limit.duration == Err(NoLimit::Unknown) && !is_too_slow {
             Err(SkipReason::UnknownLimit)
+        } else if requirement == Requirement::FailoverTime
+            && measurement.fails()
+            && self.recovers_on_schedule(&measurement)
+        {
+            Err(SkipReason::TimerAlignment)
         } else if is_fault && required.work.is_none() && depends_on_work() {
             Err(SkipReason::UnknownWork)
         } else {
             Ok(measurement)
         }
+    }
+
+    /// Returns whether a cron job's first scheduled run after its lease is soon enough. The limit
+    /// itself also allows for an instance that is almost a period late.
+    fn recovers_on_schedule(&self, failover: &Measurement) -> bool {
+        let (run, skew) = (failover.base.setup(), self.required.skew.unwrap_or_default());
+        let is_aligned = run.workload.trigger() == Some(JobTrigger::Cron) && !run.has_renewals();
+        let times = run.workload.period().zip(failover.limit.duration.ok()).filter(|_| is_aligned);
+        times.is_some_and(|(period, worst)| {
+            Some((worst.saturating_sub(period) + skew).round_up(period) + skew) <= failover.required
+        })
     }
 
     fn errors(&self) -> Vec<Finding> {

@@ -39,7 +39,7 @@ pub use diagnosis::Diagnosis;
 pub use evidence::{Evidence, replay_with_settings};
 pub use finding::Finding;
 pub use likelihood::{Likelihood, likelihoods};
-use locksim_model::{Duration, OutageMode};
+use locksim_model::{Duration, OutageMode, Outcome};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
 use propose::propose;
@@ -228,11 +228,11 @@ impl Assessment {
         self.current.findings.iter().filter(|finding| finding.is_error()).find_map(|&finding| {
             let current = *finding.evidence?.resolved()?;
             let fix = self.proposed.as_ref().filter(|fix| fix.finding(finding.id).is_none());
-            Some(Example {
-                finding,
-                current,
-                proposed: fix.map(|fix| replay_with_settings(&current, &fix.query)),
-            })
+            let proposed = fix.map(|fix| replay_with_settings(&current, &fix.query));
+            // A repeated job is a finding of its own, and would look like a failure of the fix.
+            let can_repeat = self.after_fix().finding(FindingId::JobCanRepeat).is_some();
+            let repeats = |run: &Resolved| can_repeat && Outcome::of(*run.setup()).duplicates > 0;
+            Some(Example { finding, current, proposed: proposed.filter(|run| !repeats(run)) })
         })
     }
 }

@@ -18,7 +18,7 @@ use super::finding::Finding;
 use super::requirement::{RequiredValues, Requirement};
 use super::rounding::SECOND;
 use crate::finding_id::{FindingId, Severity};
-use crate::query::{CheckQuery, differs_from_default, is_configurable};
+use crate::query::{CheckQuery, is_configurable};
 
 const A: ClientId = ClientId::A;
 const B: ClientId = ClientId::B;
@@ -72,16 +72,11 @@ pub fn risks(query: &CheckQuery, required: RequiredValues) -> Vec<Finding> {
 
 /// Returns whether a risk depends on code that we cannot see, or on what the user intends.
 fn may_be_handled(id: FindingId, query: &CheckQuery) -> bool {
-    let lock = &query.lock;
     match id {
         FindingId::StaleCandidate => query.lacks(&schema::RECHECK),
         FindingId::ClientClocks => query.lacks(&schema::DB_TIME),
         // Many jobs poll for work, and can safely run again.
         FindingId::JobCanRepeat => query.is_protected() != Some(false) && query.symptom.is_none(),
-        // Whoever chooses a limit expects a waiter to reach it.
-        FindingId::WaiterGivesUp => [&schema::TRIES, &schema::MAX_WAIT]
-            .iter()
-            .any(|key| differs_from_default(lock, key) || query.assumed.contains(key)),
         _ => false,
     }
 }

@@ -2,6 +2,7 @@
 
 use locksim_model::limits::NoLimit;
 use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup, WorkloadKind};
+use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Keyword, ranges, schema};
 use locksim_view::Resource;
@@ -13,7 +14,7 @@ use super::findings::describe_requirement;
 use super::form::format_setting_for_prose;
 use super::{LinkedText, Unchecked};
 use crate::adviser::{Diagnosis, FindingId, Requirement, SkipReason};
-use crate::query::{CheckQuery, Setting};
+use crate::query::{CheckQuery, RequirementKey, Setting};
 
 /// Returns the sentences that say where the lock breaks, each with its run if it has one.
 pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
@@ -103,9 +104,21 @@ pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
             format!("{} is the default ({value})", setting_name(&setting))
         }
     };
-    let clauses: Vec<String> =
+    let mut clauses: Vec<String> =
         diagnosis.query.assumed.keys().filter(matters).map(describe).collect();
-    (!clauses.is_empty()).then(|| format!("This holds if {}.", join_with_and(&clauses)))
+    let open = if diagnosis.is_incomplete() && !clauses.is_empty() {
+        " Until you state that, a missed requirement counts as not checked."
+    } else {
+        ""
+    };
+    // An older session may be about to renew, and then tolerates only as much as for long work.
+    let is_brief =
+        diagnosis.query.required_value(RequirementKey::Work).is_some_and(|work| work < lock.lease);
+    let needs_new_session = lock.library == Some(LibraryId::Etcd)
+        && is_brief
+        && diagnosis.limit(Requirement::Pause).is_some();
+    clauses.extend(needs_new_session.then(|| "each lock gets a new session".into()));
+    (!clauses.is_empty()).then(|| format!("This holds if {}.{open}", join_with_and(&clauses)))
 }
 
 /// Returns whether the short answer covers `requirement`.
@@ -184,7 +197,10 @@ pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
         let key = match reason {
             SkipReason::UnknownSetting(key) => Some(key.name.into()),
             SkipReason::UnknownWork => Some(Requirement::Work.keyword().into()),
-            SkipReason::Unmodeled(_) | SkipReason::NotApplicable | SkipReason::UnknownLimit => None,
+            SkipReason::Unmodeled(_)
+            | SkipReason::NotApplicable
+            | SkipReason::TimerAlignment
+            | SkipReason::UnknownLimit => None,
         };
         Unchecked {
             text: format!(
@@ -221,6 +237,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
         SkipReason::UnknownSetting(key) if key == &schema::WORKLOAD => "it is unknown what the lock is used for",
         SkipReason::UnknownSetting(key) => return format!("{} is unknown", setting_name(&Setting::of(key, &query.lock))),
         SkipReason::UnknownWork => "the result depends on how long the work takes",
+        SkipReason::TimerAlignment => "the job recovers in time only if the timers of all instances fire together",
         SkipReason::UnknownLimit => "the model cannot determine the limit for these settings",
         SkipReason::NotApplicable => match query.lock.workload {
             WorkloadKind::Leader => "that does not apply to a leader",

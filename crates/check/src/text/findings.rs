@@ -321,12 +321,19 @@ impl Context<'_> {
                 format_exact_nowrap(shortfall)
             ),
         };
+        let is_rare =
+            self.lock.workload.trigger() == Some(JobTrigger::Cron) && work < self.params.every;
+        let rival = if is_rare {
+            " The next run is not due by then, so that takes a late or manual start."
+        } else {
+            ""
+        };
         let (lease, violation) =
             (format_exact_nowrap(lease), describe_violation(&self.diagnosis.query));
         wording(
             summary,
             format!(
-                "The {lease} lease is never renewed. If another client acquires the lock after that, {violation}.{}",
+                "The {lease} lease is never renewed. If another client acquires the lock after that, {violation}.{rival}{}",
                 self.session_cap()
             ),
         )
@@ -411,8 +418,11 @@ impl Context<'_> {
         let failover = self.diagnosis.measurement(Requirement::FailoverTime);
         let (Some(failover), Ok(time)) = (failover, self.limit(Requirement::FailoverTime)) else {
             return wording(
-                "we cannot verify the failover time",
-                "A crash takes too many steps to simulate.",
+                format!(
+                    "after a crash, {effect} for {} or more",
+                    format_exact_nowrap(self.lock.granted_lease())
+                ),
+                format!("You require {}.", self.required(Requirement::FailoverTime)),
             );
         };
         let limit = match self.finding.id == FindingId::FailoverTooSlow {

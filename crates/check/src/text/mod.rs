@@ -38,8 +38,6 @@ pub struct FixText {
     pub notes: Vec<String>,
     /// Everything that is worse after the fix.
     pub costs: Vec<String>,
-    /// The IDs of the findings that the fix removes.
-    pub removes: Vec<String>,
     /// The checker's query string after the fix.
     pub query: String,
 }

@@ -3,7 +3,7 @@
 use locksim_model::JobTrigger;
 use locksim_params::library::{NoteTopic, SymptomId};
 use locksim_params::schema::{self, name};
-use locksim_params::{Key, Keyword, Params, RenewalChoice, ShutdownMode};
+use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 use locksim_view::text::{join_with_and, service_text};
 
@@ -32,10 +32,6 @@ impl FixText {
                 .collect(),
             notes: notes.map(String::from).collect(),
             costs: describe_tradeoffs(&assessment.current, proposed),
-            removes: assessment
-                .fixed_findings()
-                .map(|finding| finding.id.keyword().into())
-                .collect(),
             query: proposed.query.print(),
         })
     }
@@ -153,7 +149,9 @@ impl AdviceText {
                 values()
             ),
             name::HOLD | name::DEADLINE => format!("In your own code, set {}.", values()),
-            name::SHUTDOWN => "Instead, you can turn off ReleaseOnCancel.".into(),
+            name::SHUTDOWN => {
+                "Against split brain, you can turn off ReleaseOnCancel instead.".into()
+            }
             _ => remedy_title(key, lock) + ".",
         };
         let explanation = notes_on_change(key, lock).collect::<Vec<&str>>().join(" ");
@@ -182,10 +180,9 @@ pub fn advice_texts(assessment: &Assessment) -> Vec<AdviceText> {
         .chain(failsafe.map(|remedy| {
             AdviceText::manual(&format!("Turn on {}.", remedy.option), remedy.explanation)
         }))
-        .chain(
-            restart
-                .map(|reason| AdviceText::manual("Instead, you can accept the restart.", reason)),
-        )
+        .chain(restart.map(|reason| {
+            AdviceText::manual("For the outage, you can accept the restart instead.", reason)
+        }))
         .collect()
 }
 

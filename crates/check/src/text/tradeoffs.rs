@@ -29,10 +29,10 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
     });
     slower_failover(current, proposed)
         .into_iter()
+        .chain(per_setting)
         .chain(lost)
         .chain(drift(current, proposed))
         .chain(more_renewals(current, proposed))
-        .chain(per_setting)
         .chain(new_warnings)
         .collect()
 }
@@ -58,7 +58,12 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
     let release = lock
         .library_field(&schema::SHUTDOWN)
         .filter(|_| !proposed.query.run().setup().releases_at_shutdown);
-    let rollout = release.map(|it| format!(" Every rollout causes the same delay unless you set {}, which needs a longer lease. Select it, and check again.", it.name));
+    let rollout = release.map(|it| {
+        format!(
+            " Every rollout causes the same delay unless you set {}, which needs a longer lease.",
+            it.name
+        )
+    });
     let is_open = proposed.query.requirements.failover_time.is_none() && after > before * 2;
     let hint = if is_open {
         " If that is too long, state the failover time that you accept (wait)."
@@ -124,6 +129,7 @@ fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> 
             "The lock now expires before the next run is due, so a run that takes too long no longer blocks the next one.".into()
         }
         name::LEASE if lock.lease > current.query.lock.lease && current.limit(Requirement::FailoverTime).is_none() => "After a crash, the lock stays held for longer.".into(),
+        name::LEASE if lock.max_wait.is_some_and(|wait| (current.query.lock.lease..lock.lease).contains(&wait)) => "The lease is now longer than a waiter’s time limit, so waiters can give up after a crash.".into(),
         name::HOLD if lock.hold > current.query.lock.hold => format!("The job cannot start again within {}, even if it has failed.", format_exact_nowrap(lock.hold)),
         name::HOLD => "The job can start again sooner, so it may run more often than it does now.".into(),
         name::TRIES | name::MAX_WAIT => "A waiter takes longer to report a stuck lock.".into(),

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use locksim_check::adviser::{
-    Assessment, Diagnosis, FindingId, Requirement, assess, effective_settings,
+    Assessment, Diagnosis, FindingId, Requirement, SkipReason, assess, effective_settings,
 };
 use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configurable};
 use locksim_check::text::Report;
@@ -338,10 +338,11 @@ fn check_and_limits_give_same_numbers() {
         ]
         .into_iter()
         .all(|(requirement, limit)| {
-            current
-                .measurement(requirement)
-                .map_or(Err(NoLimit::Unknown), |measured| measured.limit.duration)
-                == limit.duration
+            current.skipped.contains(&(requirement, SkipReason::TimerAlignment))
+                || current
+                    .measurement(requirement)
+                    .map_or(Err(NoLimit::Unknown), |measured| measured.limit.duration)
+                    == limit.duration
         })
     });
 }
@@ -399,6 +400,13 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
         it.is_ok_and(|time| required(RequirementKey::FailoverTime).is_none_or(|max| time <= max))
     };
     if run.params().rule_violation().is_some() || !is_in_time(failover_time(setup).duration) {
+        return false;
+    }
+    // Outside a manager, client-go's release may have no timeout, and takes a second deadline.
+    let release = setup.renewal_deadline().filter(|_| {
+        setup.profile().is_timed_by_waiters() && setup.releases_at_shutdown && !lock.manager
+    });
+    if release.is_some_and(|deadline| deadline * 2 + setup.renewal_interval() >= lock.lease) {
         return false;
     }
     let pause = required(RequirementKey::Pause);
@@ -606,14 +614,14 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 .with_budget(200_000)
                 .finish();
             searched.set(searched.get() + usize::from(found.answer() != SearchAnswer::Incomplete));
-            // A pause also delays a job's timer, and so adds to the skew.
+            // A pause delays a job's timer, and an outage the attempt of a client that retries, so
+            // both add to the skew.
             let skew = assessment.after_fix().measurement(Requirement::Skew);
             found.counterexample.is_none_or(|it| {
                 let duration = it.faults.first().map_or(Duration::ZERO, |it| it.duration());
                 let late =
                     duration + proposed.required_value(RequirementKey::Skew).unwrap_or_default();
-                let is_too_late = requirement == Requirement::Pause
-                    && skew.is_some_and(|it| !covers(it.limit.duration, late));
+                let is_too_late = skew.is_some_and(|it| !covers(it.limit.duration, late));
                 !covers(limit, duration) || is_too_late
             })
         })

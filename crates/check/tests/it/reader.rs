@@ -527,3 +527,9 @@ fn megabyte_of_hostile_text_gets_an_answer() {
     assert_eq!(read(&"x".repeat(MAX_TEXT_LEN + 1)), Err(ReadError::TooLong));
     assert_eq!(read(&"@SchedulerLock() void a() {}\n".repeat(101)), Err(ReadError::TooManyLocks));
 }
+
+#[test]
+fn command_for_ci_does_not_override_the_file() {
+    let (input, _) = Input::new(locks("r.lock('a', timeout=5)").pop(), "lease=70&work=45");
+    assert_eq!(input.command(), "locksim check FILE work=45");
+}

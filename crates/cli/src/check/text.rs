@@ -106,7 +106,13 @@ fn title(lock: &CheckedLock) -> String {
         place.unwrap_or_default() + &name(lock),
         |title, setting| {
             let name = setting.field.map_or(setting.key.name, |field| field.name);
-            format!("{title}, {name} {}", format_setting_for_prose(&setting, params))
+            let origin = if lock.file.is_some() && input.source(setting.key) == ValueSource::Stated
+            {
+                " (stated)"
+            } else {
+                ""
+            };
+            format!("{title}, {name} {}{origin}", format_setting_for_prose(&setting, params))
         },
     )
 }
