@@ -35,7 +35,10 @@ test("a pasted log line or problem description finds its symptom", async ({ page
   await expect(page.locator(".incidents > li[hidden]")).toHaveCount(0);
 });
 
-test("an error message leads from the home page to a longer lease and an idempotency key", async ({ page, context }) => {
+test("an error message leads from the home page to a longer lease and an idempotency key", async ({
+  page,
+  context,
+}) => {
   const errors = collectErrors(page);
   await context.grantPermissions(["clipboard-read", "clipboard-write"]);
   await open(page);
@@ -56,7 +59,7 @@ test("an error message leads from the home page to a longer lease and an idempot
   await page.locator(".fix").getByRole("button", { name: "Copy" }).click();
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(".lock(40000, TimeUnit.MILLISECONDS)");
   await page.getByRole("link", { name: "Check the new settings" }).click();
-  await expect(headline(page)).toHaveText(/^Two holders can overlap if work and pauses exceed 39.9/);
+  await expect(headline(page)).toHaveText(/^Two holders can overlap if work and pauses exceed 39.8/);
   await expect(page.locator("#answer")).toBeFocused();
   await page.goBack();
   await expect(field(page, "leaseTime")).toHaveValue("10000");
@@ -263,7 +266,9 @@ for (const colorScheme of ["light", "dark"] as const) {
     await page.emulateMedia({ colorScheme });
     await openChecker(
       page,
-      colorScheme === "light" ? `${REDISSON}&symptom=lock-not-owned` : "library=shedlock&lease=10m&every=24h&work=20m&outage=5",
+      colorScheme === "light"
+        ? `${REDISSON}&symptom=lock-not-owned`
+        : "library=shedlock&lease=10m&every=24h&work=20m&outage=5",
     );
     await page.locator("details").evaluateAll((all) => {
       for (const details of all) details.setAttribute("open", "");

@@ -157,7 +157,10 @@ impl Assessment {
         // A lock that is held across runs sets the job's real rate, which a fix must not change.
         let sets_rate = query.unmodeled.contains(Unmodeled::NoRelease)
             || current.fails(Requirement::Period) && query.lock.hold >= query.lock.every * 2;
-        if is_blind || sets_rate || !current.can_simulate() {
+        // Older versions of client-go wait for a release without limit, which no lease outlasts.
+        let may_hang = query.unmodeled.contains(Unmodeled::OwnClient)
+            && query.run().setup().releases_at_shutdown;
+        if is_blind || may_hang || sets_rate || !current.can_simulate() {
             return;
         }
         let Some(lock) = propose(&query.run(), current.required) else {

@@ -171,7 +171,9 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
 pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
     let query = &diagnosis.query;
     let is_shown = |(requirement, reason): &&(Requirement, SkipReason)| match reason {
-        SkipReason::UnknownWork => diagnosis.is_stated(*requirement),
+        SkipReason::UnknownWork | SkipReason::Unmodeled(Unmodeled::Backoff) => {
+            diagnosis.is_stated(*requirement)
+        }
         SkipReason::Unmodeled(_) => true,
         _ => is_prominent(diagnosis, *requirement) || *requirement == Requirement::LibraryRules,
     };

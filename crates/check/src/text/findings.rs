@@ -3,6 +3,7 @@
 use locksim_model::limits::NoLimit;
 use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
+use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::library::{child_process_caveat, validation_error};
@@ -13,6 +14,10 @@ use serde::{Deserialize, Serialize};
 use super::changes::{describe_values, setting_name};
 use crate::adviser::{Diagnosis, Finding, FindingId, Requirement, Severity, effective_settings};
 use crate::query::{CheckQuery, Setting, changed_settings};
+
+const SLOW_RELEASE: &str = "Without one, ReleaseOnCancel keeps a partitioned leader working for another \
+    RenewDeadline, or without limit in older versions of client-go. Create the lock with \
+    resourcelock.NewFromKubeconfig, which sets a timeout, and check again.";
 
 /// A finding, in words.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
@@ -217,7 +222,7 @@ impl Context<'_> {
             ),
             FindingId::SlowRelease => wording(
                 "two leaders can be active, unless your client has a request timeout",
-                "With ReleaseOnCancel, a partitioned leader keeps working while it tries to release the Lease, for up to another RenewDeadline, or without limit in older versions. Create the lock with resourcelock.NewFromKubeconfig, which sets a timeout.",
+                SLOW_RELEASE,
             ),
             FindingId::LowMargin => wording(
                 "the safety margin is small",
@@ -361,6 +366,9 @@ impl Context<'_> {
         let release =
             self.params.library_field(&schema::SHUTDOWN).filter(|_| self.lock.releases_at_shutdown);
         let cause = release.map(|it| {
+            if self.diagnosis.query.unmodeled.contains(Unmodeled::OwnClient) {
+                return format!(" That is with a request timeout. {SLOW_RELEASE}");
+            }
             format!(" With {}, it first waits for its release request to time out.", it.name)
         });
         wording(

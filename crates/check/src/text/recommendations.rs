@@ -119,6 +119,9 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
     } else {
         format!("with {}", describe_values(&changes, lock.params()).replace(" to ", " at "))
     };
+    if requirement == Requirement::Attempts && current.query.counts_wait_against_lease() {
+        return "More retries would count against the lease, so we do not propose them.".into();
+    }
     let goal = describe_requirement(current, requirement);
     match best.limit.duration.ok().filter(|_| current.is_stated(requirement)) {
         Some(time) if requirement.is_upper_bound() => format!(
