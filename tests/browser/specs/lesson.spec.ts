@@ -121,7 +121,7 @@ test("a question hides the outcome, and marks the chosen answer on its button", 
 
 test("an old link to a section of the article leads to the lesson's page", async ({ page }) => {
   await page.goto("./#redlock");
-  await expect(page).toHaveURL(/learn\.html#redlock$/);
+  await page.waitForURL(/learn\.html#redlock$/);
   await expect(page.locator("#redlock")).toBeInViewport();
 });
 

@@ -22,8 +22,8 @@ const unfold = (page: Page) =>
   page.locator("details.part").evaluateAll((parts) => parts.map((part) => part.toggleAttribute("open", true)));
 
 for (const name of ["conformance.html", "incidents.html", "embedding.html", "404.html"]) {
-  test(`${name} has no axe violations in either theme and no horizontal overflow`, async ({ page }) => {
-    for (const colorScheme of ["light", "dark"] as const) {
+  for (const colorScheme of ["light", "dark"] as const) {
+    test(`${name} has no axe violations in the ${colorScheme} theme`, async ({ page }) => {
       await page.emulateMedia({ colorScheme });
       await page.goto(name);
       await unfold(page);
@@ -37,9 +37,12 @@ for (const name of ["conformance.html", "incidents.html", "embedding.html", "404
         await frame.scrollIntoViewIfNeeded();
         await expect(frame.contentFrame().locator("canvas")).toBeVisible();
       }
-      expect(await axeViolations(page), colorScheme).toEqual([]);
-    }
-    await page.reload();
+      expect(await axeViolations(page)).toEqual([]);
+    });
+  }
+
+  test(`${name} has no horizontal overflow`, async ({ page }) => {
+    await page.goto(name);
     await unfold(page);
     for (const width of [320, 768, 1280]) {
       await page.setViewportSize({ width, height: 800 });
