@@ -91,9 +91,12 @@ impl RepetitionIndex {
                     kinds.push(kind);
                 }
             }
-            let matched = distinct.iter().rev().take(COMPARED_PERIODS).find(|(_, other)| {
+            let is_same = |(_, other): &&(usize, Vec<_>)| {
                 other.len() == kinds.len() && other.iter().all(|kind| kinds.contains(kind))
-            });
+            };
+            let recent = distinct.iter().rev().take(COMPARED_PERIODS).find(is_same);
+            // A cycle can have any length, so no kind of period is described more than twice.
+            let matched = recent.or_else(|| distinct.iter().filter(is_same).nth(1));
             if let Some(&(matched, _)) = matched {
                 let (event, first, same_as) = current.get_or_insert((start, number, Some(matched)));
                 *same_as = same_as.filter(|same_as| *same_as == matched);
