@@ -195,11 +195,13 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
 fn format_lease(run: &Resolved) -> String {
     let (requested, granted) =
         (format_exact(run.params().lease), format_exact(run.setup().granted_lease()));
-    match granted == requested {
-        true => requested,
-        false => {
-            format!("{requested} ({} grants {granted})", service_name(run.params().service))
-        }
+    let service = run.params().service;
+    if granted == requested {
+        requested
+    } else if service == ServiceKind::Consul {
+        format!("{requested} (Consul rejects this TTL, so the run uses {granted})")
+    } else {
+        format!("{requested} ({} grants {granted})", service_name(service))
     }
 }
 

@@ -78,6 +78,7 @@ mod tests {
     #[test]
     fn lists_granted_lease_if_different_from_requested() {
         assert!(settings_text("lease=0.5").contains("Lease: 0.5 s (etcd grants 2 s)"));
+        assert!(settings_text("service=consul&lease=6").contains("Consul rejects this TTL"));
     }
 
     #[test]
