@@ -23,6 +23,7 @@ fn main() {
     "library=patroni&outage=1h&wait=30m",
     "library=etcd&lease=6&work=50m&pause=90",
     "service=consul&workload=leader&lease=15&wait=20",
+    "service=etcd&workload=leader&lease=60&pause=48h",
 ])]
 fn report(bencher: Bencher, query: &str) {
     let query = CheckQuery::parse(query).0;

@@ -16,7 +16,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use clap::{Args, Parser, ValueEnum};
 use indicatif::ProgressBar;
 use locksim_analysis::Run;
-use locksim_model::limits::{DataLoss, Limit, Limits, OutageLimit};
+use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchResult};
 use locksim_model::{FaultKind, Property, SearchTier};
 use locksim_params::search::{parse_kinds, parse_max_faults, parse_property};
@@ -286,8 +286,10 @@ fn limits(query: &ResolvedQuery, format: Format) -> String {
         }
         Format::Json => {
             let limit = |Limit { duration, witness }| match duration {
-                Ok(duration) => json!({ "us": duration, "witness": witness_query(witness) }),
-                Err(reason) => {
+                LimitValue::Finite(duration) => {
+                    json!({ "us": duration, "witness": witness_query(witness) })
+                }
+                reason => {
                     json!({ "us": null, "why": reason, "witness": witness_query(witness) })
                 }
             };

@@ -3,7 +3,7 @@
 use std::sync::LazyLock;
 
 use locksim_check::adviser::with_proposed_settings;
-use locksim_model::limits::{Limit, Limits, NoLimit, OutageLimit};
+use locksim_model::limits::{Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::{
     ClientId, Duration, Extent, Fault, FaultKind, OutageMode, Setup, Start, Target, Time,
 };
@@ -92,7 +92,8 @@ fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
         }
     }
     add_fault_case("Client A is killed".into(), Fault::crash(A), RenewalPhase::Done);
-    let extent = Extent::For(limits.failover.duration.unwrap_or(lease).round_up(DURATION_STEP * 5));
+    let extent =
+        Extent::For(limits.failover.duration.finite().unwrap_or(lease).round_up(DURATION_STEP * 5));
     let partition = Fault::new(FaultKind::Partition, Target::Connection(A, None), extent);
     add_fault_case(
         "Client A is partitioned until just after the failover".into(),
@@ -106,7 +107,7 @@ fn variant_cases(library: &LibrarySpec, variant: &Variant) -> Vec<Case> {
 /// usually just before the renewal is sent. It is just after if sending the renewal starts a
 /// timeout that expires before the lease.
 fn worst_renewal_phase(holder: &Setup, limit: Limit) -> RenewalPhase {
-    let pause = Fault::pause(A, limit.duration.unwrap_or_default() + DURATION_STEP);
+    let pause = Fault::pause(A, limit.duration.finite().unwrap_or_default() + DURATION_STEP);
     let run =
         holder.with_faults([pause.with_start(Start::At(renewal_time(holder, RenewalPhase::Sent)))]);
     let model = Prediction::sample(&run, None, 1);
@@ -120,16 +121,16 @@ fn worst_renewal_phase(holder: &Setup, limit: Limit) -> RenewalPhase {
 /// Returns the fault durations that test `limit`, each with a label for the case title.
 fn probe_durations(limit: Limit, lease: Duration) -> Vec<(Duration, &'static str)> {
     match limit.duration {
-        Ok(longest) if longest >= DURATION_STEP * 2 => vec![
+        LimitValue::Finite(longest) if longest >= DURATION_STEP * 2 => vec![
             (
                 (longest * 9 / 10).saturating_sub(DURATION_STEP).round_up(DURATION_STEP),
                 "0.9 times the limit",
             ),
             ((longest * 3 / 2).round_up(DURATION_STEP), "1.5 times the limit"),
         ],
-        Err(NoLimit::Unbounded) => vec![(lease * 3 / 2, "tolerance is unlimited")],
+        LimitValue::Unbounded => vec![(lease * 3 / 2, "tolerance is unlimited")],
         // A server needs this long to restart.
-        Ok(_) | Err(NoLimit::Impossible | NoLimit::Unknown) => {
+        LimitValue::Finite(_) | LimitValue::Impossible | LimitValue::Unknown => {
             vec![(Duration::from_secs(3), "no guaranteed tolerance")]
         }
     }

@@ -11,6 +11,8 @@ fn main() {
 #[divan::bench(sample_count = 11, args = [
     "",
     "work=300",
+    "workload=leader&lease=10",
+    "workload=leader&lease=40h",
     "service=zookeeper&work=300",
     "service=redis&work=40&lease=60",
     "service=redis&work=300&renew=on",

@@ -15,7 +15,7 @@ fn main() {
 fn outcome_of(setup: Setup) -> Outcome {
     let mut world = World::new(setup);
     let mut tracker = OutcomeTracker::default();
-    while world.step(&mut tracker) {}
+    while world.step(&mut tracker).is_continue() {}
     tracker.finish(world.run_end())
 }
 

@@ -1,6 +1,6 @@
 //! Prints the pause tolerance and failover time of every lock service with a 15 s lease.
 
-use locksim_model::limits::{Limit, Limits};
+use locksim_model::limits::{Limit, LimitValue, Limits};
 use locksim_model::{Duration, Service, ServiceKind, Setup};
 
 fn main() {
@@ -15,7 +15,7 @@ fn main() {
 
 fn describe(limit: &Limit) -> String {
     match limit.duration {
-        Ok(duration) => format!("{duration} s"),
-        Err(reason) => format!("{reason:?}"),
+        LimitValue::Finite(duration) => format!("{duration} s"),
+        reason => format!("{reason:?}"),
     }
 }

@@ -32,6 +32,6 @@ impl StepBudget {
     /// Advances `world` by one step. Returns false if the run has ended or the budget is exhausted.
     pub fn step(&self, world: &mut World, observer: &mut dyn Observer) -> bool {
         self.steps.update(|steps| steps.saturating_sub(1));
-        !self.is_exhausted() && world.step(observer)
+        !self.is_exhausted() && world.step(observer).is_continue()
     }
 }

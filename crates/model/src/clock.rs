@@ -5,6 +5,7 @@ use serde::Serialize;
 
 use super::fault::ClockDirection;
 use super::time::{Duration, Time};
+use crate::counter::counters;
 
 const MILLION: u64 = 1_000_000;
 /// The initial reading of a client's clock. It is large enough that setting the clock back never
@@ -127,6 +128,8 @@ pub struct LeaseDeadline {
     ahead: Duration,
     behind: Duration,
 }
+
+counters!(LeaseDeadline { at });
 
 impl ClientClock {
     /// Adjusts the clock: gradually at `rate` if a rate is given, and in a single jump otherwise.

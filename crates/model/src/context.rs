@@ -12,6 +12,7 @@ use super::network::{MessageFault, Network, Transport};
 use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
 use super::time::{Duration, Time};
+use crate::counter::counters;
 
 /// The minimum time that a run may continue after its last fault and its last work, so that clients
 /// can recover.
@@ -32,6 +33,8 @@ pub struct FaultSchedule {
     /// The last time at which a fault began, took effect or ended.
     pub last_activity: Option<Time>,
 }
+
+counters!(FaultSchedule { horizon });
 
 /// Hashes only which faults have been scheduled: the list itself does not change during a run.
 impl Hash for FaultSchedule {

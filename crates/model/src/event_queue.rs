@@ -6,10 +6,7 @@ use super::fault::{FaultKind, Target};
 use super::message::Envelope;
 use super::node::{ClientId, Node, Period, ServerId};
 use super::time::Time;
-
-/// The queue length above which obsolete lease timers are removed. Each renewal leaves one behind,
-/// so they pile up if the lease is long and renewed often.
-const COMPACTION_THRESHOLD: usize = 256;
+use crate::counter::counters;
 
 /// A pending simulation event.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -30,9 +27,14 @@ pub enum ScheduledEvent {
     ClientTimer(ClientId, Timer),
 }
 
+counters!(ScheduledEvent {
+    ScheduledEvent::MessageArrives(envelope) => envelope,
+    ScheduledEvent::ClientTimer(_, Timer::RequestTimeout(sent_at)) => sent_at,
+});
+
 impl ScheduledEvent {
-    /// Returns whether this is a lease expiry timer. If the same timer is set several times, only
-    /// the newest has an effect.
+    /// Returns whether this is a lease expiry timer. Setting such a timer cancels the previous one,
+    /// because each renewal would otherwise leave one behind.
     fn is_lease_timer(&self) -> bool {
         matches!(
             self,
@@ -69,7 +71,7 @@ impl ScheduledEvent {
 
 /// The purpose of a client timer.
 ///
-/// Timers cannot be canceled, so each handler must check whether its timer is stale.
+/// Most timers are never canceled, so each handler must check whether its timer is stale.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub enum Timer {
     /// Request the lock, either for the first time or as a retry.
@@ -126,14 +128,18 @@ struct Entry {
     event: ScheduledEvent,
 }
 
+counters!(Entry { at, order, event });
+
 /// A queue of pending events, ordered by time. Simultaneous events are ordered by the node that
 /// handles them, and then by when they were scheduled.
 #[derive(Clone, PartialEq, Eq, Debug, Default)]
 pub struct EventQueue {
     /// The entries in reverse order, so that the next event is popped from the end.
     entries: Vec<Entry>,
-    sequence: u32,
+    sequence: u64,
 }
+
+counters!(EventQueue { entries, sequence });
 
 /// Hashes the pending events and their relative order, which breaks ties between simultaneous
 /// events. Absolute sequence numbers are ignored.
@@ -153,11 +159,11 @@ impl EventQueue {
         if at == Time::NEVER {
             return;
         }
-        if self.entries.len() > COMPACTION_THRESHOLD && event.is_lease_timer() {
+        if event.is_lease_timer() {
             self.cancel(|older| *older == event);
         }
         self.sequence += 1;
-        let order = event.rank() << u32::BITS | u64::from(self.sequence);
+        let order = event.rank() << (u64::BITS - u8::BITS) | self.sequence;
         self.insert(Entry { at, order, event });
     }
 
@@ -207,6 +213,11 @@ impl EventQueue {
     /// Cancels all events that match `predicate`.
     pub fn cancel(&mut self, mut predicate: impl FnMut(&ScheduledEvent) -> bool) {
         self.entries.retain(|entry| !predicate(&entry.event));
+    }
+
+    /// Restores the order of the events after their times were changed.
+    pub fn sort(&mut self) {
+        std::mem::take(&mut self.entries).into_iter().for_each(|entry| self.insert(entry));
     }
 
     fn insert(&mut self, entry: Entry) {

@@ -4,6 +4,7 @@ mod budget;
 mod client;
 mod clock;
 mod context;
+mod counter;
 mod enumerable;
 mod event;
 mod event_queue;
@@ -50,7 +51,6 @@ pub use protocol::{
     PollingPolicy, Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, RequestErrorPolicy,
     SessionClientRules, SessionRules, SilenceTimeout, TimeoutOrigin,
 };
-pub use random::WORST_BACKOFF_SEED;
 pub use service::{
     Chubby, Consul, Etcd, FailoverMode, Kubernetes, LeaseClock, Postgres, Redis, Redlock,
     RenewalInterval, Service, ServiceKind, ServiceProfile, ShedLock, ZooKeeper,
@@ -61,4 +61,4 @@ pub use time::{Duration, Time};
 pub use trace::{Recording, Span, SpanKind, Trace};
 pub use what_if::WhatIf;
 pub use workload::{JobTrigger, ReleasePolicy, ReleaseTiming, Workload, WorkloadKind};
-pub use world::{ActiveNodes, InjectionEffect, InjectionPoint, World};
+pub use world::{ActiveNodes, FastForward, InjectionEffect, InjectionPoint, StopReason, World};

@@ -3,6 +3,7 @@
 use super::event::{MessageTopic, Write};
 use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
 use super::time::{Duration, Time};
+use crate::counter::counters;
 
 /// A message in flight.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -14,6 +15,8 @@ pub struct Envelope {
     /// The payload.
     pub message: Message,
 }
+
+counters!(Envelope { message });
 
 /// The payload of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -64,6 +67,16 @@ pub enum Message {
         accepted: bool,
     },
 }
+
+counters!(Message {
+    Message::Request { sent_at, .. } => sent_at,
+    Message::Request { request: Request::CompareAndSwap { version, .. }, .. } => version,
+    Message::Reply { request_sent_at, .. } => request_sent_at,
+    Message::Reply { reply: Reply::Record { version, .. }, .. } => version,
+    Message::ReadReply { version, .. } => version,
+    Message::Write(Write { base_version, .. }) => base_version,
+    Message::Write(Write { sent_at, .. }) => sent_at,
+});
 
 impl Message {
     /// Returns the topic of the message.

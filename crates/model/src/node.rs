@@ -5,6 +5,8 @@ use std::num::NonZeroU16;
 
 use serde::{Serialize, Serializer};
 
+use crate::counter::counters;
+
 /// The identifier of a client, from A to E.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug)]
 pub struct ClientId(u8);
@@ -151,6 +153,8 @@ impl fmt::Display for Token {
 /// The version of the stored value, equal to the number of accepted writes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
 pub struct Version(u64);
+
+counters!(Version { 0 });
 
 impl Version {
     /// Returns the next version.

@@ -3,6 +3,7 @@
 use super::event::{EventKind, RejectReason, Write};
 use super::liveness::PeriodSet;
 use super::node::{ClientId, LockValue, Token, Version};
+use crate::counter::counters;
 use crate::enumerable::enumerable;
 
 enumerable! {
@@ -90,6 +91,8 @@ pub struct Storage {
     /// The idempotency keys of the accepted emails.
     seen_idempotency_keys: PeriodSet,
 }
+
+counters!(Storage { version });
 
 impl Storage {
     /// Creates an empty storage.

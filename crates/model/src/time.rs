@@ -7,6 +7,8 @@ use std::ops::{Add, AddAssign, Div, Mul, Sub};
 
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use crate::counter::{Counter, Counters};
+
 const MICROS_PER_MILLI: u64 = 1_000;
 const MICROS_PER_SECOND: u64 = 1_000_000;
 
@@ -101,6 +103,12 @@ impl Duration {
     /// Subtracts `other`, or returns zero if `other` is longer.
     pub const fn saturating_sub(self, other: Duration) -> Duration {
         Duration(self.0.saturating_sub(other.0))
+    }
+}
+
+impl Counters for Time {
+    fn visit_counters(&mut self, visit: &mut dyn FnMut(Counter)) {
+        visit(Counter::Time(&mut self.0));
     }
 }
 

@@ -3,16 +3,20 @@
 //! Events are passed to an [`Observer`] instead of being stored, so a world is cheap to clone and a
 //! search can branch at any step.
 
+mod fast_forward;
 mod faults;
 mod injection;
 mod outages;
 mod polling;
 mod termination;
 
+use std::ops::ControlFlow;
 use std::sync::Arc;
 
+pub use fast_forward::FastForward;
 pub use injection::{ActiveNodes, InjectionEffect, InjectionPoint};
 use outages::ActiveOutages;
+pub use termination::StopReason;
 
 use super::client::Client;
 use super::context::{Context, FaultSchedule};
@@ -29,6 +33,7 @@ use super::setup::Setup;
 use super::storage::Storage;
 use super::time::{Duration, Time};
 use super::workload::{Workload, WorkloadProgress};
+use crate::counter::counters;
 
 /// The immutable part of a run.
 #[derive(PartialEq, Eq, Debug)]
@@ -57,6 +62,8 @@ pub struct World {
     /// The number of steps taken so far.
     steps: u32,
 }
+
+counters!(World { now, event_queue, faults, service, storage, clients });
 
 impl World {
     /// Creates the initial world for `setup`.
@@ -135,17 +142,19 @@ impl World {
         self.now
     }
 
-    /// Processes the next event. Returns false if the run has ended.
-    pub fn step(&mut self, observer: &mut dyn Observer) -> bool {
+    /// Processes the next event, or returns the reason that the run has stopped.
+    pub fn step(&mut self, observer: &mut dyn Observer) -> ControlFlow<StopReason> {
         if self.is_finished() {
-            return false;
+            let reason =
+                if self.is_cut_short() { StopReason::StepLimit } else { StopReason::Finished };
+            return ControlFlow::Break(reason);
         }
         if self.event_queue.next_time() > Some(self.horizon()) {
             self.now = self.horizon();
-            return false;
+            return ControlFlow::Break(StopReason::Horizon);
         }
         let Some((at, scheduled)) = self.event_queue.pop() else {
-            return false;
+            return ControlFlow::Break(StopReason::Finished);
         };
         self.steps += 1;
         self.now = at;
@@ -172,7 +181,7 @@ impl World {
         if let WorkloadProgress::Cron(schedule) = &mut self.progress {
             schedule.observe_holder(self.service.holder());
         }
-        true
+        ControlFlow::Continue(())
     }
 
     pub(super) fn setup(&self) -> &Setup {
@@ -211,6 +220,11 @@ impl World {
     /// that, the limit is extended to include the timeout.
     fn horizon(&self) -> Time {
         self.faults.horizon.max(self.service.holder_keepalive_deadline().unwrap_or_default())
+    }
+
+    /// Lets the run continue for long enough to recover from a fault that ends at `end`.
+    pub(crate) fn extend_horizon(&mut self, end: Time) {
+        self.faults.extend_horizon(end);
     }
 
     fn deliver(&mut self, envelope: Envelope, observer: &mut dyn Observer) {

@@ -23,7 +23,7 @@ impl FaultTimes {
         let faults = run.setup().faults;
         let mut observer = FaultObserver { start_times: vec![None; faults.len()] };
         let mut world = World::new(*run.setup());
-        while observer.start_times.contains(&None) && world.step(&mut observer) {}
+        while observer.start_times.contains(&None) && world.step(&mut observer).is_continue() {}
         let faults = faults.iter().copied().zip(observer.start_times).collect();
         FaultTimes {
             run: *run,

@@ -103,7 +103,7 @@ impl Probe {
     /// Runs `setup`, and adds the number of simulation steps to `steps`.
     pub fn of(setup: Setup, steps: &mut u64) -> Probe {
         let (mut world, mut observer) = (World::new(setup), HistoryObserver::default());
-        while world.step(&mut observer) {
+        while world.step(&mut observer).is_continue() {
             *steps += 1;
         }
         let outcome = DataOutcome::of(&observer.tracker.finish(world.run_end()));

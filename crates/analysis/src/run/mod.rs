@@ -12,8 +12,8 @@ mod types;
 pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolder, StaleHolderReason};
 use locksim_model::{
-    ClientId, Duration, EventKind, LockEndReason, MessageTopic, Proof, Property, Route, Setup,
-    StorageCheckKind, Time, Token, Trace, WorkloadKind, Write,
+    ClientId, Duration, EventKind, FaultKind, LockEndReason, MessageTopic, Proof, Property, Route,
+    Setup, StorageCheckKind, Time, Token, Trace, WorkloadKind, Write,
 };
 use locksim_params::{Params, Resolved};
 pub use progress::ScheduledJob;
@@ -388,8 +388,14 @@ impl Run {
     /// Returns whether a tenure ended because another client's clock said that the lease had
     /// expired, although it was still valid.
     pub(crate) fn expired_by_clock_skew(&self, tenure: &Tenure) -> bool {
+        let has_skew = self
+            .setup()
+            .faults
+            .iter()
+            .any(|fault| matches!(fault.kind, FaultKind::ClockJump | FaultKind::ClockRollback));
         tenure.end_reason == Some(LockEndReason::Expired)
             && self.setup().profile().uses_client_clocks()
+            && has_skew
             && !self.is_local_lease_expired(tenure.client, tenure.span.to)
     }
 

@@ -127,7 +127,7 @@ fn map_has_no_loss_exactly_if_search_finds_none() {
 fn no_pause_within_tolerance_loses_data_on_map() {
     for query in ["lease=10&work=8", "service=zookeeper&work=30", "service=redis&work=2"] {
         let map = map_of(query);
-        let tolerance = Limits::of(&map.base).pause.duration.expect("the lease is finite");
+        let tolerance = Limits::of(&map.base).pause.duration.finite().expect("the lease is finite");
         let bands = map.strips.iter().flat_map(|strip| &strip.bands);
         let first = bands.filter(|it| it.outcome == DataOutcome::Lost).map(|it| it.from).min();
         let first = first.expect("storage checks nothing");

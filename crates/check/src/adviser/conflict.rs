@@ -37,6 +37,6 @@ impl Conflict {
 fn fastest(tuning: Tuning, required: RequiredValues) -> Option<Resolved> {
     let tuning = tuning.escalations().pop()?;
     let lock = shortest(&tuning, Goal::bare(required), DurationGrid::fine, Duration::ZERO)?;
-    let failover_time = required.measure(Requirement::FailoverTime, &lock).limit.duration.ok();
+    let failover_time = required.measure(Requirement::FailoverTime, &lock).limit.duration.finite();
     Some(trim(&tuning, Goal::bare(RequiredValues { failover_time, ..required }), lock))
 }

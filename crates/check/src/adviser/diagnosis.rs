@@ -1,6 +1,6 @@
 //! Measures one set of settings, and turns the measurements into findings.
 
-use locksim_model::limits::{NoLimit, has_too_many_renewals};
+use locksim_model::limits::{LimitValue, has_too_many_renewals};
 use locksim_model::{Duration, JobTrigger, Outcome, ReleaseMode, Setup};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Resolved, Scenario, schema};
@@ -79,7 +79,7 @@ impl Diagnosis {
 
     /// Returns the limit for `requirement`, if it was checked and is a duration.
     pub fn limit(&self, requirement: Requirement) -> Option<Duration> {
-        self.measurement(requirement)?.limit.duration.ok()
+        self.measurement(requirement)?.limit.duration.finite()
     }
 
     /// Returns the finding of this kind, if there is one.
@@ -191,7 +191,7 @@ impl Diagnosis {
                 .failover_time
                 .zip(lock.setup().granted_lease().finite())
                 .is_some_and(|(max, lease)| lease > max);
-        if measurement.limit.duration == Err(NoLimit::Unknown) && !is_too_slow {
+        if measurement.limit.duration == LimitValue::Unknown && !is_too_slow {
             Err(SkipReason::UnknownLimit)
         } else if requirement == Requirement::FailoverTime
             && measurement.fails()
@@ -210,7 +210,8 @@ impl Diagnosis {
     fn recovers_on_schedule(&self, failover: &Measurement) -> bool {
         let (run, skew) = (failover.base.setup(), self.required.skew.unwrap_or_default());
         let is_aligned = run.workload.trigger() == Some(JobTrigger::Cron) && !run.has_renewals();
-        let times = run.workload.period().zip(failover.limit.duration.ok()).filter(|_| is_aligned);
+        let times =
+            run.workload.period().zip(failover.limit.duration.finite()).filter(|_| is_aligned);
         times.is_some_and(|(period, worst)| {
             Some((worst.saturating_sub(period) + skew).round_up(period) + skew) <= failover.required
         })
@@ -244,10 +245,9 @@ impl Diagnosis {
         failed: &Measurement,
         lock: &Setup,
     ) -> Option<FindingId> {
-        let fails_anyway = failed.limit.duration == Err(NoLimit::Impossible);
+        let fails_anyway = failed.limit.duration == LimitValue::Impossible;
         let pause = self.measurement(Requirement::Pause).filter(|it| it.fails());
-        let loses_lock_anyway =
-            pause.is_some_and(|it| it.limit.duration == Err(NoLimit::Impossible));
+        let loses_lock_anyway = pause.is_some_and(|it| it.limit.duration == LimitValue::Impossible);
         Some(match requirement {
             Requirement::LibraryRules => FindingId::InvalidSettings,
             Requirement::Pause | Requirement::Outage
@@ -268,7 +268,7 @@ impl Diagnosis {
             Requirement::Period => FindingId::HoldLongerThanPeriod,
             Requirement::Skew => FindingId::SkewNotTolerated,
             Requirement::FailoverTime if lock.profile().is_pooled() => return None,
-            Requirement::FailoverTime if failed.limit.duration == Err(NoLimit::Unbounded) => {
+            Requirement::FailoverTime if failed.limit.duration == LimitValue::Unbounded => {
                 FindingId::LockNeverExpires
             }
             Requirement::FailoverTime => FindingId::FailoverTooSlow,

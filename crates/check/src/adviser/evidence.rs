@@ -1,7 +1,7 @@
 //! Builds the example runs for a report. They show the same fault with the current and the proposed
 //! settings.
 
-use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, with_skew};
+use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, max_work, with_skew};
 use locksim_model::{
     ClientId, ClientSetup, Duration, EventKind, OutageMode, Outcome, OutcomeClass, Property, Setup,
     StorageCheck, StorageCheckKind, Time, Trace,
@@ -80,7 +80,12 @@ fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredV
             let default_skew = run.clients[ClientId::B].start.since(run.clients[ClientId::A].start);
             with_skew(&run, if skew < period { skew } else { default_skew }).with_work(work)
         }
-        Requirement::Attempts => run.with_work(required.acquire_time.unwrap_or(work)),
+        // The holder must keep its lock, or the run would show a different failure.
+        Requirement::Attempts => {
+            let longest =
+                max_work(&run).duration.finite().map_or(Duration::FOREVER, |work| work * 9 / 10);
+            run.with_work(required.acquire_time.unwrap_or(work).min(longest))
+        }
         Requirement::LibraryRules | Requirement::Work => run,
         Requirement::Period => witness().with_work(work.min(workload.min_hold() / 4)),
         Requirement::Skew => {

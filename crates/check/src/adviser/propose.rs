@@ -38,19 +38,21 @@ pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
 fn resize(tuning: Tuning, required: RequiredValues) -> Option<Resolved> {
     let goal = Goal::with_margin(required).keeping(&tuning.lock);
     let sized = |tuning: Tuning| size(&tuning, goal).filter(|lock| required.is_met_by(lock));
-    let failover = |lock: &Resolved| {
-        required.measure(Requirement::FailoverTime, lock).limit.duration.unwrap_or_default()
-    };
+    let failover =
+        |lock: &Resolved| required.measure(Requirement::FailoverTime, lock).limit.duration.finite();
     let lock = sized(tuning)?;
     let has_grown = lock.params().workload.is_leader() && lock.params().lease > tuning.lease();
     let eager = tuning.with_shorter_intervals().next().filter(|_| has_grown);
     let eager = eager.and_then(|eager| sized(Tuning::new(eager.with_lease(eager.lease()))));
-    Some(eager.filter(|eager| failover(eager) * 5 < failover(&lock) * 4).unwrap_or(lock))
+    let is_faster = |eager: &Resolved| {
+        failover(eager).zip(failover(&lock)).is_some_and(|(eager, usual)| eager * 5 < usual * 4)
+    };
+    Some(eager.filter(is_faster).unwrap_or(lock))
 }
 
 fn lowers_tolerance(from: &Resolved, to: &Resolved, required: RequiredValues) -> bool {
     Requirement::TOLERANCES.into_iter().any(|tolerance| {
-        let rank = |lock| required.measure(tolerance, lock).limit.rank();
+        let rank = |lock| required.measure(tolerance, lock).limit.duration;
         tolerance.applies_to(from.setup()) && rank(to) < rank(from)
     })
 }

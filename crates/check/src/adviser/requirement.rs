@@ -1,7 +1,7 @@
 //! The requirements, and the measurements that decide whether a lock meets them.
 
 use locksim_model::limits::{
-    Disruption, Limit, NoLimit, ToleranceSearch, acquire_timeout, covers, failover_time,
+    Disruption, Limit, LimitValue, ToleranceSearch, acquire_timeout, failover_time,
     has_too_many_renewals, leader_overlap, max_work, min_hold_ends_before_next_run,
     outage_tolerance, pause_tolerance, skew_tolerance, steps_down_in_time, unavoidable_overlap,
     with_skew,
@@ -120,7 +120,7 @@ impl Measurement {
 }
 
 fn pass_fail_limit(is_met: bool, witness: Setup) -> Limit {
-    Limit { duration: Err(if is_met { NoLimit::Unbounded } else { NoLimit::Impossible }), witness }
+    Limit { duration: if is_met { LimitValue::Unbounded } else { LimitValue::Impossible }, witness }
 }
 
 /// The durations that a lock must tolerate or achieve. `None` means that nothing is required.
@@ -268,7 +268,7 @@ impl RequiredValues {
                 pass_fail_limit(lock.params().rule_violation().is_none(), *run)
             }
             _ if has_too_many_renewals(run) => {
-                Limit { duration: Err(NoLimit::Unknown), witness: *run }
+                Limit { duration: LimitValue::Unknown, witness: *run }
             }
             Requirement::Work => max_work(run),
             Requirement::Attempts => acquire_timeout(run),
@@ -280,7 +280,12 @@ impl RequiredValues {
             Requirement::Outage => {
                 let limits =
                     self.outage_modes.iter().map(|&mode| (mode, outage_tolerance(run, mode)));
-                let worst = limits.min_by_key(|(_, limit)| limit.rank());
+                // A known failure counts even if another form of outage is unknown.
+                let may_pass = |limit: LimitValue| {
+                    limit == LimitValue::Unknown || limit.covers(self.outage.unwrap_or_default())
+                };
+                let worst =
+                    limits.min_by_key(|(_, limit)| (may_pass(limit.duration), limit.duration));
                 outage_mode = worst.map(|(mode, _)| mode);
                 worst.map_or(pass_fail_limit(true, *run), |(_, limit)| limit)
             }
@@ -292,11 +297,9 @@ impl RequiredValues {
         }
         let required = self.value_for(requirement, run);
         let is_met = match required {
-            Some(max) if requirement.is_upper_bound() => {
-                Some(limit.duration.is_ok_and(|it| it <= max))
-            }
-            Some(min) => Some(covers(limit.duration, min)),
-            None if requirement.key().is_none() => Some(limit.duration == Err(NoLimit::Unbounded)),
+            Some(max) if requirement.is_upper_bound() => Some(limit.duration.is_within(max)),
+            Some(min) => Some(limit.duration.covers(min)),
+            None if requirement.key().is_none() => Some(limit.duration == LimitValue::Unbounded),
             None => is_broken(requirement, limit, run).then_some(false),
         };
         Measurement { required, is_met, limit, outage_mode, base }
@@ -345,13 +348,13 @@ impl RequiredValues {
         !self.measure(Requirement::FailoverTime, lock).fails()
     }
 
-    /// Returns these values, each lowered to what `lock` tolerates if that is less. The tolerances
-    /// are measured with the work duration in `base`.
+    /// Returns these values, each lowered to what `lock` is known to tolerate if that is less. The
+    /// tolerances are measured with the work duration in `base`.
     pub fn achieved_by(self, lock: &Resolved, base: RequiredValues) -> RequiredValues {
         let achieved = |requirement: Requirement, target: Option<Duration>| {
             let target = target.filter(|_| requirement.applies_to(lock.setup()))?;
             let limit = base.measure(requirement, lock).limit.duration;
-            Some(if covers(limit, target) { target } else { limit.unwrap_or_default() })
+            Some(if limit.covers(target) { target } else { limit.finite().unwrap_or_default() })
         };
         RequiredValues {
             work: achieved(Requirement::Work, self.work),
@@ -379,12 +382,12 @@ pub fn effective_settings(lock: &Resolved) -> Resolved {
 /// Returns whether a limit shows that the lock is broken, whatever the user requires.
 fn is_broken(requirement: Requirement, limit: Limit, lock: &Setup) -> bool {
     match requirement {
-        Requirement::Work => limit.duration == Err(NoLimit::Impossible),
+        Requirement::Work => limit.duration == LimitValue::Impossible,
         // A leader has no work duration, so only this limit shows that it fails without a fault.
         Requirement::Pause => {
-            limit.duration == Err(NoLimit::Impossible) && lock.workload.kind().is_leader()
+            limit.duration == LimitValue::Impossible && lock.workload.kind().is_leader()
         }
-        Requirement::FailoverTime => limit.duration == Err(NoLimit::Unbounded),
+        Requirement::FailoverTime => limit.duration == LimitValue::Unbounded,
         Requirement::LibraryRules
         | Requirement::Attempts
         | Requirement::Period

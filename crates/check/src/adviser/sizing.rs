@@ -35,7 +35,7 @@ impl Goal {
 
     /// Adds the goal of tolerating whatever `current` tolerates.
     pub fn keeping(self, current: &Resolved) -> Goal {
-        let tolerance = |it| self.required.measure(it, current).limit.duration.ok();
+        let tolerance = |it| self.required.measure(it, current).limit.duration.finite();
         let (pause, outage) = (tolerance(Requirement::Pause), tolerance(Requirement::Outage));
         Goal { floor: RequiredValues { pause, outage, ..self.required }, ..self }
     }

@@ -1,7 +1,7 @@
 //! Shows how the lease trades pause tolerance against failover time.
 
 use locksim_model::Duration;
-use locksim_model::limits::{has_too_many_renewals, pause_tolerance};
+use locksim_model::limits::{LimitValue, has_too_many_renewals, pause_tolerance};
 use locksim_params::Resolved;
 
 use super::requirement::{RequiredValues, Requirement};
@@ -31,17 +31,19 @@ pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
         with_lease(&lock, scaled(current).max(Duration::from_secs(1)))
     };
     let point = |lock: Resolved| {
+        let pause = match pause_tolerance(required.base_run(&lock).setup()).duration {
+            LimitValue::Finite(pause) => pause,
+            LimitValue::Impossible => Duration::ZERO,
+            LimitValue::Unknown | LimitValue::Unbounded => return None,
+        };
         Some(LeaseTradeoff {
             lease_ms: lock.setup().granted_lease().as_millis(),
-            pause_tolerance_ms: pause_tolerance(required.base_run(&lock).setup())
-                .duration
-                .unwrap_or_default()
-                .as_millis(),
+            pause_tolerance_ms: pause.as_millis(),
             failover_time_ms: required
                 .measure(Requirement::FailoverTime, &lock)
                 .limit
                 .duration
-                .ok()?
+                .finite()?
                 .as_millis(),
         })
     };

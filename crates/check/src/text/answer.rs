@@ -1,6 +1,6 @@
 //! The short answer: where a lock breaks, which requirements it meets, and what was not checked.
 
-use locksim_model::limits::NoLimit;
+use locksim_model::limits::LimitValue;
 use locksim_model::{ClientId, Duration, FaultKind, JobTrigger, OutageMode, Setup, WorkloadKind};
 use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
@@ -68,9 +68,9 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
         return None;
     }
     let time = match failover.limit.duration {
-        Ok(time) => format!("for up to {}", format_exact_nowrap(round_up(time))),
-        Err(NoLimit::Unbounded) => "until someone releases the lock".into(),
-        Err(NoLimit::Impossible | NoLimit::Unknown) => return None,
+        LimitValue::Finite(time) => format!("for up to {}", format_exact_nowrap(round_up(time))),
+        LimitValue::Unbounded => "until someone releases the lock".into(),
+        LimitValue::Impossible | LimitValue::Unknown => return None,
     };
     let text = match diagnosis.query.lock.workload {
         WorkloadKind::Cron if failover.base.params().every == *ranges::EVERY.end() => {

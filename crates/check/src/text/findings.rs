@@ -1,6 +1,6 @@
 //! The wording of each finding.
 
-use locksim_model::limits::NoLimit;
+use locksim_model::limits::LimitValue;
 use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
@@ -143,18 +143,16 @@ struct Context<'a> {
 }
 
 impl Context<'_> {
-    fn limit(&self, requirement: Requirement) -> Result<Duration, NoLimit> {
-        self.diagnosis
-            .measurement(requirement)
-            .map_or(Err(NoLimit::Unknown), |it| it.limit.duration)
+    fn limit(&self, requirement: Requirement) -> LimitValue {
+        self.diagnosis.measurement(requirement).map_or(LimitValue::Unknown, |it| it.limit.duration)
     }
 
     fn tolerance(&self, requirement: Requirement) -> String {
-        format_exact_nowrap(round_down(self.limit(requirement).unwrap_or_default()))
+        format_exact_nowrap(round_down(self.limit(requirement).finite().unwrap_or_default()))
     }
 
     fn upper_bound(&self, requirement: Requirement) -> String {
-        format_exact_nowrap(round_up(self.limit(requirement).unwrap_or_default()))
+        format_exact_nowrap(round_up(self.limit(requirement).finite().unwrap_or_default()))
     }
 
     fn required(&self, requirement: Requirement) -> String {
@@ -357,11 +355,13 @@ impl Context<'_> {
 
     fn split_brain(&self) -> Wording {
         let explanation = match self.limit(Requirement::Partition) {
-            Ok(_) => format!(
+            LimitValue::Finite(_) => format!(
                 "A partitioned leader keeps working for up to {} after its lock becomes available.",
                 self.upper_bound(Requirement::Partition)
             ),
-            Err(_) => "A partitioned leader never steps down.".into(),
+            LimitValue::Impossible | LimitValue::Unknown | LimitValue::Unbounded => {
+                "A partitioned leader never steps down.".into()
+            }
         };
         let release =
             self.params.library_field(&schema::SHUTDOWN).filter(|_| self.lock.releases_at_shutdown);
@@ -405,12 +405,15 @@ impl Context<'_> {
         let mode = self.diagnosis.measurement(requirement).and_then(|it| it.outage_mode);
         let condition = mode.map(|it| format!(" {}", outage_condition(it))).unwrap_or_default();
         let explanation = match self.limit(requirement) {
-            Ok(it) if round_down(it) > Duration::ZERO => format!(
+            LimitValue::Finite(it) if round_down(it) > Duration::ZERO => format!(
                 "In the worst case, your settings tolerate only {}{condition}.{}",
                 self.tolerance(requirement),
                 self.session_cap()
             ),
-            Ok(_) | Err(_) => {
+            LimitValue::Finite(_)
+            | LimitValue::Impossible
+            | LimitValue::Unknown
+            | LimitValue::Unbounded => {
                 format!("In the worst case, your settings tolerate none at all{condition}.")
             }
         };
@@ -424,7 +427,9 @@ impl Context<'_> {
             "work stops"
         };
         let failover = self.diagnosis.measurement(Requirement::FailoverTime);
-        let (Some(failover), Ok(time)) = (failover, self.limit(Requirement::FailoverTime)) else {
+        let (Some(failover), LimitValue::Finite(time)) =
+            (failover, self.limit(Requirement::FailoverTime))
+        else {
             return wording(
                 format!(
                     "after a crash, {effect} for {} or more",

@@ -123,7 +123,7 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
         return "More retries would count against the lease, so we do not propose them.".into();
     }
     let goal = describe_requirement(current, requirement);
-    match best.limit.duration.ok().filter(|_| current.is_stated(requirement)) {
+    match best.limit.duration.finite().filter(|_| current.is_stated(requirement)) {
         Some(time) if requirement.is_upper_bound() => format!(
             "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}.",
             format_exact_nowrap(round_up(time))

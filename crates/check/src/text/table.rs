@@ -2,7 +2,7 @@
 //! settings achieve.
 
 use locksim_model::StorageCheckKind;
-use locksim_model::limits::NoLimit;
+use locksim_model::limits::LimitValue;
 use locksim_params::library::NoteTopic;
 use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
@@ -89,7 +89,7 @@ fn requirement_row(
     };
     let cell = |diagnosis: &Diagnosis| match diagnosis.measurement(requirement) {
         Some(it) => {
-            let mode = it.outage_mode.filter(|_| it.limit.duration.is_ok());
+            let mode = it.outage_mode.filter(|_| it.limit.duration.finite().is_some());
             Cell {
                 condition: mode.map(|it| outage_condition(it).into()),
                 ..Cell::new(it, format_limit(requirement, it))
@@ -109,20 +109,25 @@ fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
     // Rounding must not make a met requirement look unmet.
     let required = measurement.required.filter(|_| !measurement.fails());
     match (requirement, measurement.limit.duration) {
-        (_, Err(NoLimit::Unknown)) => "unknown".into(),
-        (Requirement::Partition, Ok(duration)) if duration.is_zero() => "never".into(),
-        (Requirement::FailoverTime | Requirement::Partition, Ok(duration)) => format_exact_nowrap(
-            required.map_or(round_up(duration), |it| it.min(round_up(duration))),
-        ),
-        (Requirement::FailoverTime | Requirement::Partition | Requirement::Attempts, Err(_)) => {
-            "forever".into()
+        (_, LimitValue::Unknown) => "unknown".into(),
+        (Requirement::Partition, LimitValue::Finite(duration)) if duration.is_zero() => {
+            "never".into()
         }
-        (_, Ok(duration)) => {
+        (Requirement::FailoverTime | Requirement::Partition, LimitValue::Finite(duration)) => {
+            format_exact_nowrap(
+                required.map_or(round_up(duration), |it| it.min(round_up(duration))),
+            )
+        }
+        (
+            Requirement::FailoverTime | Requirement::Partition | Requirement::Attempts,
+            LimitValue::Impossible | LimitValue::Unbounded,
+        ) => "forever".into(),
+        (_, LimitValue::Finite(duration)) => {
             format_exact_nowrap(round_down(duration).max(required.unwrap_or_default()))
         }
-        (_, Err(NoLimit::Unbounded)) => "unlimited".into(),
-        (Requirement::Work | Requirement::Outage, Err(NoLimit::Impossible)) => "none".into(),
-        (_, Err(NoLimit::Impossible)) => "none (fails anyway)".into(),
+        (_, LimitValue::Unbounded) => "unlimited".into(),
+        (Requirement::Work | Requirement::Outage, LimitValue::Impossible) => "none".into(),
+        (_, LimitValue::Impossible) => "none (fails anyway)".into(),
     }
 }
 
@@ -142,7 +147,7 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
                 work.zip(lease).is_some_and(|(work, lease)| work < lease)
                     && it
                         .measurement(requirement)
-                        .is_some_and(|it| it.limit.duration == Err(NoLimit::Unbounded))
+                        .is_some_and(|it| it.limit.duration == LimitValue::Unbounded)
             };
             let unlimited = columns(assessment).any(is_unlimited).then_some("“Unlimited” means that the work ends before the lease can expire. Nobody can acquire the lock during the outage.");
             unlimited.into_iter().chain(restart).chain(notes_on(NoteTopic::Outage)).collect()

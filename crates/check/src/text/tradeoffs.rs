@@ -39,7 +39,7 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
 
 fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let time = |it: &Diagnosis| {
-        it.measurement(Requirement::FailoverTime)?.limit.duration.ok().map(round_up)
+        it.measurement(Requirement::FailoverTime)?.limit.duration.finite().map(round_up)
     };
     let (before, after) =
         time(current).zip(time(proposed)).filter(|(before, after)| before < after)?;
@@ -89,18 +89,17 @@ fn lost_tolerance(
         Requirement::Outage => "An outage",
         _ => "A pause",
     };
-    let remaining = round_down(after.duration.unwrap_or_default());
+    let remaining = round_down(after.duration.finite().unwrap_or_default());
     let limit = if remaining.is_zero() {
         "any duration".into()
     } else {
         format!("more than {}", format_exact_nowrap(remaining))
     };
-    let previous = before.duration.map_or("there was no limit".into(), |it| {
+    let previous = before.duration.finite().map_or("there was no limit".into(), |it| {
         format!("the limit was {}", format_exact_nowrap(round_down(it)))
     });
-    let is_visible =
-        before.duration.is_err() || before.duration.is_ok_and(|it| remaining < round_down(it));
-    (after.rank() < before.rank() && is_visible)
+    let is_visible = before.duration.finite().is_none_or(|limit| remaining < round_down(limit));
+    (after.duration < before.duration && is_visible)
         .then(|| format!("{subject} of {limit} can now cost you the lock. Before, {previous}."))
 }
 

@@ -117,7 +117,12 @@ fn conflict_has_no_fix_but_the_best_achievable_failover_time() {
     let conflict = assessment.conflict.expect("requirements should conflict");
     assert_eq!((conflict.requirement, assessment.proposed), (Requirement::FailoverTime, None));
     assert!(
-        conflict.best.limit.duration.is_ok_and(|time| (seconds(120)..seconds(130)).contains(&time))
+        conflict
+            .best
+            .limit
+            .duration
+            .finite()
+            .is_some_and(|time| (seconds(120)..seconds(130)).contains(&time))
     );
 }
 
@@ -376,7 +381,7 @@ fn outage_tolerance_accounts_for_session_time_spent_waiting() {
         .current
         .measurement(Requirement::Outage)
         .expect("outage requirement should apply");
-    assert!(limit.fails() && limit.limit.duration.is_ok_and(|it| it < seconds(40)));
+    assert!(limit.fails() && limit.limit.duration.finite().is_some_and(|it| it < seconds(40)));
 }
 
 #[test]
@@ -419,4 +424,12 @@ fn proposes_longer_wait_if_waiter_gives_up_too_early() {
 #[test]
 fn report_lists_options_that_are_not_modeled() {
     assert_report_contains("library=redsync", &["not modeled", "WithDriftFactor"]);
+}
+
+#[test]
+fn example_of_short_acquire_timeout_keeps_work_within_lease() {
+    let example = example("library=redsync&work=0.1&acquire=45");
+    assert!(!Outcome::of(*example.current.setup()).dropped.is_empty());
+    let fixed = example.proposed.expect("more attempts should help");
+    assert_eq!(Outcome::of(*fixed.setup()).class(), OutcomeClass::Safe);
 }

@@ -153,7 +153,10 @@ fn unknown_value_is_neither_judged_nor_changed() {
     assert!(assessment(input).current.problems().count() == 1 && changes(input) == "lease=60");
     let pause =
         *assessment("library=client-go").current.measurement(Requirement::Pause).expect("a fact");
-    assert!(pause.is_met.is_none() && pause.limit.duration.is_ok_and(|it| it > millis(9_900)));
+    assert!(
+        pause.is_met.is_none()
+            && pause.limit.duration.finite().is_some_and(|it| it > millis(9_900))
+    );
 }
 
 #[test]

@@ -42,6 +42,7 @@ fn pause_during_renewal_must_end_before_client_go_deadline() {
     let limit = Limits::of(parse_query("library=client-go").run().setup())
         .pause
         .duration
+        .finite()
         .expect("pause tolerance should be finite");
     assert!((seconds(9)..seconds(10)).contains(&limit), "{limit}");
     for query in [

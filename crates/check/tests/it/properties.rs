@@ -10,7 +10,7 @@ use locksim_check::text::Report;
 use locksim_check::text::form::{FormField, format_setting_for_prose};
 use locksim_model::OutcomeClass;
 use locksim_model::limits::{
-    Limits, NoLimit, acquire_timeout, covers, failover_time, min_hold_ends_before_next_run,
+    LimitValue, Limits, acquire_timeout, failover_time, min_hold_ends_before_next_run,
     skew_tolerance, steps_down_in_time,
 };
 use locksim_model::search::{Bounds, FaultKinds, SearchAnswer};
@@ -274,10 +274,10 @@ fn tolerance_falls_only_to_fix_an_error_and_is_then_named() {
         let [before, after] = [assessment.current.query, proposed]
             .map(|query| Limits::of(effective_settings(&query.run()).setup()));
         let outage = |it: &Limits| {
-            it.outage(OutageMode::Hang).rank().min(it.outage(OutageMode::Refuse).rank())
+            it.outage(OutageMode::Hang).duration.min(it.outage(OutageMode::Refuse).duration)
         };
         let has_fallen =
-            after.pause.rank() < before.pause.rank() || outage(&after) < outage(&before);
+            after.pause.duration < before.pause.duration || outage(&after) < outage(&before);
         // These are fixed by giving up the lock sooner, or by holding it for less time.
         let forcing = [
             FindingId::FailoverTooSlow,
@@ -329,7 +329,7 @@ fn check_and_limits_give_same_numbers() {
         let outage = std::cmp::min_by_key(
             limits.outage(OutageMode::Hang),
             limits.outage(OutageMode::Refuse),
-            |it| it.rank(),
+            |it| it.duration,
         );
         [
             (Requirement::Pause, limits.pause),
@@ -341,7 +341,7 @@ fn check_and_limits_give_same_numbers() {
             current.skipped.contains(&(requirement, SkipReason::TimerAlignment))
                 || current
                     .measurement(requirement)
-                    .map_or(Err(NoLimit::Unknown), |measured| measured.limit.duration)
+                    .map_or(LimitValue::Unknown, |measured| measured.limit.duration)
                     == limit.duration
         })
     });
@@ -382,8 +382,14 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
     });
     vary(&schema::LOCK_DELAY, &|it| vec![Params { lock_delay: Some(Duration::ZERO), ..it }]);
     vary(&schema::MAX_SESSION, &|it| vec![Params { max_session: Some(it.lease), ..it }]);
+    // A shorter minimum hold lets a job repeat, so a fix gives that up only for the failover time.
+    let keeps_hold = current.hold < current.every
+        && query.required_value(RequirementKey::FailoverTime).is_none();
+    let min_hold = if keeps_hold { current.hold } else { Duration::ZERO };
     vary(&schema::HOLD, &|it| {
-        [it.lease.min(it.every * 9 / 10), Duration::ZERO].map(|hold| Params { hold, ..it }).into()
+        [it.lease.min(it.every * 9 / 10).max(min_hold), min_hold]
+            .map(|hold| Params { hold, ..it })
+            .into()
     });
     let is_representable = |it: &Params| {
         it.library_field(&schema::LEASE)
@@ -396,8 +402,10 @@ fn settings_grid(query: &CheckQuery) -> Vec<Params> {
 fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
     let (run, required) = (lock.resolve(), |key| query.required_value(key));
     let setup = run.setup();
-    let is_in_time = |it: Result<Duration, NoLimit>| {
-        it.is_ok_and(|time| required(RequirementKey::FailoverTime).is_none_or(|max| time <= max))
+    let is_in_time = |limit: LimitValue| {
+        limit.finite().is_some_and(|time| {
+            required(RequirementKey::FailoverTime).is_none_or(|max| time <= max)
+        })
     };
     if run.params().rule_violation().is_some() || !is_in_time(failover_time(setup).duration) {
         return false;
@@ -413,15 +421,15 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
     let late = required(RequirementKey::Skew).map(|skew| skew + pause.unwrap_or_default());
     let limits = Limits::of(setup);
     required(RequirementKey::AcquireTime)
-        .is_none_or(|time| covers(acquire_timeout(setup).duration, time))
+        .is_none_or(|time| acquire_timeout(setup).duration.covers(time))
         && limits.tolerates_pause(pause.unwrap_or_default())
         && required(RequirementKey::Outage).is_none_or(|it| {
             [OutageMode::Hang, OutageMode::Refuse]
                 .iter()
-                .all(|mode| covers(limits.outage(*mode).duration, it))
+                .all(|mode| limits.outage(*mode).duration.covers(it))
         })
         && late.is_none_or(|it| {
-            covers(skew_tolerance(setup).duration, it) && min_hold_ends_before_next_run(setup)
+            skew_tolerance(setup).duration.covers(it) && min_hold_ends_before_next_run(setup)
         })
         && (!lock.workload.is_leader() || steps_down_in_time(setup))
 }
@@ -478,7 +486,7 @@ fn every_conflict_has_an_error_and_its_best_failover_time_is_achievable() {
             let query = assessment.current.query;
             let requirements = query
                 .requirements
-                .with(RequirementKey::FailoverTime, conflict.best.limit.duration.ok());
+                .with(RequirementKey::FailoverTime, conflict.best.limit.duration.finite());
             assessment.current.has_errors()
                 && (conflict.requirement != Requirement::FailoverTime
                     || meets_requirements(
@@ -512,7 +520,7 @@ fn report_shows_proposed_values_consistently() {
         let mut measurements = assessment.after_fix().measurements.iter();
         let is_in_table = measurements.all(|(requirement, measurement)| {
             let witness = measurement.witness().map(|it| it.print_minimal());
-            let Some(exact) = measurement.limit.duration.ok().filter(|it| !it.is_zero()) else {
+            let Some(exact) = measurement.limit.duration.finite().filter(|it| !it.is_zero()) else {
                 return true;
             };
             let cells = report
@@ -556,7 +564,7 @@ fn error_quotes_limit_from_table() {
             .iter()
             .map(|it| &it.cells[0])
             .filter(|it| witness.is_some() && it.run == witness);
-        !measurement.limit.duration.is_ok_and(|it| it >= millis(100))
+        !measurement.limit.duration.finite().is_some_and(|it| it >= millis(100))
             || cells
                 .any(|it| text.summary.contains(&it.text) || text.explanation.contains(&it.text))
     });
@@ -604,7 +612,7 @@ fn search_finds_no_violation_within_reported_tolerances() {
             let limit = assessment
                 .after_fix()
                 .measurement(requirement)
-                .map_or(Err(NoLimit::Unknown), |measured| measured.limit.duration);
+                .map_or(LimitValue::Unknown, |measured| measured.limit.duration);
             let bounds = Bounds {
                 property: Property::worst_for(lock.workload),
                 max_faults: 1,
@@ -621,8 +629,8 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 let duration = it.faults.first().map_or(Duration::ZERO, |it| it.duration());
                 let late =
                     duration + proposed.required_value(RequirementKey::Skew).unwrap_or_default();
-                let is_too_late = skew.is_some_and(|it| !covers(it.limit.duration, late));
-                !covers(limit, duration) || is_too_late
+                let is_too_late = skew.is_some_and(|it| !it.limit.duration.covers(late));
+                !limit.covers(duration) || is_too_late
             })
         })
     });

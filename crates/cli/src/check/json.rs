@@ -43,7 +43,7 @@ fn format_lock(lock: &CheckedLock) -> Value {
         json!({ "key": setting.key.name, "name": setting.name(), "from": value(&assessment.current), "to": value(fixed) })
     };
     let conflict = assessment.conflict.map(|conflict| {
-        json!({ "requirement": conflict.requirement.keyword(), "best_us": conflict.best.limit.duration.ok(), "message": report.conflict })
+        json!({ "requirement": conflict.requirement.keyword(), "best_us": conflict.best.limit.duration.finite(), "message": report.conflict })
     });
     let finding = |text: &FindingText| json!({ "id": text.id, "severity": text.severity, "message": format!("{} {}", text.title(), text.explanation), "witness": text.witness });
     let advice = |text: &AdviceText| json!({ "message": format!("{} {}", text.title, text.explanation).trim_end(), "query": text.query });
@@ -87,9 +87,9 @@ fn requirements(assessment: &Assessment) -> Map<String, Value> {
     let limit = |measurement: &Measurement| {
         let Measurement { is_met, limit, .. } = measurement;
         let witness = measurement.witness().as_ref().map(Resolved::print_minimal);
-        let mut json = json!({ "met": is_met, "us": limit.duration.ok(), "witness": witness });
-        if let Err(reason) = limit.duration {
-            json["why"] = json!(reason);
+        let mut json = json!({ "met": is_met, "us": limit.duration.finite(), "witness": witness });
+        if limit.duration.finite().is_none() {
+            json["why"] = json!(limit.duration);
         }
         if let Some(mode) = measurement.outage_mode {
             json["form"] = mode.keyword().into();

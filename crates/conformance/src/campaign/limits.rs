@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use locksim_model::limits::{
-    Limit, covers, failover_time, leader_overlap, outage_tolerance, pause_tolerance,
+    Limit, failover_time, leader_overlap, outage_tolerance, pause_tolerance,
 };
 use locksim_model::{ClientId, Duration, FaultKind, OutageMode, Setup};
 
@@ -19,12 +19,12 @@ pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
     let has_stopped = history.entries.iter().any(|it| it.action == Action::Stops);
     let kept_lock = !(has_stopped || findings.has_overlap() || findings.has_late_write);
     let check_tolerance = |name: &str, limit: Limit| {
-        (!kept_lock && covers(limit.duration, fault.duration()))
+        (!kept_lock && limit.duration.covers(fault.duration()))
             .then(|| format!("a holder lost the lock within the {name} tolerance"))
     };
     let check_maximum = |name: &str, limit: Limit, real_ms: u64| {
         let real = Duration::from_millis(real_ms);
-        let max = limit.duration.ok()?;
+        let max = limit.duration.finite()?;
         (real > max + tolerance(setup.workload.kind()))
             .then(|| format!("the {name} was {real} s, and the limit is {max} s"))
     };

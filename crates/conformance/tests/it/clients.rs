@@ -9,7 +9,7 @@ use locksim_conformance::clients::{
 use locksim_conformance::history::{Action, History};
 use locksim_conformance::plan;
 use locksim_conformance::sources::ClientSources;
-use locksim_model::limits::{Limit, Limits, covers};
+use locksim_model::limits::{Limit, Limits};
 use locksim_model::{Duration, FaultKind, OutageMode, Setup, Start, Time, WorkloadKind};
 use locksim_params::library::LibrarySpec;
 use locksim_test_support::{A, at_millis, millis, resolve_query, seconds};
@@ -138,7 +138,7 @@ fn differences_from_model_match_snapshot() {
 fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline, observed: Duration) -> bool {
     let [fault] = &setup.faults[..] else { return true };
     let respects =
-        |limit: Limit| real.holder_kept_lock() || !covers(limit.duration, fault.duration());
+        |limit: Limit| real.holder_kept_lock() || !limit.duration.covers(fault.duration());
     match fault.kind {
         FaultKind::Crash | FaultKind::Shutdown | FaultKind::Partition
             if fault.target.client() == Some(A) =>
@@ -153,14 +153,14 @@ fn is_within_limits(setup: &Setup, limits: &Limits, real: &Timeline, observed: D
             match real.time_of(('B', ClientAction::Acquires)) {
                 Some(next) => {
                     let failover_time = at_millis(next).since(start);
-                    covers(
-                        limits.failover.duration,
-                        failover_time.saturating_sub(tolerance(setup.workload.kind())),
-                    )
+                    limits
+                        .failover
+                        .duration
+                        .covers(failover_time.saturating_sub(tolerance(setup.workload.kind())))
                 }
                 // Without a takeover, the failover has taken at least the rest of the run.
                 None => {
-                    covers(limits.failover.duration, (Time::ZERO + observed).since(start))
+                    limits.failover.duration.covers((Time::ZERO + observed).since(start))
                         || real.time_of(('B', ClientAction::StopsWaiting)).is_some()
                 }
             }
@@ -225,9 +225,9 @@ fn manually_measured_worst_cases_are_within_limits() {
     ] {
         let setup = setup(query);
         let failover_time = millis(failover_ms).saturating_sub(tolerance(setup.workload.kind()));
-        assert!(covers(Limits::of(&setup).failover.duration, failover_time), "{query}");
+        assert!(Limits::of(&setup).failover.duration.covers(failover_time), "{query}");
     }
-    assert!(!covers(Limits::of(&setup(kubernetes)).worst_outage().limit.duration, seconds(11)));
+    assert!(!Limits::of(&setup(kubernetes)).worst_outage().limit.duration.covers(seconds(11)));
 }
 
 #[test]

@@ -19,6 +19,7 @@ use super::protocol::LockClient;
 use super::setup::{ClientSetup, RenewalPolicy, Setup};
 use super::time::{Duration, Time};
 use super::workload::{ClientStatus, TaskState, Workload};
+use crate::counter::counters;
 
 /// An input that a client must handle.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -65,6 +66,8 @@ enum Phase {
     Dead,
 }
 
+counters!(Phase { Phase::Working { ends_at } => ends_at });
+
 /// An action of the critical section that a fault can precede.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 enum Action {
@@ -92,6 +95,8 @@ struct HeldLock {
     lost: bool,
 }
 
+counters!(HeldLock { local_deadline, clock_deadline, clock_check_at });
+
 /// The complete state of one client.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct Client {
@@ -110,8 +115,10 @@ pub struct Client {
     fault_state: FaultState,
 
     /// How many times the client has decided to write.
-    write_count: u32,
+    write_count: u64,
 }
+
+counters!(Client { protocol, phase, held_lock, read_version, write_count });
 
 impl Client {
     /// Creates a client. If it uses a blocking lock, it requests the lock at its start time.
@@ -142,7 +149,7 @@ impl Client {
     }
 
     /// Returns the 1-based number of the write that the client is about to send, if any.
-    pub fn pending_write(&self) -> Option<u32> {
+    pub fn pending_write(&self) -> Option<u64> {
         (self.phase == Phase::AboutTo(Action::Write)).then_some(self.write_count)
     }
 

@@ -1,6 +1,6 @@
 //! The longest time from the holder's crash until the next client acquires the lock.
 
-use super::limit::{Limit, NoLimit};
+use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
 use super::worst_case::{
     A, B, MICROSECOND, align_to_tick, baseline, first_event_time, with_max_latency,
@@ -36,25 +36,25 @@ pub fn failover_time(setup: &Setup) -> Limit {
         // The pool keeps the lock, so the next client can acquire it only by chance.
         let mut runs = (0..SEED_COUNT).map(|seed| Setup { seed, ..run });
         let witness = runs.find(|it| Outcome::of(*it).waits.is_empty()).unwrap_or(run);
-        return Limit { duration: Err(NoLimit::Unbounded), witness };
+        return Limit { duration: LimitValue::Unbounded, witness };
     }
     let waits_at_random = match profile.protocol {
         Protocol::Sessions(_) => waits && profile.is_random,
         Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => false,
     };
-    let mut longest = Limit { duration: Ok(Duration::ZERO), witness: run };
+    let mut longest = Limit { duration: LimitValue::Finite(Duration::ZERO), witness: run };
     for seed in 0..if waits_at_random { SEED_COUNT } else { 1 } {
         let witness = Setup { seed, ..run };
         let Some(acquired) =
             first_event_time(witness, |it| matches!(it, EventKind::Acquired { .. }))
         else {
             let is_truncated = Outcome::of(witness).ending == RunEndReason::Truncated;
-            let reason = if is_truncated { NoLimit::Unknown } else { NoLimit::Unbounded };
-            return Limit { duration: Err(reason), witness };
+            let reason = if is_truncated { LimitValue::Unknown } else { LimitValue::Unbounded };
+            return Limit { duration: reason, witness };
         };
         let wait = acquired.since(crash) + margin;
-        if longest.duration.is_ok_and(|known| known < wait) {
-            longest = Limit { duration: Ok(wait), witness };
+        if longest.duration.finite().is_some_and(|known| known < wait) {
+            longest = Limit { duration: LimitValue::Finite(wait), witness };
         }
     }
     longest

@@ -7,42 +7,41 @@ use crate::time::Duration;
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Limit {
     /// The duration, or the reason that there is none.
-    pub duration: Result<Duration, NoLimit>,
+    pub duration: LimitValue,
     /// An example run that reaches the limit. If the limit has no duration, this run shows why.
     pub witness: Setup,
 }
 
-impl Limit {
-    /// Returns a sort key that orders limits from shortest to longest. An unknown limit guarantees
-    /// nothing, so it ranks below every duration.
-    pub fn rank(&self) -> impl Ord + use<> {
-        match self.duration {
-            Err(NoLimit::Impossible) => (0, Duration::ZERO),
-            Err(NoLimit::Unknown) => (1, Duration::ZERO),
-            Ok(duration) => (2, duration),
-            Err(NoLimit::Unbounded) => (2, Duration::FOREVER),
-        }
-    }
-}
-
-/// The reason that a limit has no duration.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, serde::Serialize)]
+/// The value of a limit. Values are ordered as tolerances, from worst to best. An unknown limit
+/// guarantees nothing, so it ranks below every duration.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug, serde::Serialize)]
 #[serde(rename_all = "lowercase")]
-pub enum NoLimit {
-    /// There is no upper bound: a wait never ends, or the holder tolerates a fault of any duration.
-    Unbounded,
+pub enum LimitValue {
     /// No duration works, not even zero, for example because the work outlasts a lease that is
     /// never renewed.
     Impossible,
     /// The limit was not computed, for example because a run would take too many steps.
     Unknown,
+    /// The limit is this duration.
+    Finite(Duration),
+    /// There is no upper bound: a wait never ends, or the holder tolerates a fault of any duration.
+    Unbounded,
 }
 
-/// Returns whether a tolerance is known to be at least `duration`.
-pub fn covers(tolerance: Result<Duration, NoLimit>, duration: Duration) -> bool {
-    match tolerance {
-        Ok(longest) => duration <= longest,
-        Err(reason) => reason == NoLimit::Unbounded,
+impl LimitValue {
+    /// Returns the duration, if the limit is finite.
+    pub fn finite(self) -> Option<Duration> {
+        if let LimitValue::Finite(duration) = self { Some(duration) } else { None }
+    }
+
+    /// Returns whether the limit is known to be at least `duration`.
+    pub fn covers(self, duration: Duration) -> bool {
+        self >= LimitValue::Finite(duration)
+    }
+
+    /// Returns whether the limit is known to be at most `duration`.
+    pub fn is_within(self, duration: Duration) -> bool {
+        self.finite().is_some_and(|limit| limit <= duration)
     }
 }
 

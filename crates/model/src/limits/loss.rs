@@ -10,10 +10,12 @@ use crate::event::EventKind;
 use crate::fault::{Anchor, Extent, Fault, FaultKind, Route, Start, Target};
 use crate::node::ServerId;
 use crate::outcome::{Outcome, StorageGuarantee};
+use crate::outcome_tracker::OutcomeTracker;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::workload::{ReleasePolicy, ReleaseTiming, Workload};
+use crate::world::World;
 
 /// Whether a single fault can cause a lost update or make a scheduled job run twice.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -48,9 +50,12 @@ impl DataLoss {
     }
 }
 
+/// Stops at the first loss, because a leader with a long lease would keep writing for hours.
 fn loses_data(run: &Setup) -> bool {
-    let outcome = Outcome::of(*run);
-    outcome.lost_updates + outcome.duplicates > 0
+    let (mut world, mut tracker) = (World::new(*run), OutcomeTracker::default());
+    let has_loss = |outcome: &Outcome| outcome.lost_updates + outcome.duplicates > 0;
+    while !has_loss(tracker.partial_outcome()) && world.step(&mut tracker).is_continue() {}
+    has_loss(tracker.partial_outcome())
 }
 
 fn find_witness(setup: &Setup) -> Option<Setup> {

@@ -21,7 +21,7 @@ mod tolerance;
 mod worst_case;
 
 pub use failover::failover_time;
-pub use limit::{Limit, NoLimit, covers, last_passing};
+pub use limit::{Limit, LimitValue, last_passing};
 pub use loss::DataLoss;
 pub use overlap::{leader_overlap, steps_down_in_time, unavoidable_overlap};
 pub use timing::{
@@ -70,7 +70,7 @@ impl Limits {
         let is_known = !has_too_many_renewals(&lock);
         let known = |limit: &dyn Fn() -> Limit| match is_known {
             true => limit(),
-            false => Limit { duration: Err(NoLimit::Unknown), witness: lock },
+            false => Limit { duration: LimitValue::Unknown, witness: lock },
         };
         Limits {
             lease: lock.granted_lease(),
@@ -85,8 +85,8 @@ impl Limits {
 
     /// Returns the outage mode with the lowest tolerance, or the first such mode in a tie.
     pub fn worst_outage(&self) -> OutageLimit {
-        let limit = Limit { duration: Err(NoLimit::Unknown), ..self.pause };
-        let worst = self.outages.iter().copied().min_by_key(|it| it.limit.rank());
+        let limit = Limit { duration: LimitValue::Unknown, ..self.pause };
+        let worst = self.outages.iter().copied().min_by_key(|it| it.limit.duration);
         worst.unwrap_or(OutageLimit { mode: OutageMode::Hang, limit })
     }
 
@@ -102,6 +102,6 @@ impl Limits {
 
     /// Returns whether a holder always keeps the lock during a process pause of this duration.
     pub fn tolerates_pause(&self, pause: Duration) -> bool {
-        covers(self.pause.duration, pause)
+        self.pause.duration.covers(pause)
     }
 }

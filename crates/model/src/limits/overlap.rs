@@ -1,6 +1,8 @@
 //! How long a partitioned leader can keep working after its lock is free.
 
-use super::limit::{Limit, NoLimit};
+use std::ops::ControlFlow;
+
+use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
 use super::tolerance::{Disruption, ToleranceSearch};
 use super::worst_case::{A, MICROSECOND, baseline};
@@ -8,7 +10,7 @@ use crate::event::{Event, EventKind};
 use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageMode, Start, Target};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::world::{FastForward, StopReason, World};
 
 const PARTITION: Fault =
     Fault::new(FaultKind::Partition, Target::Connection(A, None), Extent::Forever);
@@ -19,15 +21,18 @@ pub fn leader_overlap(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let search = partition_search(lock);
     let mut worst = Limit {
-        duration: Ok(Duration::ZERO),
+        duration: LimitValue::Finite(Duration::ZERO),
         witness: lock.with_faults([PARTITION.with_start(Start::at_anchor(A, Anchor::Work))]),
     };
     search.visit_points(|world, at, run| {
         let duration = overlap_after_partition(world, at, lock, search.saturation_duration());
         let limit =
             Limit { duration, witness: run.with_faults([PARTITION.with_start(Start::At(at))]) };
-        worst = std::cmp::max_by_key(limit, worst, Limit::rank);
-        true
+        // An unknown overlap may be the longest.
+        if duration == LimitValue::Unknown || duration > worst.duration {
+            worst = limit;
+        }
+        worst.duration.finite().is_some()
     });
     worst
 }
@@ -37,8 +42,7 @@ pub fn leader_overlap(setup: &Setup) -> Limit {
 pub fn steps_down_in_time(lock: &Setup) -> bool {
     let (search, allowed) = (partition_search(lock), unavoidable_overlap(lock));
     search.visit_points(|world, at, _| {
-        overlap_after_partition(world, at, lock, search.saturation_duration())
-            .is_ok_and(|it| it <= allowed)
+        overlap_after_partition(world, at, lock, search.saturation_duration()).is_within(allowed)
     })
 }
 
@@ -58,17 +62,17 @@ fn partition_search(lock: &Setup) -> ToleranceSearch {
 
 /// Returns how long a leader that is partitioned at `at` keeps working after its lock has become
 /// free. A leader that is still working after `cutoff` is assumed never to step down.
-fn overlap_after_partition(
-    world: &World,
-    at: Time,
-    lock: &Setup,
-    cutoff: Duration,
-) -> Result<Duration, NoLimit> {
+fn overlap_after_partition(world: &World, at: Time, lock: &Setup, cutoff: Duration) -> LimitValue {
     let (mut world, mut events) = (world.clone(), Vec::<Event>::new());
     let profile = lock.profile();
     world.inject(at, PARTITION, &mut events);
-    let mut freed = None;
-    while world.now() < at + cutoff && world.step(&mut events) {
+    let (mut driver, mut freed) = (FastForward::until(at + cutoff), None);
+    while world.now() < at + cutoff {
+        match driver.step(&mut world, &mut events) {
+            ControlFlow::Continue(()) => {}
+            ControlFlow::Break(StopReason::Finished | StopReason::Horizon) => break,
+            ControlFlow::Break(StopReason::StepLimit) => return LimitValue::Unknown,
+        }
         for event in events.drain(..) {
             let is_own = event.client() == Some(A);
             match event.kind {
@@ -79,11 +83,11 @@ fn overlap_after_partition(
                 }
                 EventKind::Aborted { .. } if is_own => {
                     let since = |freed| event.at.since(freed).saturating_sub(profile.lock_delay());
-                    return Ok(freed.map_or(Duration::ZERO, since));
+                    return LimitValue::Finite(freed.map_or(Duration::ZERO, since));
                 }
                 _ => {}
             }
         }
     }
-    freed.map_or(Ok(Duration::ZERO), |_| Err(NoLimit::Unbounded))
+    freed.map_or(LimitValue::Finite(Duration::ZERO), |_| LimitValue::Unbounded)
 }

@@ -1,17 +1,13 @@
 //! Limits that apply even without faults: the maximum work duration, the scheduler skew tolerance
 //! and the acquire timeout.
 
-use super::limit::{Limit, NoLimit, bisect};
+use super::limit::{Limit, LimitValue, bisect};
 use super::tolerance::{Disruption, ToleranceSearch};
 use super::worst_case::{A, B, baseline, with_max_latency};
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
-use crate::workload::Workload;
-
-/// One year, used for a job period that must not end during a run.
-const YEAR: Duration = Duration::from_secs(365 * 86_400);
 
 /// Returns the longest work duration for which a holder keeps its lock in the absence of faults, in
 /// whole milliseconds.
@@ -21,23 +17,19 @@ pub fn max_work(setup: &Setup) -> Limit {
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
     }
-    // Run the job only once. With long work, later job timers would just add simulation steps.
-    let workload = match lock.workload {
-        Workload::Cron { trigger, release, .. } => Workload::Cron { every: YEAR, trigger, release },
-        Workload::Update { .. } | Workload::Leader { .. } => lock.workload,
-    };
-    let keeps_lock = |work| {
-        ToleranceSearch::new(&Setup { workload, ..lock.with_work(work) }, Disruption::Pause)
-            .tolerates(Duration::ZERO)
-    };
+    let search = |work| ToleranceSearch::new(&lock.with_work(work), Disruption::Pause);
+    let keeps_lock = |work| search(work).tolerates(Duration::ZERO);
     // A holder that keeps its lock for three lease durations keeps it indefinitely.
     let cutoff = lock.profile().finite_lease() * 3;
     if keeps_lock(cutoff) {
         let witness = lock.with_work(cutoff.max(lock.max_work_duration()));
-        return Limit { duration: Err(NoLimit::Unbounded), witness };
+        return Limit { duration: LimitValue::Unbounded, witness };
+    }
+    if search(cutoff).is_cut_short() {
+        return Limit { duration: LimitValue::Unknown, witness: *lock };
     }
     let work = bisect(cutoff, keeps_lock);
-    Limit { duration: Ok(work), witness: lock.with_work(work) }
+    Limit { duration: LimitValue::Finite(work), witness: lock.with_work(work) }
 }
 
 /// Returns a run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
@@ -63,17 +55,17 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
     let released = lock.workload.min_hold() + lock.max_latency() * 8 + Duration::from_millis(100);
     if lock.profile().is_once_per_period() && runs_once(lock, released) {
         let witness = with_skew(lock, lock.workload.period().unwrap_or_default() / 2);
-        return Limit { duration: Err(NoLimit::Unbounded), witness };
+        return Limit { duration: LimitValue::Unbounded, witness };
     }
     // A job that waits for the lock runs again as soon as the first run has released it.
     if lock.profile().max_wait().is_some() && !runs_once(lock, Duration::ZERO) {
         return Limit {
-            duration: Err(NoLimit::Impossible),
+            duration: LimitValue::Impossible,
             witness: with_skew(lock, Duration::ZERO),
         };
     }
     let skew = bisect(released, |skew| runs_once(lock, skew));
-    Limit { duration: Ok(skew), witness: with_skew(lock, skew) }
+    Limit { duration: LimitValue::Finite(skew), witness: with_skew(lock, skew) }
 }
 
 /// Returns whether a scheduled job's minimum hold time elapses before its next run is due.
@@ -87,7 +79,7 @@ pub fn min_hold_ends_before_next_run(lock: &Setup) -> bool {
 /// backoffs on a network without latency, so most waiters try for longer.
 pub fn acquire_timeout(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
-    let unbounded = Limit { duration: Err(NoLimit::Unbounded), witness: *lock };
+    let unbounded = Limit { duration: LimitValue::Unbounded, witness: *lock };
     let Protocol::Keys(rules) = lock.profile().protocol else { return unbounded };
     let (polling, client) = (rules.polling, lock.client_rules.keys());
     let backoff = polling.retry_delay.saturating_sub(client.retry_jitter.unwrap_or_default());
@@ -99,6 +91,9 @@ pub fn acquire_timeout(setup: &Setup) -> Limit {
     attempts.into_iter().chain(deadline).min().map_or(unbounded, |timeout| {
         let round = polling.retry_delay * 2 + lock.max_latency() * 4;
         let longest = polling.max_attempts.map_or(timeout, |count| round * u64::from(count));
-        Limit { duration: Ok(timeout), witness: lock.with_work(longest + round * 2) }
+        Limit {
+            duration: LimitValue::Finite(timeout),
+            witness: lock.with_work(longest + round * 2),
+        }
     })
 }

@@ -6,18 +6,20 @@
 mod monitor;
 mod runs;
 
+use std::ops::ControlFlow;
+
 use monitor::LeaseMonitor;
 
-use super::limit::{Limit, NoLimit, bisect};
+use super::limit::{Limit, LimitValue, bisect};
 use super::margin::Margins;
-use super::worst_case::{A, MICROSECOND, baseline};
+use super::worst_case::{A, MICROSECOND, baseline, with_single_job};
 use crate::fault::{Anchor, Fault, OutageMode, Start};
 use crate::node::Node;
 use crate::protocol::{CleanupPolicy, Protocol, ReleaseMode};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
-use crate::world::World;
+use crate::world::{FastForward, StopReason, World};
 
 /// The maximum number of points in a run at which a fault is injected. Only a holder that renews
 /// very often has more steps than this, and the extra steps are repetitive.
@@ -42,10 +44,10 @@ pub fn outage_tolerance(setup: &Setup, mode: OutageMode) -> Limit {
         let restart =
             mode.to_fault(Duration::from_millis(100)).with_start(Start::at_anchor(A, Anchor::Work));
         let witness = lock.with_faults([lock.with_restart_delay(restart)]);
-        return Limit { duration: Err(NoLimit::Impossible), witness };
+        return Limit { duration: LimitValue::Impossible, witness };
     }
     if waiter_can_delete_holder_key(lock) {
-        return Limit { duration: Err(NoLimit::Unknown), witness: *lock };
+        return Limit { duration: LimitValue::Unknown, witness: *lock };
     }
     ToleranceSearch::new(lock, Disruption::Outage(mode)).limit()
 }
@@ -104,8 +106,17 @@ impl Injection {
 
 /// The longest tolerated disruption, and the start time at which it is hardest to tolerate.
 struct WorstCase {
-    duration: Result<Duration, NoLimit>,
+    duration: LimitValue,
     injection: Injection,
+}
+
+/// What happens to the holder's lock in one run.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum ProbeResult {
+    Kept,
+    Lost,
+    /// The run was cut short before that was decided.
+    Unknown,
 }
 
 /// A search for the start time at which a disruption is worst for the lock holder.
@@ -140,11 +151,16 @@ impl ToleranceSearch {
         self
     }
 
-    /// Returns whether the holder always keeps the lock during a disruption of exactly this
+    /// Returns whether the holder is known to keep the lock during any disruption of exactly this
     /// duration. That is much faster than computing the [`limit`](Self::limit).
     pub fn tolerates(&self, duration: Duration) -> bool {
         runs::with_shared_lock(&self.runs[0]).is_none()
             && self.visit_points(|world, at, _| self.keeps_lock(world, at, duration))
+    }
+
+    /// Returns whether a run reaches the step limit even without a disruption.
+    pub(super) fn is_cut_short(&self) -> bool {
+        self.runs.iter().any(|run| self.visit_points_of(run, |_, _| true) == ProbeResult::Unknown)
     }
 
     /// Returns the run and start time for which the disruption is hardest to tolerate.
@@ -156,9 +172,9 @@ impl ToleranceSearch {
     pub fn limit(&self) -> Limit {
         let WorstCase { duration, injection } = self.worst_case();
         let witness = match duration {
-            Ok(duration) => injection.to_setup(duration),
-            Err(NoLimit::Impossible | NoLimit::Unknown) => injection.run,
-            Err(NoLimit::Unbounded) => {
+            LimitValue::Finite(duration) => injection.to_setup(duration),
+            LimitValue::Impossible | LimitValue::Unknown => injection.run,
+            LimitValue::Unbounded => {
                 Injection { start: Start::at_anchor(A, Anchor::Work), ..injection }
                     .to_setup(self.saturation_duration())
             }
@@ -166,7 +182,7 @@ impl ToleranceSearch {
         // Restore the original seed in the example run, unless that changes its events or those of
         // the shortest disruption that is not tolerated.
         let reseeded = |run| Setup { seed: self.seed, ..run };
-        let longer = duration.ok().map(|it| injection.to_setup(it + Duration::from_millis(1)));
+        let longer = duration.finite().map(|it| injection.to_setup(it + Duration::from_millis(1)));
         let is_same = witness.seed == self.seed
             || [witness]
                 .into_iter()
@@ -178,29 +194,37 @@ impl ToleranceSearch {
     fn worst_case(&self) -> WorstCase {
         let injection =
             |run, at| Injection { run, disruption: self.disruption, start: Start::At(at) };
-        let impossible = |injection| WorstCase { duration: Err(NoLimit::Impossible), injection };
+        let impossible = |injection| WorstCase { duration: LimitValue::Impossible, injection };
         if let Some(run) = runs::with_shared_lock(&self.runs[0]) {
             return impossible(injection(run, Time::ZERO));
         }
         let mut longest = self.saturation_duration();
         let mut worst = injection(self.runs[0], Time::ZERO);
+        let mut value = LimitValue::Unbounded;
         for run in &self.runs {
-            let is_healthy = self.visit_points_of(run, |world, at| {
+            let result = self.visit_points_of(run, |world, at| {
                 if !self.keeps_lock(world, at, longest) {
                     longest = bisect(longest, |duration| self.keeps_lock(world, at, duration));
                     worst = injection(*run, at);
+                    let beyond = self.probe(world, at, longest + Duration::from_millis(1));
+                    value = if beyond == ProbeResult::Unknown {
+                        LimitValue::Unknown
+                    } else {
+                        LimitValue::Finite(longest)
+                    };
                 }
                 !longest.is_zero() || self.keeps_lock(world, at, longest)
             });
-            if !is_healthy {
-                return impossible(Injection { run: *run, ..worst });
+            let injection = Injection { run: *run, ..worst };
+            match result {
+                ProbeResult::Kept => {}
+                ProbeResult::Lost => return impossible(injection),
+                ProbeResult::Unknown => {
+                    return WorstCase { duration: LimitValue::Unknown, injection };
+                }
             }
         }
-        let is_bounded = longest < self.saturation_duration();
-        WorstCase {
-            duration: if is_bounded { Ok(longest) } else { Err(NoLimit::Unbounded) },
-            injection: worst,
-        }
+        WorstCase { duration: value, injection: worst }
     }
 
     /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates
@@ -218,19 +242,25 @@ impl ToleranceSearch {
     }
 
     /// Calls `visit` at every injection point of every run. Stops and returns false as soon as a
-    /// call returns false, or if the holder loses the lock without a fault.
+    /// call returns false, or if the holder may lose the lock without a fault.
     pub(super) fn visit_points(&self, mut visit: impl FnMut(&World, Time, &Setup) -> bool) -> bool {
-        self.runs.iter().all(|run| self.visit_points_of(run, |world, at| visit(world, at, run)))
+        self.runs.iter().all(|run| {
+            self.visit_points_of(run, |world, at| visit(world, at, run)) == ProbeResult::Kept
+        })
     }
 
-    /// Simulates `run` and calls `visit` before each of the holder's steps. Returns true if every
-    /// call returned true and the holder kept the lock.
-    fn visit_points_of(&self, run: &Setup, mut visit: impl FnMut(&World, Time) -> bool) -> bool {
+    /// Simulates `run` and calls `visit` before each of the holder's steps. The lock counts as lost
+    /// if a call returns false.
+    fn visit_points_of(
+        &self,
+        run: &Setup,
+        mut visit: impl FnMut(&World, Time) -> bool,
+    ) -> ProbeResult {
         // Skip the middle of long work, where each renewal behaves like the first few.
         let (holder, lease) = (run.clients[A], run.granted_lease());
         let steady = holder.start + lease * u64::from(run.clients.count())
             ..holder.start + holder.work - lease;
-        let mut world = World::new(runs::without_waiter(run));
+        let mut world = World::new(with_single_job(runs::without_waiter(run)));
         let mut monitor = LeaseMonitor::new(run, self.disruption.is_outage());
         // Make fewer visits if the holder renews often, because each visit then takes longer and
         // more of them are redundant.
@@ -238,6 +268,8 @@ impl ToleranceSearch {
         let renewals = lease.as_micros() / run.nominal_interval(lease).as_micros().max(1);
         let max_visits = (MAX_INJECTION_POINTS * 100 / renewals.max(10).saturating_pow(2)).max(12);
         let (mut visits, is_pause) = (0, self.disruption == Disruption::Pause);
+        let (mut while_steady, mut after_visits) =
+            (FastForward::until(steady.end), FastForward::until(Time::NEVER));
         while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
             let is_point = at > world.now()
                 && !steady.contains(&at)
@@ -251,34 +283,60 @@ impl ToleranceSearch {
                 .then(|| at - MICROSECOND)
                 .filter(|it| *it > world.now() && is_pause);
             if is_point && ![at].into_iter().chain(earlier).all(|at| visit(&world, at)) {
-                return false;
+                return ProbeResult::Lost;
             }
             visits += u64::from(is_point);
             // A leader's work never ends, so stop once the visits are used up.
             if visits == max_visits && run.workload.kind().is_leader() && monitor.renewals > 1 {
                 break;
             }
-            world.step(&mut monitor);
+            let step = if visits == max_visits {
+                after_visits.step(&mut world, &mut monitor)
+            } else if steady.contains(&at) {
+                while_steady.step(&mut world, &mut monitor)
+            } else {
+                world.step(&mut monitor)
+            };
+            if step.is_break() {
+                break;
+            }
         }
-        // A leader never releases, and very long work may outlast the run.
-        monitor.kept_lock.unwrap_or(monitor.has_lock)
+        match monitor.kept_lock {
+            Some(true) => ProbeResult::Kept,
+            None if world.is_cut_short() => ProbeResult::Unknown,
+            // A leader never releases.
+            None if monitor.has_lock => ProbeResult::Kept,
+            Some(false) | None => ProbeResult::Lost,
+        }
     }
 
     fn keeps_lock(&self, world: &World, at: Time, duration: Duration) -> bool {
+        self.probe(world, at, duration) == ProbeResult::Kept
+    }
+
+    fn probe(&self, world: &World, at: Time, duration: Duration) -> ProbeResult {
         let duration = duration + self.margin;
         if duration.is_zero() {
-            return true;
+            return ProbeResult::Kept;
         }
-        let mut world = world.clone();
+        let (mut world, mut driver) = (world.clone(), FastForward::until(Time::NEVER));
         let mut monitor = LeaseMonitor::new(&self.runs[0], self.disruption.is_outage());
         world.inject(at, self.disruption.to_fault(duration), &mut monitor);
+        world.extend_horizon(at + duration);
         // The first renewal reply after the fault may be stale, so wait for two before concluding
         // that the holder has recovered.
-        while monitor.kept_lock.is_none() && monitor.renewals < 2 && world.step(&mut monitor) {
-            if world.now() < at + duration {
-                monitor.renewals = 0;
+        while monitor.kept_lock.is_none() && monitor.renewals < 2 {
+            let step = driver.step(&mut world, &mut monitor);
+            let is_disrupted = world.now() < at + duration;
+            match step {
+                ControlFlow::Continue(()) if is_disrupted => monitor.renewals = 0,
+                ControlFlow::Continue(()) => {}
+                ControlFlow::Break(StopReason::Finished | StopReason::Horizon) if !is_disrupted => {
+                    break;
+                }
+                ControlFlow::Break(_) => return ProbeResult::Unknown,
             }
         }
-        monitor.kept_lock.unwrap_or_else(|| monitor.renewals >= 2 || world.now() >= at + duration)
+        if monitor.kept_lock == Some(false) { ProbeResult::Lost } else { ProbeResult::Kept }
     }
 }

@@ -4,21 +4,19 @@ use crate::event::EventKind;
 use crate::node::ClientId;
 use crate::setup::{Clients, Setup};
 use crate::time::{Duration, Time};
-use crate::world::World;
+use crate::workload::Workload;
+use crate::world::{FastForward, World};
 
 pub(super) const A: ClientId = ClientId::A;
 pub(super) const B: ClientId = ClientId::B;
 pub(super) const MICROSECOND: Duration = Duration::from_micros(1);
 
-/// Returns whether so many renewals fit into one lease or renewal deadline that runs would hit the
-/// step limit. The limits of such a lock cannot be computed.
+/// Returns whether so many renewals fit into one lease that runs could hit the step limit. The
+/// limits of such a lock are not computed.
 pub fn has_too_many_renewals(lock: &Setup) -> bool {
     const MAX_RENEWALS: u64 = 50_000;
     let lease = lock.profile().finite_lease();
-    let has_long_deadline =
-        lock.deadline.is_some_and(|it| it > Duration::from_millis(500) * MAX_RENEWALS);
-    lock.has_renewals()
-        && (lease > lock.nominal_interval(lease) * MAX_RENEWALS || has_long_deadline)
+    lock.has_renewals() && lease > lock.nominal_interval(lease) * MAX_RENEWALS
 }
 
 /// Returns `setup` reduced to its lock configuration: no faults, at least two clients, and default
@@ -34,6 +32,15 @@ pub(super) fn with_max_latency(lock: &Setup) -> Setup {
     // With zero latency, steps would happen at the same time, and no fault could begin between
     // them.
     Setup { latency: lock.max_latency().max(MICROSECOND), jitter: Duration::ZERO, ..*lock }
+}
+
+/// Returns the setup with a job period that outlasts any tenure. While a holder is busy, its later
+/// job timers only add steps.
+pub(super) fn with_single_job(mut run: Setup) -> Setup {
+    if let Workload::Cron { every, .. } = &mut run.workload {
+        *every = Duration::from_secs(365 * 86_400);
+    }
+    run
 }
 
 /// Delays all clients so that an event at time `elapsed` moves to the service's next expiry scan
@@ -54,9 +61,10 @@ pub(super) fn with_shared_connection(lock: &Setup) -> Setup {
 /// Returns the time of the first event for which `matches` is true.
 pub(super) fn first_event_time(run: Setup, matches: fn(EventKind) -> bool) -> Option<Time> {
     let (mut world, mut events) = (World::new(run), Vec::new());
-    while world.step(&mut events) {
-        if events.drain(..).any(|event| matches(event.kind)) {
-            return Some(world.now());
+    let mut driver = FastForward::until(Time::NEVER);
+    while driver.step(&mut world, &mut events).is_continue() {
+        if let Some(event) = events.drain(..).find(|event| matches(event.kind)) {
+            return Some(event.at);
         }
     }
     None

@@ -8,6 +8,7 @@ use super::rules::Protocol;
 use super::sessions::client::SessionLock;
 use crate::clock::ClientClock;
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event_queue::Timer;
 use crate::message::Message;
 use crate::node::{ClientId, Period, ServerId};
@@ -21,6 +22,13 @@ pub enum LockClient {
     Record(RecordLock),
     Connection(ConnectionLock),
 }
+
+counters!(LockClient {
+    LockClient::Sessions(lock) => lock,
+    LockClient::Keys(lock) => lock,
+    LockClient::Record(lock) => lock,
+    LockClient::Connection(lock) => lock,
+});
 
 impl LockClient {
     /// Creates a client that has not requested the lock yet.

@@ -2,6 +2,7 @@
 
 use super::client_rules::ClientRules;
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{AbortReason, SkipReason};
 use crate::event_queue::Timer;
 use crate::node::{ClientId, LockValue, Token};
@@ -80,6 +81,8 @@ pub enum LockEvent {
 /// The time, if any, at which a holder whose renewals keep failing treats the lock as lost.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Default)]
 pub struct RenewalDeadline(Option<Time>);
+
+counters!(RenewalDeadline { 0 });
 
 impl RenewalDeadline {
     /// Starts the deadline when a renewal is sent. Retries do not extend it.

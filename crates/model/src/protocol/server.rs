@@ -8,6 +8,7 @@ use super::rules::Protocol;
 use super::sessions::server::SessionService;
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{LockEndReason, Write};
 use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
@@ -26,6 +27,12 @@ pub enum LockService {
     /// A lock that is tied to a connection.
     Connections(ConnectionService),
 }
+
+counters!(LockService {
+    LockService::Sessions(service) => service,
+    LockService::Keys(service) => service,
+    LockService::Record(service) => service,
+});
 
 impl LockService {
     /// Creates the lock servers for `clients` clients that share `options` and `min_hold`.

@@ -19,7 +19,7 @@ pub struct Branch {
     monitor: PropertyMonitor,
     /// For each client, the sequence number of the last write that was offered as an injection
     /// point.
-    at_write: [Option<u32>; ClientId::MAX],
+    at_write: [Option<u64>; ClientId::MAX],
     faults: [Option<InjectedFault>; Bounds::MAX_FAULTS as usize],
     /// The servers that are still interchangeable.
     symmetric_servers: ServerSet,
@@ -100,7 +100,7 @@ impl Branch {
 
     /// Processes the next event. Returns false if the run has ended.
     pub fn step(&mut self) -> bool {
-        self.world.step(&mut self.monitor)
+        self.world.step(&mut self.monitor).is_continue()
     }
 
     /// Returns the status of the finished run, which can be undecided if the run was truncated.

@@ -170,6 +170,10 @@ impl Schedule {
         self.ending.is_some()
     }
 
+    pub fn is_truncated(&self) -> bool {
+        self.ending == Some(RunEndReason::Truncated)
+    }
+
     pub fn ending(&self, run: &impl RunStatus) -> RunEndReason {
         if run.is_deadlocked() {
             RunEndReason::Deadlock

@@ -112,7 +112,7 @@ impl World {
 
     /// Iterates over the clients that have decided to write but not sent the write yet, each with
     /// the sequence number of that write.
-    pub fn pending_writes(&self) -> impl Iterator<Item = (ClientId, u32)> {
+    pub fn pending_writes(&self) -> impl Iterator<Item = (ClientId, u64)> {
         self.setup()
             .client_ids()
             .zip(&self.clients)

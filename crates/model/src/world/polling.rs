@@ -30,11 +30,15 @@ impl World {
         self.profile().uses_client_clocks() && self.clients.iter().any(|it| it.was_clock_adjusted())
     }
 
+    /// Returns the time before which all of a client's polling is simulated.
+    pub(super) fn earliest_polling_skip(&self, id: ClientId) -> Time {
+        self.setup().clients[id].start.max(self.faults.last_activity.unwrap_or_default())
+            + SKIP_MARGIN
+    }
+
     fn skip_polling_until(&self, id: ClientId) -> Option<Time> {
         let polls = |id: ClientId| self.clients[id.index()].is_polling();
-        let since =
-            self.setup().clients[id].start.max(self.faults.last_activity.unwrap_or_default());
-        if self.now < since + SKIP_MARGIN
+        if self.now < self.earliest_polling_skip(id)
             || !polls(id)
             || self.has_skewed_clocks()
             || polls(self.service.holder()?)

@@ -19,6 +19,19 @@ const MAX_STEPS: u32 = 400_000;
 /// and for a client's reply timeout.
 const SETTLE_MARGIN: Duration = Duration::from_secs(2);
 
+/// The reason that a [`World`] takes no further step.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
+pub enum StopReason {
+    /// Nothing new can happen.
+    Finished,
+    /// The clients are still active, although several leases and at least five minutes have passed
+    /// since the last fault and the last work.
+    Horizon,
+    /// The run has used up its steps or its job periods. This says nothing about the lock.
+    StepLimit,
+}
+
 impl World {
     /// Returns the state to report if the run ends now.
     pub fn run_end(&self) -> RunEnd {
@@ -40,6 +53,11 @@ impl World {
 
     pub(super) fn is_finished(&self) -> bool {
         self.steps >= MAX_STEPS || self.progress.is_finished(self)
+    }
+
+    pub(crate) fn is_cut_short(&self) -> bool {
+        self.steps >= MAX_STEPS
+            || self.progress.schedule().is_some_and(|schedule| schedule.is_truncated())
     }
 
     pub(super) fn clients_in(&self, statuses: &[ClientStatus]) -> impl Iterator<Item = ClientId> {

@@ -1,7 +1,7 @@
 //! Checks that the modeled clients behave like the real libraries, whose runs are recorded in
 //! `crates/conformance/clients.json`.
 
-use locksim_model::limits::{Limits, NoLimit, covers};
+use locksim_model::limits::{LimitValue, Limits};
 use locksim_model::{AbortReason, Duration, EventKind, OutageMode, OutcomeClass};
 use locksim_test_support::{
     A, B, at_millis, first_event_time, has_event, millis, parse_query, run_query, seconds,
@@ -35,15 +35,15 @@ fn client_go_keeps_leading_while_release_on_cancel_hangs() {
 #[test]
 fn client_go_survives_60_s_of_refused_requests_but_not_35_s_of_hanging() {
     let limits = limits("library=client-go&lease=66&deadline=61");
-    assert!(covers(limits.outage(OutageMode::Refuse).duration, seconds(60)));
-    assert!(!covers(limits.outage(OutageMode::Hang).duration, seconds(35)));
+    assert!(limits.outage(OutageMode::Refuse).duration.covers(seconds(60)));
+    assert!(!limits.outage(OutageMode::Hang).duration.covers(seconds(35)));
 }
 
 #[test]
 fn redis_py_key_does_not_survive_restart() {
     assert_eq!(
         limits("library=redis-py&lease=30").worst_outage().limit.duration,
-        Err(NoLimit::Impossible)
+        LimitValue::Impossible
     );
 }
 

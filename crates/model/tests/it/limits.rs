@@ -2,7 +2,7 @@
 //! Also checks that they agree with each other and with the search.
 
 use locksim_model::limits::{
-    DataLoss, Limit, Limits, NoLimit, OutageLimit, failover_time, max_work, pause_tolerance,
+    DataLoss, Limit, LimitValue, Limits, OutageLimit, failover_time, max_work, pause_tolerance,
 };
 use locksim_model::search::Bounds;
 use locksim_model::{
@@ -110,9 +110,9 @@ fn with_fault(
 /// Returns the fault duration to test `limit` with, or `None` if the limit guarantees nothing.
 pub(super) fn tolerated_duration(limit: Limit) -> Option<Duration> {
     match limit.duration {
-        Ok(duration) => Some(duration),
-        Err(NoLimit::Unbounded) => Some(seconds(100)),
-        Err(NoLimit::Impossible | NoLimit::Unknown) => None,
+        LimitValue::Finite(duration) => Some(duration),
+        LimitValue::Unbounded => Some(seconds(100)),
+        LimitValue::Impossible | LimitValue::Unknown => None,
     }
 }
 
@@ -148,7 +148,7 @@ fn assert_fails_over_within(lock: &Resolved, limit: Duration, runs: usize) {
 #[test]
 fn holder_survives_pause_within_limit_at_random_times() {
     for lock in locks() {
-        let Ok(limit) = Limits::of(lock.setup()).pause.duration else { continue };
+        let LimitValue::Finite(limit) = Limits::of(lock.setup()).pause.duration else { continue };
         for duration in [limit, limit * 9 / 10] {
             assert_survives_pause(&lock, duration, 25);
         }
@@ -159,7 +159,9 @@ fn holder_survives_pause_within_limit_at_random_times() {
 fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
     let (mut tried, mut failures) = (0, Vec::new());
     for lock in search_bases().take(sweep::input_count(150)) {
-        let Ok(duration) = Limits::of(lock.setup()).pause.duration else { continue };
+        let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {
+            continue;
+        };
         let gap = millis(1) + lock.setup().jitter;
         for second in [B, A] {
             let starts = StartTimes::default().with(B, Duration::ZERO).with(second, gap);
@@ -187,7 +189,7 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
                 trace.trace.events.retain(|event| !waits || !is_denial(event.kind));
                 failures.extend(loses_lock(&trace).then(|| trace.resolved.print()));
                 tried += 1;
-                while world.next_event_time() == Some(at) && world.step(&mut ()) {}
+                while world.next_event_time() == Some(at) && world.step(&mut ()).is_continue() {}
             }
         }
     }
@@ -199,7 +201,9 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
 fn failover_time_never_exceeds_limit() {
     for lock in locks() {
         let limits = Limits::of(lock.setup());
-        let (Ok(limit), Ok(_)) = (limits.failover.duration, limits.pause.duration) else {
+        let (LimitValue::Finite(limit), LimitValue::Finite(_)) =
+            (limits.failover.duration, limits.pause.duration)
+        else {
             continue;
         };
         assert_fails_over_within(&lock, limit, 25);
@@ -220,7 +224,9 @@ fn each_limit_is_demonstrated_by_its_example_run() {
         );
 
         let witness = limits.pause.witness;
-        if let (Ok(duration), Some(fault)) = (limits.pause.duration, witness.faults.iter().next()) {
+        if let (LimitValue::Finite(duration), Some(fault)) =
+            (limits.pause.duration, witness.faults.iter().next())
+        {
             assert!(!loses_lock(&Trace::of(witness)), "{query}");
             let longer = witness.with_faults([fault.with_amount(duration + millis(1))]);
             let has_jitter = !lock.setup().jitter.is_zero();
@@ -292,7 +298,11 @@ fn update_and_job_limits_hold_for_1000_seeds() {
             if let Some(duration) = tolerated_duration(limits.worst_outage().limit) {
                 assert_survives_outage(&lock, OutageMode::LoseState, duration, 1_000);
             }
-            assert_fails_over_within(&lock, limits.failover.duration.expect(&query), 1_000);
+            assert_fails_over_within(
+                &lock,
+                limits.failover.duration.finite().expect(&query),
+                1_000,
+            );
         }
     }
 }
@@ -301,12 +311,11 @@ fn update_and_job_limits_hold_for_1000_seeds() {
 fn limits_requiring_millions_of_renewals_are_unknown() {
     for query in [
         "service=kubernetes&lease=48h&interval=0.1&workload=leader",
-        "workload=leader&lease=48h&deadline=48h&scenario=outage&pause=48h",
         "service=redlock&lease=48h&work=48h&renew=on&interval=0.1",
     ] {
         assert_eq!(
             Limits::of(Query::parse(query).0.run().setup()).pause.duration,
-            Err(NoLimit::Unknown)
+            LimitValue::Unknown
         );
     }
 }
@@ -315,7 +324,7 @@ fn limits_requiring_millions_of_renewals_are_unknown() {
 fn pause_tolerance_holds_for_latency_above_url_maximum() {
     let lock = resolve_query("lease=120&work=60&latency=5000&jitter=4000");
     let limit = pause_tolerance(lock.setup());
-    let tolerance = limit.duration.expect("lease should be long enough for this latency");
+    let tolerance = limit.duration.finite().expect("lease should be long enough for this latency");
     assert!(!tolerance.is_zero());
     assert_survives_pause(&lock, tolerance, 500);
 
@@ -327,7 +336,8 @@ fn pause_tolerance_holds_for_latency_above_url_maximum() {
 fn pause_tolerance_is_two_thirds_of_100_hour_lease() {
     let lease = seconds(100 * 3_600);
     let lock = Setup::new(Service::new(ServiceKind::Etcd, lease)).with_work(lease);
-    let tolerance = pause_tolerance(&lock).duration.expect("pause tolerance should be finite");
+    let tolerance =
+        pause_tolerance(&lock).duration.finite().expect("pause tolerance should be finite");
     let expected = lease * 2 / 3;
     assert!(
         (expected.saturating_sub(seconds(1))..=expected + seconds(1)).contains(&tolerance),
@@ -360,5 +370,5 @@ fn pause_tolerance_is_unchanged_if_only_one_client_renews() {
 #[test]
 fn kubernetes_lease_that_predecessor_releases_has_no_pause_tolerance() {
     let lock = resolve_query("service=kubernetes&lease=1&renew=work&hold=1.5&release=naive");
-    assert!(Limits::of(lock.setup()).pause.duration.is_err());
+    assert!(Limits::of(lock.setup()).pause.duration.finite().is_none());
 }

@@ -8,6 +8,7 @@ mod clocks;
 mod common_locks;
 mod concurrency;
 mod failover;
+mod fast_forward;
 mod guarantees;
 mod holders;
 mod leaks;

@@ -1,6 +1,6 @@
 //! Outages in which the service hangs, refuses requests or loses its state.
 
-use locksim_model::limits::{Limits, NoLimit, OutageLimit};
+use locksim_model::limits::{LimitValue, Limits, OutageLimit};
 use locksim_model::{
     Duration, EventKind, Extent, Fault, FaultKind, LockEndReason, OutageMode, OutcomeClass,
     ServerId, Service, ServiceKind, Setup, Start, Target, Trace,
@@ -24,8 +24,13 @@ fn deadline_of_61_s_survives_60_s_of_refused_requests_but_not_35_s_of_hanging() 
     let limits = Limits::of(&run_query(lock).setup);
     let OutageLimit { mode, limit: worst } = limits.worst_outage();
     assert_eq!(mode, OutageMode::Hang);
-    assert!(worst.duration.is_ok_and(|it| (seconds(30)..seconds(31)).contains(&it)), "{worst:?}");
-    assert!(limits.outage(OutageMode::Refuse).duration.is_ok_and(|it| it >= seconds(59)));
+    assert!(
+        worst.duration.finite().is_some_and(|it| (seconds(30)..seconds(31)).contains(&it)),
+        "{worst:?}"
+    );
+    assert!(
+        limits.outage(OutageMode::Refuse).duration.finite().is_some_and(|it| it >= seconds(59))
+    );
 }
 
 #[test]
@@ -37,7 +42,7 @@ fn redis_key_without_expiry_survives_any_outage_except_restart() {
             && lock_end_time(&trace, A, LockEndReason::StateLost) < at_millis(400)
     );
     let limits = Limits::of(&trace.setup);
-    assert_eq!(limits.outage(OutageMode::Hang).duration, Err(NoLimit::Unbounded));
+    assert_eq!(limits.outage(OutageMode::Hang).duration, LimitValue::Unbounded);
 }
 
 #[test]

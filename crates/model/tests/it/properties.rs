@@ -12,7 +12,7 @@ use proptest::prelude::*;
 /// Runs `world` to completion, and returns its remaining events, end time and waiting clients.
 fn finish(mut world: World) -> (Vec<Event>, Time, Vec<ClientId>) {
     let mut events = Vec::new();
-    while world.step(&mut events) {}
+    while world.step(&mut events).is_continue() {}
     (events, world.now(), world.run_end().waiting)
 }
 
@@ -103,7 +103,7 @@ proptest! {
         if early && !is_stranded && !trace.setup.client_ids().all(has_terminated) {
             // When many clients poll many servers, the run reaches the step limit first.
             let (mut world, mut tracker) = (World::new(*params.resolve().setup()), OutcomeTracker::default());
-            let steps = (0..).take_while(|_| world.step(&mut tracker)).count();
+            let steps = (0..).take_while(|_| world.step(&mut tracker).is_continue()).count();
             prop_assert_eq!((trace.outcome.ending, steps), (RunEndReason::Truncated, 400_000), "ended at {}", trace.end);
         }
         for client in &trace.outcome.waiting {
@@ -205,7 +205,7 @@ proptest! {
     fn outcome_tracker_matches_trace_outcome(params in any_setups()) {
         let mut world = World::new(*params.resolve().setup());
         let mut tracker = OutcomeTracker::default();
-        while world.step(&mut tracker) {}
+        while world.step(&mut tracker).is_continue() {}
         let outcome = tracker.finish(world.run_end());
         prop_assert_eq!(&outcome, &run(params).outcome);
         prop_assert_eq!(outcome, Outcome::of(*params.resolve().setup()));
@@ -215,7 +215,7 @@ proptest! {
     fn cloned_world_continues_like_original(params in any_setups(), steps in 0_usize..400) {
         let mut world = World::new(*params.resolve().setup());
         for _ in 0..steps {
-            world.step(&mut ());
+            let _ = world.step(&mut ());
         }
         prop_assert_eq!(finish(world.clone()), finish(world));
     }
@@ -223,11 +223,11 @@ proptest! {
     #[test]
     fn finished_world_stays_finished(params in any_setups()) {
         let mut world = World::new(*params.resolve().setup());
-        while world.step(&mut ()) {}
+        while world.step(&mut ()).is_continue() {}
         let end = world.now();
         let mut events = Vec::new();
         for _ in 0..10 {
-            prop_assert!(!world.step(&mut events));
+            prop_assert!(world.step(&mut events).is_break());
         }
         prop_assert_eq!((world.now(), events), (end, Vec::new()));
     }

@@ -1,6 +1,6 @@
 //! Fixed-rate and fixed-delay jobs, bounded waits, and keys per period.
 
-use locksim_model::limits::{NoLimit, acquire_timeout, pause_tolerance, skew_tolerance};
+use locksim_model::limits::{LimitValue, acquire_timeout, pause_tolerance, skew_tolerance};
 use locksim_model::{AbortReason, ClientId, EventKind, OutcomeClass, Trace};
 use locksim_test_support::{
     A, B, at_millis, first_event_time, millis, resolve_query, run_query, seconds,
@@ -57,7 +57,10 @@ fn waiter_gives_up_at_its_time_limit() {
         });
         assert!((at_millis(2_800)..at_millis(3_100)).contains(&at), "{library}: {at:?}");
         let timeout = acquire_timeout(resolve_query(&query).setup()).duration;
-        assert!(timeout.is_ok_and(|it| (millis(1_800)..millis(2_100)).contains(&it)), "{library}");
+        assert!(
+            timeout.finite().is_some_and(|it| (millis(1_800)..millis(2_100)).contains(&it)),
+            "{library}"
+        );
     }
 }
 
@@ -67,7 +70,7 @@ fn job_that_waits_runs_again_after_the_first_run() {
     assert_eq!(run_query(query).outcome.duplicates, 0);
     let waiting = format!("{query}&max-wait=5");
     assert!(run_query(&waiting).outcome.duplicates > 0);
-    assert_eq!(skew_tolerance(resolve_query(&waiting).setup()).duration, Err(NoLimit::Impossible));
+    assert_eq!(skew_tolerance(resolve_query(&waiting).setup()).duration, LimitValue::Impossible);
 }
 
 #[test]
@@ -89,5 +92,8 @@ fn key_per_period_prevents_duplicates_on_any_number_of_redlock_servers() {
 fn extension_threshold_is_the_pause_tolerance_of_using() {
     let query = "library=node-redlock&lease=5&renew=on&work=60&renew-threshold=3";
     let tolerance = pause_tolerance(resolve_query(query).setup()).duration;
-    assert!(tolerance.is_ok_and(|it| (millis(2_800)..=seconds(3)).contains(&it)), "{tolerance:?}");
+    assert!(
+        tolerance.finite().is_some_and(|it| (millis(2_800)..=seconds(3)).contains(&it)),
+        "{tolerance:?}"
+    );
 }

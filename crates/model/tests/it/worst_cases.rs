@@ -80,7 +80,7 @@ fn leader_limits_hold_for_1000_seeds_on_every_service() {
 fn kubernetes_failover_can_take_24_s_not_just_17_s() {
     let lock = leader("service=kubernetes");
     let failover_time =
-        Limits::of(lock.resolve().setup()).failover.duration.expect("B should take over");
+        Limits::of(lock.resolve().setup()).failover.duration.finite().expect("B should take over");
     assert!((millis(23_800)..millis(24_100)).contains(&failover_time), "{failover_time}");
 }
 

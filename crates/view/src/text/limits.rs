@@ -1,6 +1,6 @@
 //! Text for the table of limits: pause tolerance, outage tolerance, failover time and data loss.
 
-use locksim_model::limits::{DataLoss, Limit, Limits, NoLimit, OutageLimit};
+use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::{Duration, OutageMode, ServiceKind, Setup, StorageCheckKind};
 
 use super::names::{format_exact, nowrap_duration};
@@ -23,10 +23,10 @@ pub struct LimitRow {
 
 fn format_limit(limit: Limit, unbounded: &str, round: fn(Duration) -> Duration) -> String {
     match limit.duration {
-        Ok(duration) => format_exact_nowrap(round(duration)),
-        Err(NoLimit::Unbounded) => unbounded.into(),
-        Err(NoLimit::Impossible) => "none".into(),
-        Err(NoLimit::Unknown) => "unknown".into(),
+        LimitValue::Finite(duration) => format_exact_nowrap(round(duration)),
+        LimitValue::Unbounded => unbounded.into(),
+        LimitValue::Impossible => "none".into(),
+        LimitValue::Unknown => "unknown".into(),
     }
 }
 
@@ -78,13 +78,13 @@ pub fn caveats(lock: &Setup) -> impl Iterator<Item = &'static str> {
 pub fn limit_rows(limits: &Limits, lock: &Setup) -> [LimitRow; 4] {
     let OutageLimit { mode, limit: outage } = limits.worst_outage();
     let worst_mode = match outage.duration {
-        Ok(_) | Err(NoLimit::Impossible)
+        LimitValue::Finite(_) | LimitValue::Impossible
             if limits.outages.iter().any(|it| it.limit.duration != outage.duration) =>
         {
             format!(", {}", outage_condition(mode))
         }
-        Ok(_) => ", for any outage type".into(),
-        Err(_) => String::new(),
+        LimitValue::Finite(_) => ", for any outage type".into(),
+        LimitValue::Impossible | LimitValue::Unknown | LimitValue::Unbounded => String::new(),
     };
     let loss = match limits.loss {
         DataLoss::Found(_) => "Yes",

@@ -4,13 +4,13 @@
 use crate::event::{Event, EventKind};
 use crate::fault::Fault;
 use crate::limits::worst_case::{
-    A, B, MICROSECOND, align_to_tick, with_max_latency, with_shared_connection,
+    A, B, MICROSECOND, align_to_tick, with_max_latency, with_shared_connection, with_single_job,
 };
 use crate::protocol::{Protocol, ReleaseMode};
 use crate::random::WORST_BACKOFF_SEED;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
-use crate::world::World;
+use crate::world::{FastForward, World};
 
 /// Returns runs that cover every situation that the holder can be in. They vary the holder's
 /// behavior, its position in the wait queue, and its timing relative to the service's expiry scans.
@@ -119,10 +119,11 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
 fn last_expiry(run: &Setup) -> Option<Time> {
     // Stop at A's first retry: A has lost its lock by then, and a leader may keep retrying for
     // hours.
-    let (mut world, mut events) = (World::new(without_waiter(run)), Vec::new());
+    let (mut world, mut events) = (World::new(with_single_job(without_waiter(run))), Vec::new());
     let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Retrying;
-    let mut seen = 0;
-    while world.step(&mut events) && !events[seen..].iter().any(retries) {
+    let (mut driver, mut seen) = (FastForward::until(Time::NEVER), 0);
+    while driver.step(&mut world, &mut events).is_continue() && !events[seen..].iter().any(retries)
+    {
         seen = events.len();
     }
     events.iter().rev().find_map(|event| match event.kind {

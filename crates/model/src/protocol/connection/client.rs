@@ -4,6 +4,7 @@
 //! the interval between resends grows over time.
 
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
@@ -49,6 +50,8 @@ pub struct ConnectionLock {
     last_verified_at: Option<Time>,
     deadline: RenewalDeadline,
 }
+
+counters!(ConnectionLock { send_at, pending_check_started_at, last_verified_at, deadline });
 
 impl ConnectionLock {
     /// Creates a client that has not requested the lock yet.

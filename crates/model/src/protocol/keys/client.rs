@@ -6,6 +6,7 @@
 //! is used with a single server.
 
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{AbortReason, EventKind};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
@@ -41,6 +42,8 @@ struct Round {
     expires_in: Option<Duration>,
 }
 
+counters!(Round { sent_at, timeout_at });
+
 /// One client's state in the key protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct KeyLock {
@@ -69,6 +72,8 @@ pub struct KeyLock {
     /// lock is granted once per scheduled run.
     claimed_period: Option<Period>,
 }
+
+counters!(KeyLock { deadline, round, renew_at, reconnect_at, sleeps_until });
 
 impl KeyLock {
     /// Creates a client that has not requested the lock yet.

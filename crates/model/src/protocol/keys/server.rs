@@ -7,6 +7,7 @@ mod expiry;
 
 use crate::clock::{ClientClock, Clock};
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{EventKind, LockEndReason};
 use crate::event_queue::ScheduledEvent;
 use crate::fault::{FaultKind, Target};
@@ -29,6 +30,8 @@ struct StoredKey {
     expiry_reason: LockEndReason,
 }
 
+counters!(StoredKey { expires_at });
+
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Server {
     clock: Clock,
@@ -38,6 +41,8 @@ struct Server {
     /// The number of active faults that keep the server down.
     active_crashes: u8,
 }
+
+counters!(Server { key });
 
 /// A snapshot of the state that the primary sends to its replica.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -49,6 +54,8 @@ struct Snapshot {
     last_claimed_period: Option<Period>,
 }
 
+counters!(Snapshot { key });
+
 /// The asynchronous replica of a single server.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 struct Replica {
@@ -57,6 +64,9 @@ struct Replica {
     /// The snapshots not yet applied, with their arrival times, earliest first.
     in_flight: Vec<(Time, Snapshot)>,
 }
+
+counters!((Time, Snapshot) { 0, 1 });
+counters!(Replica { applied, in_flight });
 
 impl Replica {
     /// Applies the snapshots that have arrived by `now`, and returns the resulting state.
@@ -80,6 +90,7 @@ impl Replica {
 pub struct KeyService {
     servers: Vec<Server>,
     ttl: Duration,
+    max_latency: Duration,
     min_hold: Duration,
     /// The clients' clocks. Empty unless they determine when the lock expires.
     client_clocks: Vec<ClientClock>,
@@ -93,10 +104,15 @@ pub struct KeyService {
     release: ReleaseMode,
     renew_mode: RenewMode,
     replica: Option<Replica>,
+    /// Whether this is an old primary. It expires keys only when it handles a request, because the
+    /// server's timers belong to its successor.
+    is_deposed: bool,
     /// Old primaries that keep running after a replica was promoted, each with the client that is
     /// still connected to it. They do not affect any other client.
     old_primaries: Vec<(ClientId, KeyService)>,
 }
+
+counters!(KeyService { servers, replica });
 
 impl KeyService {
     /// Creates a service with `servers` servers and a free lock.
@@ -112,6 +128,7 @@ impl KeyService {
         KeyService {
             servers: vec![Server::default(); usize::from(servers)],
             ttl: options.lease,
+            max_latency: options.max_latency,
             subscribers: options.client_rules.keys().subscribes_to_release.then(Vec::new),
             min_hold: if rules.enforces_min_hold { min_hold } else { Duration::ZERO },
             client_clocks: vec![
@@ -128,6 +145,7 @@ impl KeyService {
                 applied,
                 in_flight: Vec::new(),
             }),
+            is_deposed: false,
             old_primaries: Vec::new(),
         }
     }
@@ -157,8 +175,9 @@ impl KeyService {
         if let Request::Acquire(_) | Request::Claim(..) = request {
             self.delete_if_expired(to, reading, context);
         }
+        let lease_start = self.lease_start(to, client, request_sent_at, context.now);
         let (new_expiry, release, renew_mode) =
-            (self.expiry(reading), self.release, self.renew_mode);
+            (self.expiry(lease_start), self.release, self.renew_mode);
         let Some(server) =
             self.servers.get_mut(to.index()).filter(|server| server.active_crashes == 0)
         else {
@@ -173,7 +192,7 @@ impl KeyService {
                 server.last_claimed_period = server.last_claimed_period.max(period);
                 let token = self.next_token;
                 self.next_token = token.map(Token::next);
-                self.set_key(to, client, value, token, context);
+                self.set_key(to, client, value, token, lease_start, context);
                 Reply::Granted(token)
             }
             Request::Get | Request::CompareAndSwap { .. } | Request::Close => return,
@@ -188,7 +207,7 @@ impl KeyService {
                 }
             }
             Request::Renew(value) if server.key.is_none() && renew_mode == RenewMode::Naive => {
-                self.set_key(to, client, value, None, context);
+                self.set_key(to, client, value, None, lease_start, context);
                 Reply::Renewed { is_holder: true }
             }
             Request::Renew(value) => {
@@ -285,7 +304,12 @@ impl KeyService {
         duration: Option<Duration>,
         context: &mut Context,
     ) {
-        let primary = KeyService { replica: None, old_primaries: Vec::new(), ..self.clone() };
+        let primary = KeyService {
+            is_deposed: true,
+            replica: None,
+            old_primaries: Vec::new(),
+            ..self.clone()
+        };
         self.promote_replica(context);
         let event = EventKind::SplitBrainBegan { client, duration };
         context.emit(Node::Server(ServerId::FIRST), event);
@@ -404,12 +428,12 @@ impl KeyService {
         client: ClientId,
         value: LockValue,
         token: Option<Token>,
+        lease_start: Time,
         context: &mut Context,
     ) {
-        let reading = self.request_clock_reading(id, client, context.now);
         let min_hold_until =
-            if self.min_hold.is_zero() { Time::ZERO } else { reading + self.min_hold };
-        let expires_at = self.expiry(reading);
+            if self.min_hold.is_zero() { Time::ZERO } else { lease_start + self.min_hold };
+        let expires_at = self.expiry(lease_start);
         if let Some(server) = self.servers.get_mut(id.index()) {
             server.key = Some(StoredKey {
                 client,

@@ -3,6 +3,7 @@
 
 use crate::clock::{ClientClock, LeaseDeadline};
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::EventKind;
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
@@ -36,6 +37,8 @@ struct ObservedRecord {
     expiry: LeaseDeadline,
 }
 
+counters!(ObservedRecord { version, expiry });
+
 /// One client's state in the record protocol.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct RecordLock {
@@ -57,6 +60,15 @@ pub struct RecordLock {
     renew_at: Option<Time>,
     deadline: RenewalDeadline,
 }
+
+counters!(RecordLock {
+    observed,
+    attempt_started_at,
+    request_sent_at,
+    stalled_until,
+    renew_at,
+    deadline,
+});
 
 impl RecordLock {
     /// Creates a client that has not requested the lock yet.

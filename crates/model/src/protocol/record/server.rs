@@ -1,6 +1,7 @@
 //! The server side of a compare-and-set record. The server never expires a lease.
 
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{EventKind, LockEndReason};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Token, Version};
@@ -27,6 +28,8 @@ pub struct RecordService {
     /// Requests that arrived during an election.
     buffered_requests: Vec<(ClientId, Request, Time)>,
 }
+
+counters!(RecordService { version });
 
 impl RecordService {
     /// Creates a record with no holder.

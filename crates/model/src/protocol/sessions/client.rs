@@ -1,6 +1,7 @@
 //! The client side of a session-based lock: etcd, ZooKeeper, Chubby and Consul.
 
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{AbortReason, EventKind, SkipReason};
 use crate::event_queue::Timer;
 use crate::message::{Message, Reply, Request};
@@ -65,6 +66,15 @@ pub struct SessionLock {
     /// When the client stops trying to release the lock, if its library has a timeout for that.
     release_deadline: Option<Time>,
 }
+
+counters!(SessionLock {
+    deadline,
+    retry_at,
+    last_acked_sent_at,
+    last_ack_received_at,
+    renewal_sent_at,
+    renew_at,
+});
 
 impl SessionLock {
     /// Creates a client that has not requested the lock yet.

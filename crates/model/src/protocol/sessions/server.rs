@@ -4,6 +4,7 @@ mod lock_delay;
 
 use crate::clock::{Clock, Ppm};
 use crate::context::Context;
+use crate::counter::counters;
 use crate::event::{EventKind, LockEndReason};
 use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
@@ -33,6 +34,8 @@ struct Session {
     late_renewal_sent_at: Option<Time>,
 }
 
+counters!(Session { deadline });
+
 /// The session queue. The client at its head holds the lock, except during the lock-delay.
 #[derive(Clone, PartialEq, Eq, Hash, Debug)]
 pub struct SessionService {
@@ -55,6 +58,8 @@ pub struct SessionService {
     /// Requests that arrived during an election.
     buffered_requests: Vec<(ClientId, Request, Time)>,
 }
+
+counters!(SessionService { queue });
 
 impl SessionService {
     /// Creates a service with an empty queue.

@@ -42,7 +42,7 @@ impl Enumeration {
 pub fn schedule_size(setup: Setup, added: usize) -> Option<ScheduleSize> {
     let mut record = RunRecord::default();
     let mut world = World::new(setup);
-    while world.step(&mut record) {}
+    while world.step(&mut record).is_continue() {}
     let mut starts: Vec<Time> = record
         .fault_starts
         .iter()
@@ -139,7 +139,7 @@ impl Enumerator {
     fn record(&self, added: &[AddedFault]) -> RunRecord {
         let mut record = RunRecord::default();
         let mut world = World::new(self.setup(added));
-        while world.step(&mut record) {
+        while world.step(&mut record).is_continue() {
             if record.times.last() != Some(&world.now()) {
                 record.times.push(world.now());
             }

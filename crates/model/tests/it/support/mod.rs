@@ -87,7 +87,7 @@ pub fn max_steps(resolved: &Resolved) -> usize {
     let paused = setup.with_faults(setup.faults.with(pause).expect("fault list should have room"));
     let steps = |setup: Setup| {
         let mut world = World::new(setup);
-        (0..).take_while(|_| world.step(&mut ())).count()
+        (0..).take_while(|_| world.step(&mut ()).is_continue()).count()
     };
     steps(setup).max(steps(paused))
 }

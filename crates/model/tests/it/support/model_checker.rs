@@ -44,7 +44,7 @@ pub struct State {
     /// The current injection point, if faults can start or end here.
     point: Option<InjectionPoint>,
     /// The writes that clients have been about to send so far, as `(client, write number)` pairs.
-    at_write: Vec<(ClientId, u32)>,
+    at_write: Vec<(ClientId, u64)>,
     /// The index of the next action to consider. Earlier actions at this injection point have been
     /// taken or skipped.
     next_action: usize,
@@ -227,7 +227,7 @@ impl State {
                 }
             }
         }
-        self.world.step(&mut self.tracker);
+        let _ = self.world.step(&mut self.tracker);
         self.next_action = 0;
         let writer = self.world.pending_writes().find(|id| !self.at_write.contains(id));
         self.at_write.extend(writer);

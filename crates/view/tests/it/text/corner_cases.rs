@@ -329,3 +329,29 @@ fn early_expiry_is_capped_by_clock_gain() {
                 &faults=jump:redis1:0:0.05";
     assert_eq!(steps(&run_query(query), "expires up to 0.05 s early").len(), 1);
 }
+
+#[test]
+fn delayed_request_shortens_shedlock_lease_only_without_database_time() {
+    let query = "service=shedlock&workload=cron&every=1h&lease=5&work=3&starts=0,6.1\
+                 &scenario=custom&faults=delay:A-service:0:6";
+    assert_eq!(first_acquisition(&run_query(query), B).0, at_millis(6_140));
+    let by_database = run_query(&format!("{query}&db-time=on"));
+    assert!(first_acquisition(&by_database, B).0 > at_millis(11_020));
+}
+
+#[test]
+fn lease_that_expires_before_its_grant_is_read_is_not_blamed_on_clocks() {
+    let trace = run_query(
+        "library=shedlock&lease=5&work=3&starts=0,6.1&scenario=custom&faults=pause:A:0.01:6",
+    );
+    let verdict = crate::support::verdict_text(&trace);
+    assert!(trace.outcome.duplicates > 0 && !verdict.contains("only appeared"), "{verdict}");
+}
+
+#[test]
+fn key_expires_on_new_primary_while_old_primary_accepts_renewals() {
+    let trace = run_query(
+        "service=redis&renew=on&lease=1h&interval=25m&work=2h&scenario=custom&faults=split:A:10",
+    );
+    assert!(first_acquisition(&trace, B).0 < at_millis(3_602_000));
+}

@@ -52,6 +52,21 @@ impl KeyService {
             .map_or_else(|| self.slowest_clock_reading(id, now), |clock| clock.reading_at(now))
     }
 
+    /// Returns the clock reading from which a requested lease counts. A client that uses its own
+    /// clock reads it before it sends the request, so a delay shortens the lease. The usual latency
+    /// does not, because a rival's reading is just as old when it arrives.
+    pub(super) fn lease_start(
+        &self,
+        id: ServerId,
+        client: ClientId,
+        sent_at: Time,
+        now: Time,
+    ) -> Time {
+        let at =
+            if self.client_clocks.is_empty() { now } else { now.min(sent_at + self.max_latency) };
+        self.request_clock_reading(id, client, at)
+    }
+
     pub(super) fn slowest_clock_reading(&self, id: ServerId, now: Time) -> Time {
         let slowest_client = self.client_clocks.iter().map(|clock| clock.reading_at(now)).min();
         slowest_client
@@ -73,7 +88,8 @@ impl KeyService {
     }
 
     pub(super) fn schedule_expiry_check(&self, id: ServerId, context: &mut Context) {
-        if let Some(server) = self.servers.get(id.index())
+        if !self.is_deposed
+            && let Some(server) = self.servers.get(id.index())
             && let Some(key) = server.key.filter(|key| key.expires_at != Time::NEVER)
         {
             let expiry_times = self
