@@ -1,5 +1,6 @@
 //! Proptest strategies that generate random setups.
 
+use std::cell::Cell;
 use std::ops::RangeInclusive;
 
 use locksim_model::{
@@ -14,7 +15,7 @@ use locksim_params::{
 use proptest::prelude::*;
 use proptest::sample::Index;
 use proptest::strategy::ValueTree as _;
-use proptest::test_runner::TestRunner;
+use proptest::test_runner::{RngSeed, TestRunner};
 
 /// The default range for pauses and work. Runs that last hours take many steps, so only
 /// [`long_setups`] generates them.
@@ -348,9 +349,16 @@ prop_compose! {
     }
 }
 
-/// Returns an infinite, deterministic sequence of values from `strategy`.
+/// Returns an infinite sequence of values from `strategy`, which `PROPTEST_RNG_SEED` determines.
+/// Prints that seed once for each test, so that it is part of the output of a failure.
 pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> {
-    let mut runner = TestRunner::deterministic();
+    thread_local!(static HAS_PRINTED_SEED: Cell<bool> = const { Cell::new(false) });
+    let mut runner = TestRunner::default();
+    if let RngSeed::Fixed(seed) = runner.config().rng_seed
+        && !HAS_PRINTED_SEED.replace(true)
+    {
+        println!("PROPTEST_RNG_SEED={seed}");
+    }
     std::iter::repeat_with(move || {
         strategy.new_tree(&mut runner).expect("strategy should produce a value").current()
     })

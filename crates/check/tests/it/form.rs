@@ -259,7 +259,10 @@ fn every_key_changes_the_run_or_is_rejected() {
             });
             let accepted: Vec<_> = inputs
                 .filter(|(_, notices)| notices.is_empty())
-                .map(|(input, _)| *input.query.run().setup())
+                // The run has no storage check unless the lock protects data.
+                .map(|(input, _)| {
+                    (*input.query.run().setup(), input.query.lock.resolve().setup().check)
+                })
                 .collect();
             if accepted.len() == values.len() && accepted.iter().all(|run| *run == accepted[0]) {
                 ignored.push(format!("{} in {}", key.name, lock.print()));

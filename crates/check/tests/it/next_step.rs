@@ -7,24 +7,12 @@ use locksim_check::next_step::{
 use locksim_params::{Keyword, Query};
 use locksim_test_support::{any_setups, mixed_setups, query_string, run_query, sample, sweep};
 use locksim_view::diagram::Scene;
-use proptest::prelude::Strategy;
-use proptest::strategy::ValueTree as _;
-use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 #[test]
 fn suggested_fix_improves_outcome() {
-    let rng = TestRng::from_seed(RngAlgorithm::ChaCha, &[9; 32]);
-    let mut runner = TestRunner::new_with_rng(Config::default(), rng);
-    let strategy = mixed_setups();
     let mut remedy_count = 0;
-    for _ in 0..sweep::input_count(2_000) {
-        let run = Run::of(
-            &strategy
-                .new_tree(&mut runner)
-                .expect("strategy should generate a setup")
-                .current()
-                .resolve(),
-        );
+    for params in sample(mixed_setups()).take(sweep::input_count(2_000)) {
+        let run = Run::of(&params.resolve());
         if let NextStep::Remedy(benefit, _, remedy) = next_step(&run) {
             let fixed = Run::of(&remedy.params().try_resolve().expect("remedy should resolve"));
             let [before, after] = [&run, &fixed].map(|run| &run.trace.outcome);

@@ -564,7 +564,7 @@ fn error_quotes_limit_from_table() {
             .iter()
             .map(|it| &it.cells[0])
             .filter(|it| witness.is_some() && it.run == witness);
-        !measurement.limit.duration.finite().is_some_and(|it| it >= millis(100))
+        measurement.limit.duration.finite().is_none_or(|limit| limit < millis(100))
             || cells
                 .any(|it| text.summary.contains(&it.text) || text.explanation.contains(&it.text))
     });

@@ -61,7 +61,7 @@ fn only_slews(params: &Params) -> bool {
     let is_naive = has_naive_clients(params);
     let loses_state = |kind: FaultKind| {
         let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
-        is_replaced || matches!(kind, FaultKind::Restart)
+        is_replaced || matches!(kind, FaultKind::Restart | FaultKind::StateLossOutage)
     };
     params.clock == ClockAdjustment::Slew
         && !is_naive
@@ -145,12 +145,12 @@ proptest! {
             .collect();
         let loses_state = |kind| {
             let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
-            is_replaced || matches!(kind, FaultKind::Restart)
+            is_replaced || matches!(kind, FaultKind::Restart | FaultKind::StateLossOutage)
         };
         let loses_state = params.service == ServiceKind::Redis
-            && params.faults.iter().any(|fault| loses_state(fault.kind));
+            && trace.setup.faults.iter().any(|fault| loses_state(fault.kind));
         if !loses_state {
-            prop_assert!(granted.is_sorted_by(|earlier, later| earlier < later), "{:?}", granted);
+            prop_assert!(granted.is_sorted_by(|earlier, later| earlier < later), "{granted:?} {}", params.resolve().print());
         }
         if !params.resolve().setup().profile().has_tokens {
             prop_assert!(granted.is_empty());

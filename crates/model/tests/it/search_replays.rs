@@ -1,13 +1,12 @@
 //! Checks that a counterexample reproduces its violation when it is opened from its URL.
 
-use std::cell::Cell;
-
 use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Outcome, Property, ServiceKind, Setup};
 use locksim_params::{AnalysisOptions, Params, Query, Resolved};
-use locksim_test_support::{custom_setups, resolve_query, start_search, sweep, update_setups};
+use locksim_test_support::{
+    custom_setups, resolve_query, sample, start_search, sweep, update_setups,
+};
 use proptest::prelude::*;
-use proptest::test_runner::{RngAlgorithm, TestRng, TestRunner};
 
 fn any_setups() -> impl Strategy<Value = Params> {
     prop_oneof![1 => update_setups(), 3 => custom_setups(ServiceKind::ALL)]
@@ -56,42 +55,24 @@ fn assert_within(bounds: Bounds, run: &Resolved, found: Setup) -> Result<(), Tes
 
 #[test]
 fn counterexample_reproduces_violation_from_url() {
-    let (tried, found) = (Cell::new(0), Cell::new(0));
-    // With a random seed, the final assertion on the share of counterexamples would be flaky.
-    let random = TestRng::deterministic_rng(RngAlgorithm::ChaCha);
-    let mut runner = TestRunner::new_with_rng(
-        ProptestConfig::with_cases(sweep::input_count(1_000) as u32),
-        random,
-    );
-    let outcome = runner.run(&(any_setups(), any_bounds()), |(resolved, bounds)| {
-        tried.set(tried.get() + 1);
-        let resolved = resolved.resolve();
+    let mut found = 0;
+    for (params, bounds) in sample((any_setups(), any_bounds())).take(sweep::input_count(1_500)) {
+        let resolved = params.resolve();
         let mut search = start_search(&resolved, bounds);
         search.advance(STEP_BUDGET);
-        let Some(witness) = search.result().counterexample else {
-            return Ok(());
-        };
+        let Some(witness) = search.result().counterexample else { continue };
         let query = resolved.query_for(&witness).expect("counterexample should have a URL");
-        if witness.faults != resolved.search_base().faults {
-            found.set(found.get() + 1);
-        }
+        found += usize::from(witness.faults != resolved.search_base().faults);
         let (parsed, notices) = Query::parse(&query);
-        prop_assert!(notices.is_empty(), "{query}: {notices:?}");
-        prop_assert!(
+        assert!(notices.is_empty(), "{query}: {notices:?}");
+        assert!(
             bounds.property.occurred_in(&Outcome::of(*parsed.run().setup())),
             "{} {query}",
             bounds.print()
         );
-        assert_within(bounds, &resolved, witness)
-    });
-    if let Err(failure) = outcome {
-        panic!("{failure}\n{runner}");
+        assert_within(bounds, &resolved, witness).expect(&query);
     }
-    let (tried, found) = (tried.get(), found.get());
-    assert!(
-        found * 10 > tried,
-        "only {found} of {tried} runs have a violation caused by added faults"
-    );
+    assert!(found > sweep::min_hits(100), "only {found} violations were caused by added faults");
 }
 
 #[test]

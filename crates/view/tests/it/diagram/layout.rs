@@ -7,9 +7,6 @@ use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_quer
 use locksim_view::diagram;
 use locksim_view::diagram::{DrawOptions, HandleKind, Layout, Scene, Story};
 use locksim_view::text::{step_log, verdict};
-use proptest::prelude::Strategy;
-use proptest::strategy::ValueTree as _;
-use proptest::test_runner::{Config, RngAlgorithm, TestRng, TestRunner};
 
 use crate::support::layout::find_layout_defect;
 
@@ -67,19 +64,11 @@ const RUNS: usize = 10_000;
 
 #[test]
 fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
-    // Each thread has its own seed, so the thread count must not depend on the machine.
+    let inputs: Vec<_> = sample(mixed_setups()).take(sweep::input_count(RUNS)).collect();
     let threads = 2;
     let check_runs = |thread: usize| {
-        let seed = [thread as u8; 32];
-        let random = TestRng::from_seed(RngAlgorithm::ChaCha, &seed);
-        let mut runner = TestRunner::new_with_rng(Config::default(), random);
-        let strategy = mixed_setups();
         let mut defects = Vec::new();
-        for _ in 0..sweep::input_count(RUNS) / threads {
-            let params = strategy
-                .new_tree(&mut runner)
-                .expect("the strategy should generate a setup")
-                .current();
+        for &params in inputs.iter().skip(thread).step_by(threads) {
             let run = Run::of(&params.resolve());
             let story = Story::new(&run);
             if let Err(defect) = check_story(&run, &story).and_then(|()| check_layout(&run, &story))
@@ -106,18 +95,14 @@ const PAIRS: usize = 400;
 
 #[test]
 fn compared_runs_have_no_layout_defects() {
-    let random = TestRng::from_seed(RngAlgorithm::ChaCha, &[7; 32]);
-    let mut runner = TestRunner::new_with_rng(Config::default(), random);
-    let strategy = mixed_setups();
-    let mut any =
-        || strategy.new_tree(&mut runner).expect("the strategy should generate a setup").current();
     let mut defects = Vec::new();
-    for pair in 0..sweep::input_count(PAIRS) {
-        let upper = any();
+    for (pair, [upper, other]) in
+        sample([mixed_setups(), mixed_setups()]).take(sweep::input_count(PAIRS)).enumerate()
+    {
         // In every other pair, only the storage check differs.
         let params = upper;
         let same = Params { storage: StorageCheckKind::Conditional, ..params }.try_resolve();
-        let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { any().resolve() };
+        let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { other.resolve() };
         let mut scene = Scene::new(upper.resolve());
         scene.compared = Some(Run::of(&lower));
         for width in [1_080.0, 820.0, 358.0, 288.0] {
@@ -139,7 +124,14 @@ fn diagram_and_log_stay_small_for_long_runs() {
     // In this run, the standby gives up and campaigns again thousands of times.
     let restless =
         resolve_query("service=shedlock&workload=leader&scenario=hang&lease=47h&tries=7");
-    for params in sample(long_setups()).take(sweep::input_count(60)).chain([*restless.params()]) {
+    // These jobs repeat only after five periods.
+    let cyclic = resolve_query(
+        "service=chubby&workload=cron&scenario=delay&lease=37h&pause=9h&every=1&hold=2&unlock=early&starts=1.75",
+    );
+    for params in sample(long_setups())
+        .take(sweep::input_count(60))
+        .chain([*restless.params(), *cyclic.params()])
+    {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         let story = Story::new(&run);
         assert_eq!(
