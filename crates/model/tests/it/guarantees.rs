@@ -61,7 +61,7 @@ fn only_slews(params: &Params) -> bool {
     let is_naive = has_naive_clients(params);
     let loses_state = |kind: FaultKind| {
         let is_replaced = matches!(kind, FaultKind::Failover | FaultKind::SplitBrain);
-        is_replaced || matches!(kind, FaultKind::Restart | FaultKind::StateLossOutage)
+        is_replaced || matches!(kind, FaultKind::Restart)
     };
     params.clock == ClockAdjustment::Slew
         && !is_naive
