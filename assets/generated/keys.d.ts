@@ -94,7 +94,7 @@ export interface Keys {
   "pool"?: "session" | "transaction";
   /** How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes. */
   "keepalive"?: string | number;
-  /** Whether a client that polls for the lock gets worst-case backoff delays instead of random delays, so that it takes over as late as possible. */
+  /** Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays. */
   "worst-backoff"?: boolean | "on" | "off";
   /** @deprecated Use `worst-backoff`. */
   "unlucky"?: Keys["worst-backoff"];

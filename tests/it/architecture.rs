@@ -52,8 +52,11 @@ fn assert_does_not_use(path: &str, names: &[&str]) {
 #[test]
 fn model_avoids_real_time_nondeterminism_and_floating_point() {
     let model = "crates/model/src";
-    assert_does_not_use(model, &["std::time", "SystemTime", "Instant::now", "HashMap", "HashSet"]);
+    assert_does_not_use(model, &["SystemTime", "Instant::now", "HashMap", "HashSet"]);
     assert_does_not_use(model, &["thread_rng", "rand::rng", "rand::random", "f32"]);
+    assert_no_line(model, "of std::time, only Duration reads no clock", |_, code| {
+        uses(&code.replace("std::time::Duration", ""), "std::time")
+    });
     // The search may use `f64` to report its progress, which never affects a result.
     assert_no_line(model, "only the search may use f64", |file, code| {
         uses(code, "f64") && !file.starts_with("crates/model/src/search")
@@ -74,7 +77,15 @@ fn model_components_are_independent_of_scenarios_and_each_other() {
 
 #[test]
 fn text_modules_do_not_run_model_or_read_events() {
-    let runs = ["World", "Trace::of", "Outcome::of", "Run::of", "Limits::of", "Search::new"];
+    let runs = [
+        "World",
+        "Trace::of",
+        "Outcome::of",
+        "Run::of",
+        "Limits::of",
+        "Search::from_space",
+        "limits()",
+    ];
     let analyses = ["assess", "diagnose", "explain", "next_step"];
     let events = ["EventKind", "trace.events", "OutcomeTracker"];
     for path in
@@ -86,9 +97,11 @@ fn text_modules_do_not_run_model_or_read_events() {
 
 /// Asserts that no string literal below `path` contains a space, except those in `allowed`.
 fn assert_no_prose_literals(path: &str, allowed: &[&str]) {
-    assert_no_line(path, "user-facing text belongs in locksim-view", |_, code| {
+    assert_no_line(path, "user-facing text belongs in locksim-view", |file, code| {
         let mut literals = code.split('"').skip(1).step_by(2);
-        literals.any(|literal| literal.contains(' ') && !allowed.contains(&literal))
+        // `SetupError` has messages for the programmer, which the page never shows.
+        !file.ends_with("setup/validation.rs")
+            && literals.any(|literal| literal.contains(' ') && !allowed.contains(&literal))
     });
 }
 

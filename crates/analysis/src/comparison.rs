@@ -1,8 +1,8 @@
 //! Finds the point at which two runs diverge.
 
-use locksim_model::{
-    Duration, EventKind, LockValue, Node, Ppm, RejectReason, ServerId, Time, Version, Write,
-};
+use locksim_model::event::{LockValue, Node, RejectReason, Version, Write};
+use locksim_model::fault::Ppm;
+use locksim_model::{Duration, EventKind, ServerId, Time};
 
 use super::annotation::annotate;
 use super::run::Run;

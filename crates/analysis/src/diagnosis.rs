@@ -6,12 +6,13 @@
 
 use std::cell::RefCell;
 
+use locksim_model::engine::StepBudget;
+use locksim_model::trace::SpanKind;
 use locksim_model::{
-    ClientId, Duration, EventKind, Fault, Outcome, OutcomeClass, Property, SpanKind, Start,
-    StepBudget, Trace,
+    ClientId, EventKind, Fault, Outcome, OutcomeClass, Property, Setup, Time, Trace,
 };
 use locksim_params::faults::print_fault;
-use locksim_params::{Key, Resolved, ranges, schema};
+use locksim_params::{Key, Resolved, schema};
 
 use super::run::work_overlaps;
 
@@ -115,7 +116,7 @@ pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &StepBudget
             && (*property != Property::LateWrite || class > OutcomeClass::Concurrent)
             && (*property != Property::MissedJob || !trace.outcome.is_stuck())
     };
-    let reruns = Reruns { run, budget, cache: RefCell::default() };
+    let reruns = Reruns { run, trace, budget, cache: RefCell::default() };
     let mut findings: Vec<Finding> = Vec::new();
     for property in Property::ALL.iter().copied().filter(is_reported) {
         let causes = find_causes(trace, property, &findings, &reruns);
@@ -140,6 +141,7 @@ pub(super) fn diagnose_within(run: &Resolved, trace: &Trace, budget: &StepBudget
 /// a single cause, because they are needed again for every violation.
 struct Reruns<'a> {
     run: &'a Resolved,
+    trace: &'a Trace,
     budget: &'a StepBudget,
     cache: RefCell<Vec<(Cause, Outcome)>>,
 }
@@ -150,7 +152,8 @@ impl Reruns<'_> {
         if let Some((_, outcome)) = cache.iter().find(|(cause, _)| [*cause] == causes) {
             return outcome.clone();
         }
-        let outcome = Outcome::with_budget(*without_causes(self.run, causes).setup(), self.budget);
+        let outcome =
+            Outcome::with_budget(&rerun_without(self.run, self.trace, causes), self.budget);
         if let [cause] = causes {
             cache.push((*cause, outcome.clone()));
         }
@@ -178,13 +181,10 @@ fn all_causes(findings: &[Finding]) -> Vec<Cause> {
 
 /// Returns the run with the given faults removed and the given settings reset to their defaults.
 pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
-    let repeats = run.setup().workload.kind().repeats();
     run.to_custom().edit(|params| {
-        params.faults =
-            params.faults.filter_map(|_, fault| match causes.contains(&Cause::Fault(fault)) {
-                true => repeats.then(|| noop_fault(fault)),
-                false => Some(fault),
-            });
+        params.faults = params
+            .faults
+            .filter_map(|_, fault| (!causes.contains(&Cause::Fault(fault))).then_some(fault));
         for cause in causes {
             if let Cause::Setting(key) = cause {
                 params.set(key, key.default_value());
@@ -193,20 +193,12 @@ pub fn without_causes(run: &Resolved, causes: &[Cause]) -> Resolved {
     })
 }
 
-/// Returns a fault that has no effect and starts when `fault` ends.
-///
-/// A recurring workload runs until its last fault, so removing that fault would shorten the run and
-/// could hide an unrelated violation. This placeholder keeps the run just as long.
-fn noop_fault(fault: Fault) -> Fault {
-    let start = match fault.start {
-        Start::At(at) => Start::At((at + fault.duration()).min(ranges::MAX_FAULT_START)),
-        Start::After { client, anchor, offset } => Start::After {
-            client,
-            anchor,
-            offset: (offset + fault.duration()).min(*ranges::FAULT.end()),
-        },
-    };
-    Fault::outage(Duration::ZERO).with_start(start)
+/// Returns the setup of [`without_causes`], which runs at least until the last fault of `trace`.
+/// Removing that fault would otherwise shorten the run, and could hide an unrelated violation.
+pub fn rerun_without(run: &Resolved, trace: &Trace, causes: &[Cause]) -> Setup {
+    let is_shortened = run.setup().workload.kind().repeats() && causes.iter().any(Cause::is_fault);
+    let until = trace.last_fault_at.filter(|_| is_shortened).unwrap_or(Time::ZERO);
+    Setup { min_duration: until.since(Time::ZERO), ..*without_causes(run, causes).setup() }
 }
 
 /// Returns every fault and setting that could be a cause: first client bugs, then faults, then

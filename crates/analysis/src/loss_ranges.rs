@@ -17,7 +17,7 @@ const SAMPLE_COUNT: u64 = 64;
 pub fn data_loss_ranges(run: &Resolved) -> Vec<Interval> {
     // The outcome stops changing once the fault lasts longer than both three times the lease and
     // the failover time.
-    let (setup, lease) = (run.setup(), run.setup().profile().finite_lease());
+    let (setup, lease) = (run.setup(), run.setup().profile().lease().unwrap_or_default());
     let max = (lease * 3).max(lease + setup.handover_delay())
         + setup.clients[ClientId::B].work
         + Duration::from_secs(5);

@@ -1,6 +1,7 @@
 //! Quiz questions about a run, with their correct answers and solutions.
 
-use locksim_model::{ClientId, Period, Time, Write};
+use locksim_model::event::{Period, Write};
+use locksim_model::{ClientId, Time};
 use locksim_params::{Quiz, QuizSubject};
 
 use super::run::{Run, Tenure, WriteArrival};

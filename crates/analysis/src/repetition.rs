@@ -3,9 +3,9 @@
 use std::collections::BTreeMap;
 use std::mem::discriminant;
 
-use locksim_model::{
-    AbortReason, ClientId, Event, EventKind, Observer as _, OutcomeTracker, Trace,
-};
+use locksim_model::engine::OutcomeTracker;
+use locksim_model::event::{AbortReason, Observer as _};
+use locksim_model::{ClientId, Event, EventKind, Trace};
 
 /// The number of earlier, distinct job periods that each job period is compared with. Comparing
 /// with only the previous period is not enough, because long jobs produce alternating patterns.

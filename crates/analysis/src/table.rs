@@ -1,9 +1,7 @@
 //! The comparison table: the outcome of every lock service in every scenario.
 
-use locksim_model::{
-    OutcomeClass, OutcomeTracker, ServiceKind, Setup, StepBudget, StorageCheckKind, WorkloadKind,
-    World,
-};
+use locksim_model::engine::{OutcomeTracker, StepBudget, World};
+use locksim_model::{OutcomeClass, ServiceKind, Setup, StorageCheckKind, WorkloadKind};
 use locksim_params::presets::with_service_defaults;
 use locksim_params::{Params, Resolved, Scenario};
 
@@ -86,7 +84,7 @@ impl BatchClassifier {
     /// Simulates up to `steps` steps and returns whether any work remains.
     pub fn advance(&mut self, steps: u64) -> bool {
         let budget = StepBudget::of(steps);
-        let start = |setup| (World::new(setup), OutcomeTracker::default());
+        let start = |setup| (World::new(&setup), OutcomeTracker::default());
         while let Some((mut world, mut tracker)) =
             self.running.take().or_else(|| self.pending.pop().map(start))
         {
@@ -121,7 +119,7 @@ mod tests {
         let runs: Vec<Setup> = cells().map(run).collect();
         let mut classifier = BatchClassifier::new(runs.clone());
         while classifier.advance(7) {}
-        let expected: Vec<_> = runs.into_iter().map(|it| Outcome::of(it).class()).collect();
+        let expected: Vec<_> = runs.into_iter().map(|it| Outcome::of(&it).class()).collect();
         assert_eq!(classifier.results(), expected);
     }
 }

@@ -4,9 +4,9 @@
 
 use std::collections::BTreeMap;
 
+use locksim_model::event::{AbortReason, SkipReason, Version};
 use locksim_model::{
-    AbortReason, ClientId, Duration, Event, EventKind, Fault, Setup, SkipReason, Start, Time,
-    Trace, Version, WorkloadKind,
+    ClientId, Duration, Event, EventKind, Setup, Start, Time, Trace, WorkloadKind,
 };
 use serde::{Deserialize, Serialize};
 
@@ -89,15 +89,12 @@ impl History {
     /// The clients and faults start `phase` later than usual, which changes how they line up with
     /// the service’s periodic tasks. Times in the history do not include that delay.
     pub fn simulate(setup: &Setup, phase: Duration, window: Option<Duration>) -> History {
-        // A simulation ends early once it is in a steady state, unless a fault is still to come.
-        let end_marker =
-            window.map(|it| Fault::outage(Duration::ZERO).with_start(Start::At(Time::ZERO + it)));
-        let faults = end_marker.and_then(|it| setup.faults.with(it)).unwrap_or(setup.faults);
-        let faults = faults.filter_map(|_, fault| match fault.start {
+        let min_duration = window.map_or(Duration::ZERO, |window| window + phase);
+        let faults = setup.faults.filter_map(|_, fault| match fault.start {
             Start::At(at) => Some(fault.with_start(Start::At(at + phase))),
             Start::After { .. } => Some(fault),
         });
-        let trace = Trace::of(setup.with_start_delay(phase).with_faults(faults));
+        let trace = Trace::of(&Setup { faults, min_duration, ..setup.with_start_delay(phase) });
         let elapsed_ms = |at: Time| at.since(Time::ZERO + phase).as_millis();
         let duration_ms = window.map_or(elapsed_ms(trace.end) + 1, Duration::as_millis);
         let mut clients = [Activity::Idle; ClientId::MAX];

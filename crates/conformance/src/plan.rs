@@ -181,14 +181,22 @@ impl Case {
     pub fn from_snippet(group: &str, title: &str, run: Resolved) -> Case {
         // The page shows no code for a lock that never expires, so look up the variant with a
         // finite lease. That variant also works without expiry.
-        let printable = Params { lease: run.setup().profile().finite_lease(), ..*run.params() };
+        let printable = Params {
+            lease: run.setup().profile().lease().unwrap_or(Params::default().lease),
+            ..*run.params()
+        };
         Case::new(group, title, printable.snippet().map_or("", |it| it.variant.name), run)
     }
 
     /// Creates a case and chooses how long to observe it: until the last client action in the
     /// model, and until any lock affected by a fault would have expired.
     pub(crate) fn new(group: &str, title: &str, variant_name: &str, run: Resolved) -> Case {
-        let lease = run.setup().profile().finite_lease().min(Duration::from_secs(30));
+        // A lock that never expires is observed for 5 s, to see that it stays blocked.
+        let lease = run
+            .setup()
+            .profile()
+            .lease()
+            .map_or(Duration::from_secs(5), |lease| lease.min(Duration::from_secs(30)));
         let faults = run.setup().faults;
         let starts_later =
             |fault: &&Fault| fault.start != Start::At(Time::ZERO) || !fault.duration().is_zero();

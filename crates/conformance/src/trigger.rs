@@ -109,7 +109,7 @@ pub struct Renewal {
 
 /// Simulates `setup`, and returns the holders’ renewals in chronological order.
 pub fn renewals(setup: &Setup) -> Vec<Renewal> {
-    let events = Trace::of(*setup).events.into_iter();
+    let events = Trace::of(setup).events.into_iter();
     let replies = events.filter(|it| matches!(it.kind, EventKind::Renewed { .. }));
     replies
         .filter_map(|reply| {

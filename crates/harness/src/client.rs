@@ -11,7 +11,9 @@ use anyhow::{Context as _, Result, ensure};
 use locksim_conformance::clients::{Case, SpecialCondition};
 use locksim_conformance::history::Action;
 use locksim_conformance::trigger::Breakpoint;
-use locksim_model::{ClientId, Period, Protocol};
+use locksim_model::ClientId;
+use locksim_model::event::Period;
+use locksim_model::protocol::Protocol;
 use locksim_params::Resolved;
 use rustix::io::Errno;
 use rustix::process::{

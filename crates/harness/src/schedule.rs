@@ -3,9 +3,10 @@
 use anyhow::{Result, bail};
 use locksim_conformance::clients::{Case, RenewalPhase};
 use locksim_conformance::trigger::Trigger;
+use locksim_model::fault::ClockDirection;
+use locksim_model::protocol::Transport;
 use locksim_model::{
-    Anchor, ClientId, ClockDirection, Duration, Fault, FaultKind, Route, ServerId, ServiceKind,
-    Start, Target, Transport,
+    Anchor, ClientId, Duration, Fault, FaultKind, Route, ServerId, ServiceKind, Start, Target,
 };
 use rustix::process::Signal;
 

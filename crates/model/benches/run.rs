@@ -4,7 +4,8 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use locksim_model::{Outcome, OutcomeTracker, ServiceKind, Setup, Trace, World};
+use locksim_model::engine::{OutcomeTracker, World};
+use locksim_model::{Outcome, ServiceKind, Setup, Trace};
 use locksim_params::{Params, Resolved, ranges};
 
 fn main() {
@@ -13,7 +14,7 @@ fn main() {
 
 /// Runs a setup and keeps only its outcome, as a search does.
 fn outcome_of(setup: Setup) -> Outcome {
-    let mut world = World::new(setup);
+    let mut world = World::new(&setup);
     let mut tracker = OutcomeTracker::default();
     while world.step(&mut tracker).is_continue() {}
     tracker.finish(world.run_end())
@@ -31,7 +32,7 @@ fn outcome_only(bencher: Bencher) {
 
 #[divan::bench]
 fn traced(bencher: Bencher) {
-    each_run(bencher, Trace::of);
+    each_run(bencher, |setup| Trace::of(&setup));
 }
 
 /// Roughly the longest run that the parameters allow: five Redlock clients poll seven servers at

@@ -3,7 +3,6 @@
 
 use serde::Serialize;
 
-use super::fault::ClockDirection;
 use super::time::{Duration, Time};
 use crate::counter::counters;
 
@@ -11,6 +10,16 @@ const MILLION: u64 = 1_000_000;
 /// The initial reading of a client's clock. It is large enough that setting the clock back never
 /// underflows.
 const EPOCH: Duration = Duration::from_secs(365 * 86_400);
+
+/// The direction of a clock adjustment.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ClockDirection {
+    /// The clock is set to a later time.
+    Forward,
+    /// The clock is set to an earlier time.
+    Backward,
+}
 
 /// A clock's drift rate, in parts per million.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Debug, Default, Serialize)]
@@ -34,7 +43,7 @@ impl Ppm {
 
     /// Returns how long a clock with this drift rate takes to get ahead by `gain`.
     pub(crate) fn time_to_gain(self, gain: Duration) -> Duration {
-        gain * MILLION / u64::from(self.0)
+        if self.0 == 0 { Duration::FOREVER } else { gain * MILLION / u64::from(self.0) }
     }
 
     /// Returns how much true time must pass for a clock with this drift rate to advance by at least

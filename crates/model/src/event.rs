@@ -7,7 +7,8 @@ use serde::Serialize;
 
 use super::clock::Ppm;
 use super::fault::{ClockDirection, OutageMode, Route};
-use super::node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
+pub use super::node::{Attempt, LockValue, Node, Period, Token, Version};
+use super::node::{ClientId, ServerId};
 use super::time::{Duration, Time};
 
 /// An event in a run.

@@ -15,6 +15,8 @@ pub enum ScheduledEvent {
     FaultBegins(usize),
     /// The fault with this kind and target ends.
     FaultEnds(FaultKind, Target),
+    /// The run has lasted for the setup's minimum duration.
+    MinDurationEnds,
     /// A message arrives.
     MessageArrives(Envelope),
     /// A server checks whether a client's lease or lock key has expired.
@@ -54,7 +56,9 @@ impl ScheduledEvent {
     /// [`Node`] order of the node that handles them.
     fn rank(&self) -> u64 {
         let node = match *self {
-            ScheduledEvent::FaultBegins(_) | ScheduledEvent::FaultEnds(..) => return 0,
+            ScheduledEvent::FaultBegins(_)
+            | ScheduledEvent::FaultEnds(..)
+            | ScheduledEvent::MinDurationEnds => return 0,
             ScheduledEvent::MessageArrives(envelope) => envelope.to,
             ScheduledEvent::LeaseCheck(server, _) => Node::Server(server),
             ScheduledEvent::LockDelayCheck => Node::Server(ServerId::FIRST),

@@ -7,13 +7,15 @@ use std::fmt;
 use std::ops::Deref;
 
 use serde::Serialize;
-pub use table::{FaultKind, OutageMode};
+pub use table::{FaultKind, FaultRules, OutageMode, SearchExtent, SearchTier, TargetKind};
 
+pub use super::clock::{ClockDirection, Ppm};
 use super::node::{ClientId, Node, ServerId};
 use super::time::{Duration, Time};
 use crate::enumerable::enumerable;
 
-/// A fault to inject into a run. A fault with an invalid combination of fields has no effect.
+/// A fault to inject into a run. An invalid combination of fields is a
+/// [`SetupError`](crate::SetupError).
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Fault {
     /// The kind of fault.
@@ -159,16 +161,6 @@ impl Fault {
     pub fn has_same_kind_and_target(&self, other: &Fault) -> bool {
         (self.kind, self.target) == (other.kind, other.target)
     }
-}
-
-/// The direction of a clock adjustment.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum ClockDirection {
-    /// The clock is set to a later time.
-    Forward,
-    /// The clock is set to an earlier time.
-    Backward,
 }
 
 /// The route of a message between a client and either a lock server or storage. If a route to or

@@ -6,9 +6,9 @@ mod clock;
 mod context;
 mod counter;
 mod enumerable;
-mod event;
+pub mod event;
 mod event_queue;
-mod fault;
+pub mod fault;
 pub mod limits;
 mod liveness;
 mod message;
@@ -17,48 +17,38 @@ mod network;
 mod node;
 mod outcome;
 mod outcome_tracker;
-mod property;
-mod protocol;
+pub mod property;
+pub mod protocol;
 mod random;
 pub mod search;
-mod service;
+pub mod service;
 mod setup;
 mod storage;
 mod time;
-mod trace;
+pub mod trace;
 mod what_if;
 mod workload;
 mod world;
 
-pub use budget::StepBudget;
-pub use clock::Ppm;
-pub use event::{
-    AbortReason, Event, EventKind, LockEndReason, MessageTopic, Observer, RejectReason, SkipReason,
-    Write,
-};
-pub use fault::table::{FaultRules, SearchExtent, SearchTier, TargetKind};
-pub use fault::{
-    Anchor, ClockDirection, Extent, Fault, FaultKind, FaultList, OutageMode, Route, Start, Target,
-};
-pub use monitor::{MonitorStatus, PropertyMonitor};
-pub use network::Transport;
-pub use node::{Attempt, ClientId, LockValue, Node, Period, ServerId, Token, Version};
-pub use outcome::{Outcome, RunEnd, RunEndReason, StorageGuarantee};
-pub use outcome_tracker::OutcomeTracker;
-pub use property::{Amount, OutcomeClass, Proof, Property};
-pub use protocol::{
-    CleanupPolicy, ClientRules, ConnectionPolicy, ConnectionRules, KeyClientRules, KeyRules,
-    PollingPolicy, Protocol, RecordRules, ReleaseMode, RenewMode, RenewalRetry, RequestErrorPolicy,
-    SessionClientRules, SessionRules, SilenceTimeout, TimeoutOrigin,
-};
-pub use service::{
-    Chubby, Consul, Etcd, FailoverMode, Kubernetes, LeaseClock, Postgres, Redis, Redlock,
-    RenewalInterval, Service, ServiceKind, ServiceProfile, ShedLock, ZooKeeper,
-};
-pub use setup::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup};
+pub use event::{Event, EventKind};
+pub use fault::{Anchor, Extent, Fault, FaultKind, FaultList, OutageMode, Route, Start, Target};
+pub use node::{ClientId, ServerId};
+pub use outcome::{Outcome, RunEndReason, StorageGuarantee};
+pub use property::{OutcomeClass, Property};
+pub use random::Backoff;
+pub use service::{Service, ServiceKind};
+pub use setup::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup, SetupError};
 pub use storage::{StorageCheck, StorageCheckKind};
 pub use time::{Duration, Time};
-pub use trace::{Recording, Span, SpanKind, Trace};
-pub use what_if::WhatIf;
+pub use trace::Trace;
 pub use workload::{JobTrigger, ReleasePolicy, ReleaseTiming, Workload, WorkloadKind};
-pub use world::{ActiveNodes, FastForward, InjectionEffect, InjectionPoint, StopReason, World};
+
+/// The parts for driving a run step by step, for example in time slices or from a model checker.
+pub mod engine {
+    pub use crate::budget::StepBudget;
+    pub use crate::monitor::{MonitorStatus, PropertyMonitor};
+    pub use crate::outcome::RunEnd;
+    pub use crate::outcome_tracker::OutcomeTracker;
+    pub use crate::what_if::WhatIf;
+    pub use crate::world::{FastForward, StopReason, World};
+}

@@ -12,11 +12,16 @@ use crate::counter::counters;
 pub struct ClientId(u8);
 
 impl ClientId {
-    /// The client that requests the lock first. The fault in every preset scenario targets this
-    /// client.
+    /// The client that requests the lock first, by default.
     pub const A: ClientId = ClientId(0);
     /// The client that requests the lock second.
     pub const B: ClientId = ClientId(1);
+    /// The third client.
+    pub const C: ClientId = ClientId(2);
+    /// The fourth client.
+    pub const D: ClientId = ClientId(3);
+    /// The fifth client.
+    pub const E: ClientId = ClientId(4);
     /// The maximum number of clients in a run.
     pub const MAX: usize = 5;
 

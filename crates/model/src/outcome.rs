@@ -142,7 +142,7 @@ pub enum RunEndReason {
     Complete,
     /// Work remains, but no pending event can unblock it.
     Deadlock,
-    /// The run reached its step or time limit before it finished.
+    /// The run reached its step or time limit before it finished, or its setup is invalid.
     #[serde(rename = "cut-short")]
     Truncated,
 }

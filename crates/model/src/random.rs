@@ -7,8 +7,17 @@ use rand_chacha::ChaCha8Rng;
 
 use super::time::Duration;
 
-/// A seed whose first random backoff is at least 99.999% of the maximum.
-pub const WORST_BACKOFF_SEED: u32 = 68_954;
+/// How clients choose a backoff from the range that their library allows.
+#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+pub enum Backoff {
+    /// At random, from the setup's seed.
+    Seeded,
+    /// Always the shortest.
+    Shortest,
+    /// Always the longest. A waiter that knows when the lease expires, as on Kubernetes, shortens
+    /// its backoffs just enough to miss that instant, which delays its takeover the most.
+    Longest,
+}
 
 /// A random number generator that depends only on its seed, both natively and in WebAssembly. It
 /// uses ChaCha8 and draws only fixed-width values.
@@ -17,6 +26,7 @@ pub const WORST_BACKOFF_SEED: u32 = 68_954;
 #[derive(Clone, PartialEq, Eq, Debug)]
 pub struct Random {
     seed: u32,
+    pub backoff: Backoff,
     generator: Option<ChaCha8Rng>,
 }
 
@@ -29,8 +39,8 @@ impl Hash for Random {
 
 impl Random {
     /// Creates a generator from a setup's seed.
-    pub fn new(seed: u32) -> Random {
-        Random { seed, generator: None }
+    pub fn new(seed: u32, backoff: Backoff) -> Random {
+        Random { seed, backoff, generator: None }
     }
 
     fn generator(&mut self) -> &mut ChaCha8Rng {
@@ -45,6 +55,15 @@ impl Random {
         Duration::from_micros(self.generator().random_range(0..=max.as_micros()))
     }
 
+    /// Returns the random part of a backoff, in `0..=max`.
+    pub fn backoff_up_to(&mut self, max: Duration) -> Duration {
+        match self.backoff {
+            Backoff::Seeded => self.duration_up_to(max),
+            Backoff::Shortest => Duration::ZERO,
+            Backoff::Longest => max,
+        }
+    }
+
     /// Returns 16 random bits.
     pub fn next_u16(&mut self) -> u16 {
         self.generator().random()
@@ -56,16 +75,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn first_draw_with_worst_backoff_seed_is_near_maximum() {
-        let is_slow = |&seed: &u32| {
-            Random::new(seed).duration_up_to(Duration::from_secs(1)).as_micros() >= 999_990
-        };
-        assert!(is_slow(&WORST_BACKOFF_SEED));
-    }
-
-    #[test]
     fn seed_produces_stable_sequence() {
-        let mut random = Random::new(7);
+        let mut random = Random::new(7, Backoff::Seeded);
         let second = Duration::from_secs(1);
         let drawn = [157_796, 167_989, 704_276].map(Duration::from_micros);
         assert_eq!([(); 3].map(|()| random.duration_up_to(second)), drawn);
@@ -74,7 +85,7 @@ mod tests {
 
     #[test]
     fn zero_range_does_not_initialize_generator() {
-        let mut random = Random::new(7);
+        let mut random = Random::new(7, Backoff::Seeded);
         assert_eq!(random.duration_up_to(Duration::ZERO), Duration::ZERO);
         assert!(random.generator.is_none(), "the generator should not be seeded");
     }

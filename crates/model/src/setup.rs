@@ -1,8 +1,11 @@
 //! The configuration of a run.
 
 mod builder;
+mod validation;
 
 use std::ops::Index;
+
+pub use validation::SetupError;
 
 use super::clock::Ppm;
 use super::fault::table::FaultEnvironment;
@@ -13,6 +16,7 @@ use super::outcome::StorageGuarantee;
 use super::protocol::{
     ClientRules, LockOptions, Protocol, RecordRules, SilenceTimeout, reply_timeout,
 };
+use super::random::Backoff;
 use super::service::{Service, ServiceProfile};
 use super::storage::StorageCheck;
 use super::time::{Duration, Time};
@@ -20,8 +24,9 @@ use super::workload::Workload;
 
 /// The complete configuration of a run. [`Setup::new`] creates one with default values.
 ///
-/// Any setup can be run, even a nonsensical one. For example, if storage requires fencing tokens
-/// and the service issues none, every write is rejected.
+/// [`run`](Self::run), [`search`](Self::search) and [`limits`](Self::limits) return a
+/// [`SetupError`] if the fields contradict each other. A valid setup can still be a bad design: if
+/// storage requires fencing tokens and the service issues none, every write is rejected.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Setup {
     /// The lock service, with its options.
@@ -56,10 +61,15 @@ pub struct Setup {
     /// The minimum downtime of a server that loses its lock keys when it restarts. If this exceeds
     /// the lease, every lock that the server lost has expired by the time it is back.
     pub restart_delay: Duration,
-    /// The faults to inject. A fault that targets a client or server outside the run has no effect.
+    /// The faults to inject.
     pub faults: FaultList,
     /// The seed for all random values.
     pub seed: u32,
+    /// How clients choose their backoffs.
+    pub backoff: Backoff,
+    /// How long scheduled jobs and leaders run at least. The run ends with the first steady state
+    /// after this time and after the last fault.
+    pub min_duration: Duration,
 }
 
 /// The behavior of one client.
@@ -105,34 +115,44 @@ pub enum AbortPolicy {
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Clients {
     all: [ClientSetup; ClientId::MAX],
-    count: u8,
+    last: ClientId,
 }
 
 impl Clients {
-    /// Creates `count` clients by calling `client` for each ID. `count` is clamped to between 1 and
-    /// [`ClientId::MAX`].
-    pub fn new(count: u8, client: impl Fn(ClientId) -> ClientSetup) -> Clients {
+    /// Creates the clients from A to `last`, by calling `client` for each ID.
+    pub fn up_to(last: ClientId, client: impl Fn(ClientId) -> ClientSetup) -> Clients {
         let mut all = [client(ClientId::A); ClientId::MAX];
-        ClientId::first(count.into()).skip(1).for_each(|id| all[id.index()] = client(id));
-        Clients { all, count: count.clamp(1, ClientId::MAX as u8) }
+        ClientId::first(last.index() + 1).skip(1).for_each(|id| all[id.index()] = client(id));
+        Clients { all, last }
+    }
+
+    /// Returns the behavior of a client, or `None` if it is not in the run.
+    pub fn get(&self, id: ClientId) -> Option<&ClientSetup> {
+        self.iter().nth(id.index())
+    }
+
+    /// Returns the ID of the last client.
+    pub fn last_id(&self) -> ClientId {
+        self.last
     }
 
     /// Returns the number of clients in the run.
     pub fn count(&self) -> u8 {
-        self.count
+        self.last.index() as u8 + 1
     }
 
     /// Iterates over the clients in the run, in order.
     pub fn iter(&self) -> impl Iterator<Item = &ClientSetup> {
-        self.all.iter().take(self.count.into())
+        self.all.iter().take(self.count().into())
     }
 }
 
+/// Panics if the client is not in the run; see [`Clients::get`].
 impl Index<ClientId> for Clients {
     type Output = ClientSetup;
 
     fn index(&self, id: ClientId) -> &ClientSetup {
-        &self.all[id.index()]
+        &self.all[..=self.last.index()][id.index()]
     }
 }
 
@@ -144,7 +164,7 @@ impl Setup {
 
     /// Iterates over the IDs of the clients in the run.
     pub fn client_ids(&self) -> impl Iterator<Item = ClientId> + use<> {
-        ClientId::first(self.clients.count.into())
+        ClientId::first(self.clients.count().into())
     }
 
     /// Returns the number of lock servers.
@@ -218,7 +238,7 @@ impl Setup {
 
     /// Returns whether `fault` is possible for this service and its target is part of the run.
     pub fn supports_fault(&self, fault: &Fault) -> bool {
-        fault.is_possible(&self.profile(), self.clients.count)
+        fault.is_possible(&self.profile(), self.clients.count())
     }
 
     /// Returns all targets that a fault of this kind can affect in the run.
@@ -234,7 +254,7 @@ impl Setup {
     fn fault_environment(&self) -> FaultEnvironment {
         FaultEnvironment {
             profile: self.profile(),
-            clients: self.clients.count,
+            clients: self.clients.count(),
             slews_clocks: self.slew.is_some(),
             clients_read_clock: self.client_ids().any(|id| self.reads_clock(id)),
         }

@@ -106,6 +106,19 @@ impl Duration {
     }
 }
 
+/// Rounds down to whole microseconds, and saturates at [`Duration::FOREVER`].
+impl From<std::time::Duration> for Duration {
+    fn from(duration: std::time::Duration) -> Duration {
+        duration.as_micros().try_into().map_or(Duration::FOREVER, Duration)
+    }
+}
+
+impl From<Duration> for std::time::Duration {
+    fn from(duration: Duration) -> std::time::Duration {
+        std::time::Duration::from_micros(duration.0)
+    }
+}
+
 impl Counters for Time {
     fn visit_counters(&mut self, visit: &mut dyn FnMut(Counter)) {
         visit(Counter::Time(&mut self.0));
@@ -158,10 +171,11 @@ impl Mul<u64> for Duration {
     }
 }
 
+/// Panics if the divisor is zero, like integer division.
 impl Div<u64> for Duration {
     type Output = Duration;
     fn div(self, divisor: u64) -> Duration {
-        Duration(self.0 / divisor.max(1))
+        Duration(self.0 / divisor)
     }
 }
 
@@ -202,6 +216,12 @@ mod tests {
         assert_eq!(Time(500_000).round_up(step), Time(500_000));
         assert_eq!(Time(500_001).round_up(step), Time(1_000_000));
         assert_eq!(Time(7).round_up(Duration::ZERO), Time(7));
+    }
+
+    #[test]
+    fn conversion_from_std_rounds_down_and_saturates() {
+        assert_eq!(Duration::from(std::time::Duration::from_nanos(1_999)), Duration(1));
+        assert_eq!(Duration::from(std::time::Duration::MAX), Duration::FOREVER);
     }
 
     #[test]

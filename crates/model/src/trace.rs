@@ -5,8 +5,9 @@ use super::event::{Event, EventKind, Observer as _, SkipReason};
 use super::node::{ClientId, Node, ServerId};
 use super::outcome::{Outcome, RunEnd};
 use super::outcome_tracker::OutcomeTracker;
-use super::setup::Setup;
+use super::setup::{Setup, SetupError};
 use super::time::Time;
+use super::workload::RunStatus as _;
 use super::world::World;
 
 /// A complete recorded run. Everything that a user sees is derived from a trace.
@@ -18,6 +19,8 @@ pub struct Trace {
     pub events: Vec<Event>,
     /// The time at which the run ended.
     pub end: Time,
+    /// The last time at which a fault began, took effect or ended.
+    pub last_fault_at: Option<Time>,
     /// The results of the run.
     pub outcome: Outcome,
 }
@@ -62,7 +65,7 @@ pub struct Recording {
 
 impl Recording {
     /// Starts recording a run of `setup`.
-    pub fn new(setup: Setup) -> Recording {
+    pub fn new(setup: &Setup) -> Recording {
         Recording { world: World::new(setup), events: Vec::new() }
     }
 
@@ -75,18 +78,46 @@ impl Recording {
     pub fn finish(self) -> Trace {
         let Recording { world, events } = self;
         let outcome = Outcome::from_events(&events, world.run_end());
-        Trace { setup: *world.setup(), events, end: world.now(), outcome }
+        Trace {
+            setup: *world.setup(),
+            events,
+            end: world.now(),
+            last_fault_at: world.last_fault_time(),
+            outcome,
+        }
+    }
+}
+
+impl Setup {
+    /// Simulates the setup, and returns its events and its outcome.
+    ///
+    /// ```
+    /// use locksim_model::{ClientId, Duration, Fault, OutcomeClass, Service, ServiceKind, Setup};
+    ///
+    /// let redis = Setup::new(Service::new(ServiceKind::Redis, Duration::from_secs(5)));
+    /// assert_eq!(redis.run()?.outcome.class(), OutcomeClass::Safe);
+    /// // There are only two clients.
+    /// assert!(redis.with_faults([Fault::crash(ClientId::C)]).run().is_err());
+    /// # Ok::<(), locksim_model::SetupError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if the setup is [invalid](Self::validate).
+    pub fn run(&self) -> Result<Trace, SetupError> {
+        self.validate().map(|()| Trace::of(self))
     }
 }
 
 impl Trace {
-    /// Runs `setup` and records its events.
-    pub fn of(setup: Setup) -> Trace {
+    /// Runs a setup that is known to be valid, like [`Setup::run`]. An invalid one has no events,
+    /// and its outcome is [incomplete](crate::OutcomeClass::Incomplete).
+    pub fn of(setup: &Setup) -> Trace {
         Trace::with_budget(setup, &StepBudget::unlimited())
     }
 
     /// Runs `setup` and records its events, stopping early if `budget` is exhausted.
-    pub fn with_budget(setup: Setup, budget: &StepBudget) -> Trace {
+    pub fn with_budget(setup: &Setup, budget: &StepBudget) -> Trace {
         let mut recording = Recording::new(setup);
         recording.advance(budget);
         recording.finish()
@@ -192,13 +223,13 @@ impl SpanBuilder {
 }
 
 impl Outcome {
-    /// Runs `setup` and returns its outcome, without recording events.
-    pub fn of(setup: Setup) -> Outcome {
+    /// Returns the outcome of [`Trace::of`], without recording events.
+    pub fn of(setup: &Setup) -> Outcome {
         Outcome::with_budget(setup, &StepBudget::unlimited())
     }
 
     /// Runs `setup` and returns its outcome, stopping early if `budget` is exhausted.
-    pub fn with_budget(setup: Setup, budget: &StepBudget) -> Outcome {
+    pub fn with_budget(setup: &Setup, budget: &StepBudget) -> Outcome {
         let mut world = World::new(setup);
         let mut tracker = OutcomeTracker::default();
         while budget.step(&mut world, &mut tracker) {}

@@ -39,7 +39,7 @@ impl WhatIf {
         let world = World::with_rules(self.apply_to_setup(setup), profile, |options| {
             self.apply_to_options(options)
         });
-        (world != World::new(setup)).then_some(world)
+        (world != World::new(&setup)).then_some(world)
     }
 
     fn apply_to_setup(self, mut setup: Setup) -> Setup {

@@ -29,7 +29,7 @@ use super::node::{Attempt, ClientId, Node, Period, ServerId};
 use super::protocol::{LockClient, LockOptions, LockService};
 use super::random::Random;
 use super::service::ServiceProfile;
-use super::setup::Setup;
+use super::setup::{Setup, SetupError};
 use super::storage::Storage;
 use super::time::{Duration, Time};
 use super::workload::{Workload, WorkloadProgress};
@@ -42,6 +42,8 @@ struct RunConfig {
     profile: ServiceProfile,
     /// The cached result of [`Setup::can_expire_without_fault`].
     can_expire_without_fault: bool,
+    /// The cached result of [`Setup::validate`].
+    error: Option<SetupError>,
 }
 
 /// The state of a run: its actors, the network between them, and the pending events.
@@ -66,9 +68,10 @@ pub struct World {
 counters!(World { now, event_queue, faults, service, storage, clients });
 
 impl World {
-    /// Creates the initial world for `setup`.
-    pub fn new(setup: Setup) -> World {
-        World::with_rules(setup, setup.profile(), |options| options)
+    /// Creates the initial world for `setup`. If that is [invalid](Setup::validate), the world takes
+    /// no step.
+    pub fn new(setup: &Setup) -> World {
+        World::with_rules(*setup, setup.profile(), |options| options)
     }
 
     /// Creates the initial world with a custom service profile. `change` is applied to each
@@ -95,16 +98,17 @@ impl World {
                 setup,
                 profile,
                 can_expire_without_fault: setup.can_expire_without_fault(),
+                error: setup.validate().err(),
             }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
             faults: FaultSchedule::new(
                 &faults,
-                profile.finite_lease() + cycle_time,
+                profile.lease().unwrap_or_default() + cycle_time,
                 setup.last_start(),
             ),
             network: Network::new(setup.latency, setup.jitter, setup.transport),
-            random: Random::new(setup.seed),
+            random: Random::new(setup.seed, setup.backoff),
             service: LockService::new(profile.protocol, profile.servers, clients, &options, hold),
             storage: Storage::new(setup.check),
             progress: WorkloadProgress::new(setup.workload),
@@ -117,6 +121,11 @@ impl World {
             Start::At(time) => Some(time),
             Start::After { .. } => None,
         });
+        if !setup.min_duration.is_zero() {
+            let end = Time::ZERO + setup.min_duration;
+            world.event_queue.schedule(end, ScheduledEvent::MinDurationEnds);
+            world.extend_horizon(end);
+        }
         if setup.workload.period().is_some() {
             world
                 .event_queue
@@ -147,7 +156,9 @@ impl World {
         if self.is_finished() {
             let reason =
                 if self.is_cut_short() { StopReason::StepLimit } else { StopReason::Finished };
-            return ControlFlow::Break(reason);
+            return ControlFlow::Break(
+                self.config.error.map_or(reason, |_| StopReason::InvalidSetup),
+            );
         }
         if self.event_queue.next_time() > Some(self.horizon()) {
             self.now = self.horizon();
@@ -161,6 +172,7 @@ impl World {
         match scheduled {
             ScheduledEvent::FaultBegins(index) => self.begin_scheduled_fault(index, observer),
             ScheduledEvent::FaultEnds(kind, target) => self.end_fault(kind, target, observer),
+            ScheduledEvent::MinDurationEnds => self.restart_settling(),
             ScheduledEvent::MessageArrives(envelope) => self.deliver(envelope, observer),
             ScheduledEvent::LeaseCheck(server, client) => {
                 self.with_actors(observer, |actors, context| {
@@ -179,7 +191,7 @@ impl World {
             }
         }
         if let WorkloadProgress::Cron(schedule) = &mut self.progress {
-            schedule.observe_holder(self.service.holder());
+            schedule.observe_holder(self.service.holder(), at);
         }
         ControlFlow::Continue(())
     }
@@ -233,7 +245,7 @@ impl World {
         }
         let Envelope { from, to, message } = envelope;
         if self.is_delayed_write(&message, self.now) {
-            self.record_fault_activity();
+            self.restart_settling();
         }
         match (to, from) {
             (Node::Client(id), _) => {

@@ -7,9 +7,10 @@
 //!
 //! Keywords can be abbreviated to two letters (`partition` to three) to shorten a long URL.
 
+use locksim_model::fault::TargetKind;
 use locksim_model::{
     Anchor, ClientId, Extent, Fault, FaultKind, FaultList, Route, ServerId, Setup, Start, Target,
-    TargetKind, Time,
+    Time,
 };
 
 use super::durations::{parse_duration, print_duration};

@@ -1,8 +1,10 @@
 //! The keywords that represent enum variants in URLs and in machine-readable output.
 
+use locksim_model::fault::ClockDirection;
+use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    Anchor, ClockDirection, FaultKind, JobTrigger, OutageMode, OutcomeClass, Property, ReleaseMode,
-    ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
+    Anchor, FaultKind, JobTrigger, OutageMode, OutcomeClass, Property, ReleaseTiming, ServiceKind,
+    StorageCheckKind, WorkloadKind,
 };
 
 /// A fieldless enum with a keyword for each variant. Published URLs rely on these keywords.

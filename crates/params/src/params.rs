@@ -1,9 +1,13 @@
 //! The URL parameters that define a run, with one field for each.
 
+use locksim_model::fault::Ppm;
+use locksim_model::protocol::{PollingPolicy, ReleaseMode, RenewMode};
+use locksim_model::service::{
+    Chubby, Consul, Etcd, Kubernetes, Postgres, Redis, Redlock, ServiceProfile, ShedLock, ZooKeeper,
+};
 use locksim_model::{
-    Chubby, Consul, Duration, Etcd, FaultList, JobTrigger, Kubernetes, OutageMode, PollingPolicy,
-    Postgres, Ppm, Redis, Redlock, ReleaseMode, ReleaseTiming, RenewMode, Service, ServiceKind,
-    ServiceProfile, ShedLock, Start, StorageCheckKind, WorkloadKind, ZooKeeper,
+    Duration, FaultList, JobTrigger, OutageMode, ReleaseTiming, Service, ServiceKind, Start,
+    StorageCheckKind, WorkloadKind,
 };
 
 use super::choices::{
@@ -16,7 +20,7 @@ use crate::library_id::LibraryId;
 /// The unvalidated parameters of a run. A value that currently has no effect is kept, because a
 /// later change may make it relevant. [`Params::resolve`] validates the parameters and builds the
 /// run.
-#[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
+#[derive(Clone, Copy, PartialEq, Eq, Hash)]
 pub struct Params {
     /// The client library. It applies only if `service` matches; see [`Params::library`].
     pub library: Option<LibraryId>,
@@ -124,8 +128,7 @@ pub struct Params {
     pub pool: PoolMode,
     /// How long PostgreSQL keeps the connection to an unresponsive host open.
     pub keepalive: Duration,
-    /// Whether a client that polls for the lock gets worst-case backoff delays, so that it takes
-    /// over as late as possible.
+    /// Whether clients get worst-case backoffs when they poll for the lock or reconnect.
     pub worst_backoff: bool,
 }
 
@@ -196,7 +199,6 @@ impl Params {
             retry_delay: self.retry,
             max_attempts: self.tries,
             max_wait: self.max_wait.filter(|_| self.has_option(ServiceOption::MaxWait)),
-            worst_case_backoff: self.worst_backoff,
         };
         // A transaction keeps the same connection even in a pool, and the model assumes that it
         // sees no replication lag.
@@ -224,11 +226,7 @@ impl Params {
                 is_once_per_period: self.once,
             }),
             ServiceKind::Chubby => Service::Chubby(Chubby { lease, lock_delay }),
-            ServiceKind::Kubernetes => Service::Kubernetes(Kubernetes {
-                lease,
-                release,
-                worst_case_backoff: self.worst_backoff,
-            }),
+            ServiceKind::Kubernetes => Service::Kubernetes(Kubernetes { lease, release }),
             ServiceKind::Postgres => Service::Postgres(Postgres {
                 is_pooled: self.pool == PoolMode::Transaction && !is_transaction,
                 keepalive: self.keepalive,
@@ -249,7 +247,7 @@ impl Params {
         use ServiceOption::*;
         let options: &[ServiceOption] = match self.service {
             ServiceKind::Etcd => &[Recheck],
-            ServiceKind::ZooKeeper => &[Tick, MaxSession],
+            ServiceKind::ZooKeeper => &[Tick, MaxSession, WorstBackoff],
             ServiceKind::Redis => {
                 &[Retry, Tries, MaxWait, Once, WorstBackoff, Token, Release, Extend, Restart, Lag]
             }

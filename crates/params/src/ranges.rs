@@ -2,7 +2,8 @@
 
 use std::ops::RangeInclusive;
 
-use locksim_model::{ClientId, Duration, Extent, Fault, Ppm, Start, Time};
+use locksim_model::fault::Ppm;
+use locksim_model::{ClientId, Duration, Extent, Fault, Start, Time};
 
 /// 48 hours, in milliseconds.
 const MAX_MILLIS: u64 = 48 * 3_600_000;

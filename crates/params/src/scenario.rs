@@ -1,11 +1,12 @@
 //! Converts URL parameters into a [`Setup`]. This is the only place where a scenario is turned into
 //! faults.
 
+use locksim_model::protocol::{ClientRules, Protocol, Transport};
+use locksim_model::service::{FailoverMode, ServiceProfile};
 use locksim_model::{
-    AbortPolicy, Anchor, ClientId, ClientRules, ClientSetup, Clients, Duration, Extent,
-    FailoverMode, Fault, FaultKind, FaultList, JobTrigger, Protocol, ReleasePolicy, RenewalPolicy,
-    Route, ServerId, ServiceProfile, Setup, Start, StorageCheck, StorageCheckKind, Target, Time,
-    Transport, Workload, WorkloadKind,
+    AbortPolicy, Anchor, Backoff, ClientId, ClientSetup, Clients, Duration, Extent, Fault,
+    FaultKind, FaultList, JobTrigger, ReleasePolicy, RenewalPolicy, Route, ServerId, Setup, Start,
+    StorageCheck, StorageCheckKind, Target, Time, Workload, WorkloadKind,
 };
 
 use super::choices::{
@@ -80,9 +81,7 @@ impl Params {
     /// `restart=delayed`, it waits until all of those keys would have expired.
     fn restart_delay(&self, setup: &Setup) -> Duration {
         match self.restart {
-            RestartMode::Delayed => {
-                (setup.profile().finite_lease() + Duration::from_secs(1)).min(*ranges::FAULT.end())
-            }
+            RestartMode::Delayed => setup.profile().beyond_lease().min(*ranges::FAULT.end()),
             RestartMode::Immediate => Duration::ZERO,
         }
     }
@@ -118,6 +117,7 @@ impl Params {
             interval, deadline, latency, jitter, seed, every, retry_work: retries, ..
         } = self;
         let release = ReleasePolicy { timing: self.unlock, min_hold: self.hold };
+        let last_client = ClientId::first(self.clients.into()).last().unwrap_or(ClientId::A);
         let mut setup = Setup {
             service: self.lock_service(),
             workload: match self.workload {
@@ -126,7 +126,7 @@ impl Params {
                 WorkloadKind::Leader => Workload::Leader { retries },
             },
             check: self.storage_check(),
-            clients: Clients::new(self.clients, |id| self.client_setup(id)),
+            clients: Clients::up_to(last_client, |id| self.client_setup(id)),
             client_rules: ClientRules::Standard,
             transport: Transport::Ideal,
             interval,
@@ -139,6 +139,12 @@ impl Params {
             restart_delay: Duration::ZERO,
             faults: FaultList::default(),
             seed,
+            backoff: if self.worst_backoff && self.has_option(ServiceOption::WorstBackoff) {
+                Backoff::Longest
+            } else {
+                Backoff::Seeded
+            },
+            min_duration: Duration::ZERO,
         };
         self.configure_library(&mut setup);
         // The restart delay and the faults depend on the lease, which the library may have set.
@@ -235,7 +241,7 @@ impl Params {
             |fault| single(fault, Start::After { client: a, anchor: Anchor::Work, offset });
         let permanent = |kind| during_work(Fault::new(kind, Target::Client(a), Extent::Forever));
         let (duration, extent) = (self.pause, Extent::For(self.pause));
-        let step = Extent::By(profile.finite_lease() + Duration::from_secs(1));
+        let step = Extent::By(profile.beyond_lease());
         match self.scenario {
             Scenario::Normal | Scenario::Overrun | Scenario::SchedulerSkew => FaultList::default(),
             Scenario::Pause => match self.pause_at {

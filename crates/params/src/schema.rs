@@ -5,9 +5,12 @@ pub(super) mod value;
 
 use std::ops::RangeInclusive;
 
+use locksim_model::fault::Ppm;
+use locksim_model::protocol::{ReleaseMode, RenewMode};
+use locksim_model::service::{FailoverMode, LeaseClock};
 use locksim_model::{
-    Duration, FailoverMode, FaultKind, JobTrigger, LeaseClock, OutageMode, Ppm, ReleaseMode,
-    ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind, WorkloadKind,
+    Duration, FaultKind, JobTrigger, OutageMode, ReleaseTiming, ServiceKind, StorageCheckKind,
+    WorkloadKind,
 };
 use value::{AUTO, Value, ValueKind};
 
@@ -239,7 +242,7 @@ keys! {
         |params| params.has_option(ServiceOption::Pool), params.pool, to_keyword_value(PoolMode::keyword), from_keyword_value(PoolMode::from_keyword);
     KEEPALIVE "keepalive" as "An unresponsive host is dropped after": ValueKind::Seconds(ranges::KEEPALIVE), "How long PostgreSQL keeps the connection to an unresponsive host open, in seconds: the TCP keepalive idle time plus all probes.",
         |params| params.has_option(ServiceOption::Keepalive), params.keepalive, Value::Duration, Value::duration;
-    WORST_BACKOFF "worst-backoff" as "Waiters use the worst-case backoff": ValueKind::Switch, "Whether a client that polls for the lock gets worst-case backoff delays instead of random delays, so that it takes over as late as possible.",
+    WORST_BACKOFF "worst-backoff" as "Clients use the worst-case backoff": ValueKind::Switch, "Whether a client that polls for the lock or reconnects gets worst-case backoff delays instead of random delays.",
         |params| params.has_option(ServiceOption::WorstBackoff), params.worst_backoff, Value::Switch, Value::switch;
     NODES "nodes" as "Servers": ValueKind::Choice(SERVER_COUNTS), "The number of Redlock servers.",
         |params| params.has_option(ServiceOption::Nodes), params.nodes, server_count_value,

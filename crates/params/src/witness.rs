@@ -1,9 +1,9 @@
 //! Converts a witness back into URL parameters. A witness is an example run that the model has
 //! found to demonstrate a failure or a limit.
 
-use locksim_model::{
-    AbortPolicy, ClientId, Fault, FaultList, PollingPolicy, Protocol, RenewalPolicy, Setup, Time,
-};
+use std::fmt;
+
+use locksim_model::{AbortPolicy, Backoff, ClientId, Fault, FaultList, RenewalPolicy, Setup, Time};
 
 use crate::choices::{ClientABehavior, RenewalChoice, Scenario};
 use crate::params::Params;
@@ -83,6 +83,16 @@ impl Resolved {
     }
 }
 
+/// Formats as the query string of a link, without validating the values.
+impl fmt::Debug for Params {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let defaults = default_query(self.library).params;
+        let changed = KEYS.iter().filter(|key| self.get(key) != defaults.get(key));
+        let pairs = changed.map(|key| format!("{}={}", key.name, key.kind.print(self.get(key))));
+        write!(out, "?{}", pairs.collect::<Vec<_>>().join("&"))
+    }
+}
+
 /// Returns `base` updated with the values of `witness`. Only the values that the fault search or
 /// the limit computation can change are copied.
 fn with_values_of(base: Params, witness: &Setup) -> Params {
@@ -90,14 +100,6 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
     let starts = witness.client_ids().fold(StartTimes::default(), |starts, id| {
         starts.with(id, witness.clients[id].start.since(Time::ZERO))
     });
-    let (tries, worst_backoff) = match witness.profile().protocol {
-        Protocol::Keys(rules) => {
-            let PollingPolicy { max_attempts, worst_case_backoff, .. } = rules.polling;
-            (max_attempts, worst_case_backoff)
-        }
-        Protocol::Record(rules) => (base.tries, rules.worst_case_backoff),
-        Protocol::Sessions(_) | Protocol::Connection(_) => (base.tries, base.worst_backoff),
-    };
     Params {
         clients: witness.clients.count(),
         starts,
@@ -111,9 +113,9 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         jitter: witness.jitter,
         seed: witness.seed,
         faults: witness.faults,
-        tries,
+        tries: witness.profile().max_attempts(),
         max_wait: witness.profile().max_wait(),
-        worst_backoff,
+        worst_backoff: witness.backoff == Backoff::Longest,
         ..base
     }
 }

@@ -9,15 +9,17 @@ pub mod sweep;
 
 use std::sync::LazyLock;
 
+use locksim_model::event::{LockEndReason, Token, Write};
 use locksim_model::search::{Bounds, Search};
+use locksim_model::service::ServiceProfile;
+use locksim_model::trace::{Span, SpanKind};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, LockEndReason, OutcomeClass, Service, ServiceKind,
-    ServiceProfile, Span, SpanKind, Time, Token, Trace, Write,
+    ClientId, Duration, Event, EventKind, OutcomeClass, Service, ServiceKind, Time, Trace,
 };
 use locksim_params::{AnalysisOptions, Params, Query, Resolved, ResolvedQuery};
 pub use random::{
-    any_setups, custom_setups, long_setups, mixed_setups, sample, small_setups_with, update_setups,
-    workload_setups,
+    any_setups, custom_setups, logarithmic, long_setups, mixed_setups, sample, seeded,
+    small_setups_with, update_setups, workload_setups,
 };
 
 /// The client that every scenario injects its fault into.
@@ -37,7 +39,7 @@ pub struct SimulatedRun {
 impl SimulatedRun {
     /// Simulates a run.
     pub fn of(resolved: &Resolved) -> SimulatedRun {
-        SimulatedRun { resolved: *resolved, trace: Trace::of(*resolved.setup()) }
+        SimulatedRun { resolved: *resolved, trace: Trace::of(resolved.setup()) }
     }
 
     /// Returns the validated value of every URL parameter.

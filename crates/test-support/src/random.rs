@@ -3,9 +3,10 @@
 use std::cell::Cell;
 use std::ops::RangeInclusive;
 
+use locksim_model::fault::Ppm;
+use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    Anchor, ClientId, Duration, Fault, FaultKind, FaultList, Ppm, ReleaseMode, RenewMode,
-    ServiceKind, Start, Time, WorkloadKind,
+    Anchor, ClientId, Duration, Fault, FaultKind, FaultList, ServiceKind, Start, Time, WorkloadKind,
 };
 use locksim_params::library::LibraryId;
 use locksim_params::{
@@ -14,7 +15,7 @@ use locksim_params::{
 };
 use proptest::prelude::*;
 use proptest::sample::Index;
-use proptest::strategy::ValueTree as _;
+use proptest::strategy::ValueTree;
 use proptest::test_runner::{RngSeed, TestRunner};
 
 /// The default range for pauses and work. Runs that last hours take many steps, so only
@@ -34,6 +35,13 @@ fn durations(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration>
         2 => min..=max,
     ]
     .prop_map(Duration::from_micros)
+}
+
+/// Generates whole milliseconds in `range`, with every order of magnitude equally likely.
+pub fn logarithmic(range: RangeInclusive<Duration>) -> impl Strategy<Value = Duration> {
+    let log = |duration: &Duration| (duration.as_millis().max(1) as f64).ln();
+    (log(range.start())..=log(range.end()))
+        .prop_map(|log| Duration::from_millis(log.exp().round() as u64))
 }
 
 /// Generates `default` three times out of four, and otherwise a duration in `range`.
@@ -349,18 +357,38 @@ prop_compose! {
     }
 }
 
-/// Returns an infinite sequence of values from `strategy`, which `PROPTEST_RNG_SEED` determines.
-/// Prints that seed once for each test, so that it is part of the output of a failure.
-pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> {
+/// Returns the configuration for `cases` inputs, which `PROPTEST_RNG_SEED` determines. Prints that
+/// seed once for each test, so that it is part of the output of a failure.
+pub fn seeded(cases: u32) -> ProptestConfig {
     thread_local!(static HAS_PRINTED_SEED: Cell<bool> = const { Cell::new(false) });
-    let mut runner = TestRunner::default();
-    if let RngSeed::Fixed(seed) = runner.config().rng_seed
+    let config = ProptestConfig::with_cases(cases);
+    if let RngSeed::Fixed(seed) = config.rng_seed
         && !HAS_PRINTED_SEED.replace(true)
     {
         println!("PROPTEST_RNG_SEED={seed}");
     }
+    config
+}
+
+/// The latest value of a [`sample`], which is printed if the test panics.
+struct LastInput<T: ValueTree>(Option<T>);
+
+impl<T: ValueTree> Drop for LastInput<T> {
+    fn drop(&mut self) {
+        if let Some(input) = self.0.as_ref().filter(|_| std::thread::panicking()) {
+            println!("last input: {:?}", input.current());
+        }
+    }
+}
+
+/// Returns an infinite sequence of [`seeded`] values from `strategy`.
+pub fn sample<T>(strategy: impl Strategy<Value = T>) -> impl Iterator<Item = T> {
+    let (mut runner, mut last) = (TestRunner::new(seeded(u32::MAX)), LastInput(None));
     std::iter::repeat_with(move || {
-        strategy.new_tree(&mut runner).expect("strategy should produce a value").current()
+        let tree = strategy.new_tree(&mut runner).expect("strategy should produce a value");
+        let value = tree.current();
+        drop(std::mem::replace(&mut last, LastInput(Some(tree))));
+        value
     })
 }
 

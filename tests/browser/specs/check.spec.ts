@@ -114,7 +114,7 @@ test("a pasted configuration gets its fix as an edit, on the first screen of the
     '@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT10S")',
   );
   await expect(page.locator(".fix ins")).toBeInViewport({ ratio: 1 });
-  await expect(page.getByText("If the job must run only once every")).toBeVisible();
+  await expect(page.getByText("For about one run every")).toBeVisible();
   expect(page.url()).not.toContain("secret");
   expect(await axeViolations(page)).toEqual([]);
   expect(await scrollsHorizontally(page)).toBe(false);

@@ -116,7 +116,7 @@ for (let session = 0; session < SESSIONS; session += 1) {
       if (performed.length >= ACTIONS / 2 && !midway.JSHeapUsedSize) midway = await memory();
       // A control may disappear just as it is clicked, which is not a bug.
       performed.push(await act(page, random).catch((error: Error) => error.message.split("\n")[0]));
-      expect(errors, performed.slice(-8).join("\n")).toEqual([]);
+      expect(errors, [...performed.slice(-8), page.url()].join("\n")).toEqual([]);
     }
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);

@@ -80,7 +80,7 @@ fn linked_runs_match_article_claims() {
     for link in CHAPTERS.iter().flat_map(|chapter| links(chapter.section_html)) {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
-        let outcome = Outcome::of(*Query::parse(query).0.run().setup());
+        let outcome = Outcome::of(Query::parse(query).0.run().setup());
         assert_eq!(
             (stored_value_name(outcome.stored).as_str(), outcome.class()),
             (*stored, *class),
@@ -112,7 +112,7 @@ fn every_service_can_lose_data_unless_writes_are_conditional() {
                 scenario,
                 storage,
             );
-            Outcome::of(*query.setup()).class()
+            Outcome::of(query.setup()).class()
         };
         assert_ne!(
             class_with(StorageCheckKind::Conditional),
@@ -126,7 +126,7 @@ fn every_service_can_lose_data_unless_writes_are_conditional() {
                 scenario,
                 StorageCheckKind::Unchecked,
             );
-            other == service && Outcome::of(*query.setup()).class() == OutcomeClass::Corrupted
+            other == service && Outcome::of(query.setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(loses_data), "{service:?} never loses data");
     }

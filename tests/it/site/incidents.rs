@@ -10,7 +10,7 @@ use locksim_view::diagram::Scene;
 use locksim_view::text::log_text;
 
 fn outcome(query: &str) -> Outcome {
-    Outcome::of(*Query::parse(query).0.run().setup())
+    Outcome::of(Query::parse(query).0.run().setup())
 }
 
 fn incident(label: &str) -> &'static Incident {

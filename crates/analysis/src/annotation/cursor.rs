@@ -1,9 +1,8 @@
 //! Iterates over a trace, tracking client state and deciding which events are worth reporting.
 
-use locksim_model::{
-    ClientId, Duration, Event, EventKind, LockEndReason, MessageTopic, Node, Observer as _,
-    OutcomeTracker, ServerId, Setup, Trace,
-};
+use locksim_model::engine::OutcomeTracker;
+use locksim_model::event::{LockEndReason, MessageTopic, Node, Observer as _};
+use locksim_model::{ClientId, Duration, Event, EventKind, ServerId, Setup, Trace};
 
 use crate::run::Run;
 

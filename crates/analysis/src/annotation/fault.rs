@@ -1,6 +1,7 @@
 //! Annotations for client faults.
 
-use locksim_model::{ClientId, ClockDirection, Duration, Event, EventKind, Ppm, ServerId, Time};
+use locksim_model::fault::{ClockDirection, Ppm};
+use locksim_model::{ClientId, Duration, Event, EventKind, ServerId, Time};
 
 use super::cursor::TraceCursor;
 use crate::run::{ClientAttempt, DelayedMessage, Run};

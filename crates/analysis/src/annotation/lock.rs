@@ -1,6 +1,7 @@
 //! Annotations for what a client knows about its lock.
 
-use locksim_model::{AbortPolicy, ClientId, Event, EventKind, LockValue, Time, Token};
+use locksim_model::event::{LockValue, Token};
+use locksim_model::{AbortPolicy, ClientId, Event, EventKind, Time};
 
 use super::cursor::{AcquireFailure, TraceCursor};
 

@@ -18,7 +18,8 @@ pub use cursor::AcquireFailure;
 use cursor::TraceCursor;
 pub use fault::{FaultAnnotation, PausePhase, Reachability, ResumeState};
 pub use lock::{ExpiryAwareness, LockAnnotation, RenewalSeries};
-use locksim_model::{ClientId, Event, EventKind, Node, RunEndReason, ServerId, Time};
+use locksim_model::event::Node;
+use locksim_model::{ClientId, Event, EventKind, RunEndReason, ServerId, Time};
 pub use server::ServerAnnotation;
 pub use storage::{StorageAnnotation, WriteAcceptance, WriteRejection};
 pub use tenure::{

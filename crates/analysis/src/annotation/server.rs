@@ -1,6 +1,8 @@
 //! Annotations for faults of the lock service.
 
-use locksim_model::{ClientId, Duration, Event, EventKind, LockEndReason, OutageMode, Ppm};
+use locksim_model::event::LockEndReason;
+use locksim_model::fault::Ppm;
+use locksim_model::{ClientId, Duration, Event, EventKind, OutageMode};
 
 use super::cursor::TraceCursor;
 use crate::run::DisplacedHolder;

@@ -1,6 +1,7 @@
 //! Annotations for storage events.
 
-use locksim_model::{ClientId, Event, EventKind, Period, RejectReason, Write};
+use locksim_model::event::{Period, RejectReason, Write};
+use locksim_model::{ClientId, Event, EventKind};
 
 use super::cursor::TraceCursor;
 

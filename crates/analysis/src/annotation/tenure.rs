@@ -1,8 +1,7 @@
 //! Annotations for who holds the lock, according to the service.
 
-use locksim_model::{
-    ClientId, Duration, Event, EventKind, LockEndReason, LockValue, Node, Period, Time, Token,
-};
+use locksim_model::event::{LockEndReason, LockValue, Node, Period, Token};
+use locksim_model::{ClientId, Duration, Event, EventKind, Time};
 
 use super::cursor::{TraceCursor, is_same_key_change};
 use crate::run::{ClientAttempt, Interval, Run, Tenure};

@@ -1,8 +1,7 @@
 //! Annotations for the work that a client does under the lock.
 
-use locksim_model::{
-    AbortReason, ClientId, Event, EventKind, Period, RejectReason, SkipReason, Time, Token,
-};
+use locksim_model::event::{AbortReason, Period, RejectReason, SkipReason, Token};
+use locksim_model::{ClientId, Event, EventKind, Time};
 
 use super::cursor::TraceCursor;
 use crate::run::{Run, Tenure};

@@ -1,8 +1,8 @@
 //! Determines when each fault of a run starts.
 
-use locksim_model::{
-    Duration, Event, Extent, Fault, FaultKind, FaultList, Node, Observer, Time, World,
-};
+use locksim_model::engine::World;
+use locksim_model::event::{Node, Observer};
+use locksim_model::{Duration, Event, Extent, Fault, FaultKind, FaultList, Time};
 use locksim_params::{Resolved, ranges};
 
 /// The start time of each fault in a run, together with the faults that the user can add.
@@ -22,7 +22,7 @@ impl FaultTimes {
     pub fn of(run: &Resolved) -> FaultTimes {
         let faults = run.setup().faults;
         let mut observer = FaultObserver { start_times: vec![None; faults.len()] };
-        let mut world = World::new(*run.setup());
+        let mut world = World::new(run.setup());
         while observer.start_times.contains(&None) && world.step(&mut observer).is_continue() {}
         let faults = faults.iter().copied().zip(observer.start_times).collect();
         FaultTimes {
@@ -102,7 +102,7 @@ fn possible_faults(run: &Resolved) -> Vec<Fault> {
         for target in setup.targets(kind) {
             faults.extend(kind.rules().extents.iter().map(|&extent| {
                 let amount = match extent {
-                    Extent::By(_) => setup.profile().finite_lease() + second,
+                    Extent::By(_) => setup.profile().beyond_lease(),
                     _ => run.params().pause.max(second),
                 };
                 Fault::new(kind, target, extent.with_amount(amount))

@@ -1,6 +1,7 @@
 //! The editable fields of a fault, which the UI presents as a sentence.
 
-use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, Node, Start, Target, Time};
+use locksim_model::event::Node;
+use locksim_model::{Anchor, ClientId, Duration, Extent, Fault, Start, Target, Time};
 use locksim_params::Resolved;
 
 use super::fault_times::FaultTimes;

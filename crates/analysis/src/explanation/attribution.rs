@@ -1,12 +1,12 @@
 //! Links the causes of a violation to their effects in the trace.
 
-use locksim_model::{
-    ClientId, EventKind, Fault, LockEndReason, Outcome, Property, Protocol, RenewMode, Setup,
-    StepBudget, Target, Trace,
-};
+use locksim_model::engine::StepBudget;
+use locksim_model::event::LockEndReason;
+use locksim_model::protocol::{Protocol, RenewMode};
+use locksim_model::{ClientId, EventKind, Fault, Outcome, Property, Setup, Target, Trace};
 use locksim_params::{Key, schema};
 
-use crate::diagnosis::{Cause, is_violated, without_causes};
+use crate::diagnosis::{Cause, is_violated, rerun_without};
 use crate::run::{DelayedMessage, Run, Tenure};
 
 /// The causes of a violation, split by whether they took effect. Each list is in the order in which
@@ -73,9 +73,9 @@ impl Attribution {
         budget: &StepBudget,
     ) -> Attribution {
         let is_masked = |fault: Fault| {
-            let without_fault = without_causes(&run.resolved, &[Cause::Fault(fault)]);
+            let without_fault = rerun_without(&run.resolved, &run.trace, &[Cause::Fault(fault)]);
             causes.len() > 1
-                && Trace::with_budget(*without_fault.setup(), budget).events == run.trace.events
+                && Trace::with_budget(&without_fault, budget).events == run.trace.events
         };
         let mut attribution = Attribution { observed: Vec::new(), masked: Vec::new() };
         for &cause in causes.iter().rev() {
@@ -103,7 +103,7 @@ fn minimal_fault(run: &Run, property: Property, fault: Fault, budget: &StepBudge
     let is_sufficient = |milder: &Fault| {
         let faults =
             run.setup().faults.filter_map(|_, it| Some(if it == fault { *milder } else { it }));
-        is_violated(property, &Outcome::with_budget(Setup { faults, ..*run.setup() }, budget))
+        is_violated(property, &Outcome::with_budget(&Setup { faults, ..*run.setup() }, budget))
     };
     fault.implied_fault().filter(is_sufficient).unwrap_or(fault)
 }

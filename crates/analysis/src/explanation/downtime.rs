@@ -1,9 +1,11 @@
 //! Measures downtime, and finds its causes by rerunning the simulation without each possible cause.
 
-use locksim_model::{ClientId, Duration, Fault, LockEndReason, StepBudget, WhatIf, World};
+use locksim_model::engine::{StepBudget, WhatIf, World};
+use locksim_model::event::LockEndReason;
+use locksim_model::{ClientId, Duration, Fault};
 
 use super::evidence::LeaseAge;
-use crate::diagnosis::{Cause, without_causes};
+use crate::diagnosis::{Cause, rerun_without};
 use crate::run::{NEVER, Run};
 
 /// The longest interval of a run in which a live client wanted to work but no client did.
@@ -94,7 +96,8 @@ impl Downtime {
         };
         let is_significant = |saved: Duration| saved * 20 > duration && saved >= MIN_REPORTED_DELAY;
         let is_responsible = |fault: &Fault| {
-            let world = World::new(*without_causes(&run.resolved, &[Cause::Fault(*fault)]).setup());
+            let world =
+                World::new(&rerun_without(&run.resolved, &run.trace, &[Cause::Fault(*fault)]));
             let onset = span.from + duration.min(MIN_REPORTED_DELAY);
             let triggers_downtime =
                 world.clone().downtime_between(span.from, onset, budget).is_zero();
@@ -137,7 +140,8 @@ impl Downtime {
             awaited_lock_end: end_reason
                 .filter(|_| tenure.is_some_and(|it| is_significant(it.span.to.since(span.from)))),
             causes: costs.into_iter().map(|(cause, _)| cause).collect(),
-            is_mostly_explained: duration > setup.profile().finite_lease() && total * 2 > duration,
+            is_mostly_explained: setup.profile().lease().is_none_or(|lease| duration > lease)
+                && total * 2 > duration,
         })
     }
 }

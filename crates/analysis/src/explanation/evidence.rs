@@ -1,9 +1,8 @@
 //! Collects the evidence for each violation from a run.
 
-use locksim_model::{
-    AbortReason, ClientId, Duration, EventKind, Fault, Property, StepBudget, StorageCheckKind,
-    Token, WhatIf,
-};
+use locksim_model::engine::{StepBudget, WhatIf};
+use locksim_model::event::{AbortReason, Token};
+use locksim_model::{ClientId, Duration, EventKind, Fault, Property, StorageCheckKind};
 use locksim_params::schema;
 
 use super::attribution::{UncheckedRenewal, find_unchecked_renewal};
@@ -306,7 +305,8 @@ fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
         })
     });
     let setup = *run.setup();
-    let until = run.trace.end + setup.profile().finite_lease() + setup.handover_delay();
+    let until =
+        run.trace.end + setup.profile().lease().unwrap_or_default() + setup.handover_delay();
     if run.trace.outcome.is_unsafe() {
         StepdownEffect::Insufficient
     } else if is_late && !run.trace.outcome.is_protected {

@@ -11,7 +11,8 @@ pub use evidence::{
     DuplicateAcquisition, Evidence, LeaseAge, NearMissReason, OverwriteCause, StepdownEffect,
     StuckReason,
 };
-use locksim_model::{OutcomeClass, Property, StepBudget, Target};
+use locksim_model::engine::StepBudget;
+use locksim_model::{OutcomeClass, Property, Target};
 use locksim_params::{RenewalChoice, Resolved, schema};
 pub use safe_outcome::{
     JobOutcome, Leadership, RetryOutcome, SafeOutcome, SafetyReason, TermOutcome, Termination,

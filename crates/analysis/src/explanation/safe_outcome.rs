@@ -1,8 +1,7 @@
 //! Explains why a run had no violation.
 
-use locksim_model::{
-    AbortReason, ClientId, Duration, EventKind, LockEndReason, OutcomeClass, Period, RejectReason,
-};
+use locksim_model::event::{AbortReason, LockEndReason, Period, RejectReason};
+use locksim_model::{ClientId, Duration, EventKind, OutcomeClass};
 
 use crate::run::{
     ClientAttempt, NEVER, RejectedWrite, Run, ServiceFault, ServiceFaultKind, Tenure,

@@ -120,7 +120,7 @@ pub struct Mapper {
 impl Mapper {
     /// Prepares the map of `setup`, ignoring its faults. The workload must be a single update.
     pub fn new(setup: &Setup) -> Mapper {
-        let base = Trace::of(setup.with_faults([]));
+        let base = Trace::of(&setup.with_faults([]));
         let space = SearchSpace::new(base.setup, Bounds::default());
         let search_bound = space.with_horizon(*ranges::FAULT.end()).max_duration();
         let sweeps = FaultSite::all(setup).flat_map(|site| {

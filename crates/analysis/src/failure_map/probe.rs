@@ -2,10 +2,9 @@
 
 use std::hash::{DefaultHasher, Hash, Hasher};
 
-use locksim_model::{
-    ClientId, Event, EventKind, Observer, Outcome, OutcomeTracker, RunEndReason, Setup, Version,
-    World, Write,
-};
+use locksim_model::engine::{OutcomeTracker, World};
+use locksim_model::event::{Observer, Version, Write};
+use locksim_model::{ClientId, Event, EventKind, Outcome, RunEndReason, Setup};
 
 /// What became of the data in a run, from best to worst.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -102,7 +101,7 @@ impl Observer for HistoryObserver {
 impl Probe {
     /// Runs `setup`, and adds the number of simulation steps to `steps`.
     pub fn of(setup: Setup, steps: &mut u64) -> Probe {
-        let (mut world, mut observer) = (World::new(setup), HistoryObserver::default());
+        let (mut world, mut observer) = (World::new(&setup), HistoryObserver::default());
         while world.step(&mut observer).is_continue() {
             *steps += 1;
         }

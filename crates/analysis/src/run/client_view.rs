@@ -37,7 +37,13 @@ impl Run {
         };
         let events: Vec<Event> = self.client_a_events().filter_map(observe).collect();
         let end = events.last().map_or(Time::ZERO, |event| event.at).max(events::MIN_DISPLAY_END);
-        let trace = Trace { setup: *resolved.setup(), events, end, outcome: Outcome::default() };
+        let trace = Trace {
+            last_fault_at: None,
+            setup: *resolved.setup(),
+            events,
+            end,
+            outcome: Outcome::default(),
+        };
         let (mut a, mut later_attempts) = events::client_attempts(ClientId::A, &trace);
         later_attempts.iter_mut().chain([&mut a]).for_each(|attempt| attempt.resolve_tenure(&[]));
 

@@ -1,9 +1,8 @@
 //! Extracts attempts, tenures, lock keys and service faults from a trace.
 
-use locksim_model::{
-    ClientId, Event, EventKind, LockEndReason, Node, RunEndReason, SkipReason, Span, SpanKind,
-    Time, Trace,
-};
+use locksim_model::event::{LockEndReason, Node, SkipReason};
+use locksim_model::trace::{Span, SpanKind};
+use locksim_model::{ClientId, Event, EventKind, RunEndReason, Time, Trace};
 use locksim_params::Scenario;
 
 use super::NEVER;

@@ -1,6 +1,8 @@
 //! Describes a failover from one lock server to another, and what the second server knows.
 
-use locksim_model::{ClientId, Duration, LockEndReason, Protocol, Time};
+use locksim_model::event::LockEndReason;
+use locksim_model::protocol::Protocol;
+use locksim_model::{ClientId, Duration, Time};
 
 use super::types::{Interval, ServiceFaultKind};
 use super::{NEVER, Run};

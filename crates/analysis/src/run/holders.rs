@@ -1,6 +1,7 @@
 //! Classifies what a lock holder is doing, and why it continues after losing the lock.
 
-use locksim_model::{ClientId, Duration, Event, EventKind, LockEndReason, Period};
+use locksim_model::event::{LockEndReason, Period};
+use locksim_model::{ClientId, Duration, Event, EventKind};
 
 use super::Run;
 use super::types::ClientAttempt;

@@ -11,9 +11,11 @@ mod types;
 
 pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolder, StaleHolderReason};
+use locksim_model::event::{LockEndReason, MessageTopic, Token, Write};
+use locksim_model::property::Proof;
 use locksim_model::{
-    ClientId, Duration, EventKind, FaultKind, LockEndReason, MessageTopic, Proof, Property, Route,
-    Setup, StorageCheckKind, Time, Token, Trace, WorkloadKind, Write,
+    ClientId, Duration, EventKind, FaultKind, Property, Route, Setup, StorageCheckKind, Time,
+    Trace, WorkloadKind,
 };
 use locksim_params::{Params, Resolved};
 pub use progress::ScheduledJob;
@@ -71,7 +73,7 @@ pub struct Run {
 impl Run {
     /// Simulates a run and groups its events.
     pub fn of(resolved: &Resolved) -> Run {
-        Run::from_trace(resolved, Trace::of(*resolved.setup()))
+        Run::from_trace(resolved, Trace::of(resolved.setup()))
     }
 
     /// Returns the URL parameters, for display and editing. Use [`Run::setup`] for the values that
@@ -396,7 +398,16 @@ impl Run {
         tenure.end_reason == Some(LockEndReason::Expired)
             && self.setup().profile().uses_client_clocks()
             && has_skew
-            && !self.is_local_lease_expired(tenure.client, tenure.span.to)
+            && self.lease_end(tenure) > Some(tenure.span.to)
+    }
+
+    /// Returns when the last lease of a tenure ends, even if its client never saw the grant.
+    fn lease_end(&self, tenure: &Tenure) -> Option<Time> {
+        let request = self.trace.events[..tenure.event].iter().rfind(|event| {
+            event.client() == Some(tenure.client) && event.kind == EventKind::LockRequested
+        });
+        let first = request.map(|event| event.at + self.setup().granted_lease());
+        first.max(self.local_deadline(tenure.client, tenure.span.to))
     }
 
     /// Returns the service fault that starts exactly at `at`.

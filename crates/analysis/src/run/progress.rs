@@ -1,8 +1,9 @@
 //! Tracks whether work gets done: scheduled jobs, downtime, and overlapping work.
 
+use locksim_model::engine::OutcomeTracker;
+use locksim_model::event::{Observer as _, Period, SkipReason};
 use locksim_model::{
-    ClientId, Event, EventKind, JobTrigger, Observer as _, OutcomeClass, OutcomeTracker, Period,
-    RunEndReason, SkipReason, Time, Trace,
+    ClientId, Event, EventKind, JobTrigger, OutcomeClass, RunEndReason, Time, Trace,
 };
 
 use super::types::{ClientAttempt, Interval, Overlap};

@@ -1,6 +1,7 @@
 //! Reconstructs what each client read from storage.
 
-use locksim_model::{ClientId, Duration, Event, EventKind, StorageCheck, Time, Token, Version};
+use locksim_model::event::{Token, Version};
+use locksim_model::{ClientId, Duration, Event, EventKind, StorageCheck, Time};
 
 use super::{NEVER, Run};
 

@@ -1,9 +1,10 @@
 //! The types that make up a [`Run`](super::Run).
 
-use locksim_model::{
-    AbortReason, ClientId, ClockDirection, Duration, LockEndReason, MessageTopic, Period, Ppm,
-    RejectReason, Route, ServerId, Time, Token, Version, Write,
+use locksim_model::event::{
+    AbortReason, LockEndReason, MessageTopic, Period, RejectReason, Token, Version, Write,
 };
+use locksim_model::fault::{ClockDirection, Ppm};
+use locksim_model::{ClientId, Duration, Route, ServerId, Time};
 use serde::{Deserialize, Serialize};
 
 use super::NEVER;

@@ -4,7 +4,8 @@ use std::mem::discriminant;
 
 use locksim_analysis::annotation::{AnnotatedEvent, Annotation, TenureAnnotation, WorkAnnotation};
 use locksim_analysis::{Run, annotate};
-use locksim_model::{EventKind, FaultKind, LockEndReason, ServiceKind};
+use locksim_model::event::LockEndReason;
+use locksim_model::{EventKind, FaultKind, ServiceKind};
 use locksim_params::{Keyword, Query, faults};
 
 fn run(query: &str) -> Run {

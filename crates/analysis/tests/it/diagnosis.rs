@@ -1,7 +1,7 @@
 //! Tests that the diagnosis finds the causes of each violation.
 
 use locksim_analysis::diagnose;
-use locksim_analysis::diagnosis::{candidate_causes, without_causes};
+use locksim_analysis::diagnosis::{candidate_causes, rerun_without, without_causes};
 use locksim_model::{EventKind, Outcome, OutcomeClass, Property, ServiceKind, Trace, WorkloadKind};
 use locksim_params::Keyword;
 use locksim_test_support::{SimulatedRun, any_setups, query_string, run, run_query, sample, sweep};
@@ -44,7 +44,7 @@ fn causes_are_minimal_and_removing_them_eliminates_violation() {
         let SimulatedRun { resolved, trace } = run(params);
         let (diagnosis, query) = (diagnose(&resolved, &trace), resolved.print());
         let persists = |property: Property, causes: &[_]| {
-            property.occurred_in(&Outcome::of(*without_causes(&resolved, causes).setup()))
+            property.occurred_in(&Outcome::of(&rerun_without(&resolved, &trace, causes)))
         };
         for finding in &diagnosis.findings {
             assert!(!persists(finding.property, &finding.causes), "{query}");
@@ -77,7 +77,7 @@ fn causes_are_minimal_and_removing_them_eliminates_violation() {
 #[test]
 fn protected_run_has_no_lost_update_duplicate_or_work_overlap() {
     for params in sample(any_setups()).take(sweep::input_count(10_000)) {
-        let outcome = Outcome::of(*params.resolve().setup());
+        let outcome = Outcome::of(params.resolve().setup());
         assert!(
             !outcome.is_protected || outcome.class() >= OutcomeClass::Stuck,
             "{}",
@@ -112,7 +112,7 @@ fn removing_all_candidate_causes_makes_run_safe() {
             run_query(&format!("service={}&work=20&latency=300&clients=4", service.keyword()))
                 .resolved;
         assert_eq!(
-            Outcome::of(*without_causes(&resolved, &candidate_causes(&resolved)).setup()).class(),
+            Outcome::of(without_causes(&resolved, &candidate_causes(&resolved)).setup()).class(),
             OutcomeClass::Safe
         );
     }

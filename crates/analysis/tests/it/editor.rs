@@ -3,7 +3,8 @@
 use locksim_analysis::editor::{
     FaultEdit, FaultTimes, apply_edit, fault_fields, next_default_fault,
 };
-use locksim_model::{ClientId, Node, ServerId, Time};
+use locksim_model::event::Node;
+use locksim_model::{ClientId, ServerId, Time};
 use locksim_params::{Resolved, faults};
 use locksim_test_support::parse_query;
 

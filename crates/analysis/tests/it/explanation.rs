@@ -1,7 +1,7 @@
 //! Tests of explaining a run with a limit on the number of simulation steps.
 
 use locksim_analysis::{Run, explain, explain_within};
-use locksim_model::StepBudget;
+use locksim_model::engine::StepBudget;
 use locksim_test_support::{any_setups, query_string, sample, sweep};
 
 #[test]

@@ -2,10 +2,11 @@
 
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite, Mapper, Statement, Strip};
 use locksim_model::limits::Limits;
+use locksim_model::protocol::ReleaseMode;
 use locksim_model::search::{Bounds, FaultKinds, Search, SearchAnswer, SearchSpace};
 use locksim_model::{
-    Anchor, ClientId, Duration, EventKind, Fault, FaultKind, Outcome, ReleaseMode, ServiceKind,
-    Setup, Start, Trace,
+    Anchor, ClientId, Duration, EventKind, Fault, FaultKind, Outcome, ServiceKind, Setup, Start,
+    Trace,
 };
 use locksim_params::{Query, Resolved, ranges};
 use locksim_test_support::{
@@ -24,14 +25,14 @@ const SEARCH_BUDGET: u64 = 1_000_000;
 fn random_runs(count: usize) -> impl Iterator<Item = Resolved> {
     let (typical, any) = (sample(custom_setups(ServiceKind::ALL)), sample(any_setups()));
     let runs = typical.zip(any).flat_map(|(one, other)| [one.resolve(), other.resolve()]);
-    let is_short = |run: &Resolved| Trace::of(run.setup().with_faults([])).events.len() < 300;
+    let is_short = |run: &Resolved| Trace::of(&run.setup().with_faults([])).events.len() < 300;
     runs.filter(|run| !run.setup().workload.kind().repeats())
         .filter(is_short)
         .take(sweep::input_count(count))
 }
 
 fn outcome_of(setup: Setup) -> DataOutcome {
-    DataOutcome::of(&Outcome::of(setup))
+    DataOutcome::of(&Outcome::of(&setup))
 }
 
 fn map_of(query: &str) -> FailureMap {
@@ -89,7 +90,7 @@ fn without_recurring_races_every_millisecond_has_outcome_of_its_band() {
                 let run_with = |fault: &Fault| map.base.with_faults([fault.with_amount(duration)]);
                 let worst = strip
                     .site
-                    .candidates(&Trace::of(map.base))
+                    .candidates(&Trace::of(&map.base))
                     .iter()
                     .map(run_with)
                     .map(outcome_of)
@@ -207,7 +208,7 @@ fn pause_after_statement_starts_before_next_statement_sends_anything() {
     let base = *resolve_query("check=on&lease=60").setup();
     let time = |anchor, is_wanted: fn(EventKind) -> bool| {
         let pause = Fault::pause(A, seconds(3)).with_start(Start::at_anchor(A, anchor));
-        let trace = Trace::of(base.with_faults([pause]));
+        let trace = Trace::of(&base.with_faults([pause]));
         first_event_time(&trace, |event| event.client() == Some(A) && is_wanted(event.kind))
     };
     let is_read = |kind| matches!(kind, EventKind::Read { .. });
@@ -227,12 +228,12 @@ fn run_opened_from_strip_is_located_on_that_strip() {
         let map = map_of(query);
         for strip in &map.strips {
             for stop in strip.stops() {
-                let trace = Trace::of(map.base.with_faults([*stop]));
+                let trace = Trace::of(&map.base.with_faults([*stop]));
                 assert_eq!(FaultSite::of(&trace), Some(strip.site), "{query}: {stop:?}");
             }
         }
     }
-    assert_eq!(FaultSite::of(&Trace::of(*resolve_query("scenario=crash").setup())), None);
+    assert_eq!(FaultSite::of(&Trace::of(resolve_query("scenario=crash").setup())), None);
 }
 
 #[test]
@@ -245,7 +246,7 @@ fn paused_client_stays_at_statement_that_it_has_executed() {
         ("write", Statement::Check),
         ("unlock", Statement::Write),
     ] {
-        let trace = Trace::of(*resolve_query(&format!("check=on&pause-at={pause_at}")).setup());
+        let trace = Trace::of(resolve_query(&format!("check=on&pause-at={pause_at}")).setup());
         assert_eq!(Statement::at(&trace, A, at_millis(3_000)), Some(statement), "{pause_at}");
         assert_eq!(Statement::at(&trace, B, at_millis(3_000)), Some(Statement::Acquire));
         assert_eq!(Statement::at(&trace, A, trace.end), None);

@@ -1,9 +1,8 @@
 //! Changes of a lock's design. Whether one is safe depends on code that we cannot see, so it is
 //! never an edit, and no fix relies on it.
 
-use locksim_model::{
-    Duration, JobTrigger, ReleaseMode, ReleaseTiming, RenewMode, StorageCheckKind,
-};
+use locksim_model::protocol::{ReleaseMode, RenewMode};
+use locksim_model::{Duration, JobTrigger, ReleaseTiming, StorageCheckKind};
 use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, schema};
 use locksim_view::Resource;
 
@@ -96,7 +95,9 @@ impl Advice {
         } else {
             RenewalChoice::Off
         };
-        let expiring = query.with_settings(Params { lease: lock.profile().finite_lease(), ..lock });
+        // Renewal needs a lease. Any will do as a start, because the advice is sized afterward.
+        let lease = lock.profile().lease().unwrap_or(Params::default().lease);
+        let expiring = query.with_settings(Params { lease, ..lock });
         let renewal =
             Advice::of(&expiring, &schema::RENEW, Params { renew, ..lock }).map(|mut advice| {
                 // If another option now sets the lease, it starts from its own default.
@@ -107,8 +108,7 @@ impl Advice {
                 advice.query.assumed = advice.query.assumed.without(&schema::LEASE);
                 advice
             });
-        let deadline =
-            Params { deadline: lock.deadline.or(Some(lock.profile().finite_lease() / 2)), ..lock };
+        let deadline = Params { deadline: lock.deadline.or(Some(lease / 2)), ..lock };
         let has_work = query.requirements.work.is_some();
         [
             Advice::of(query, &schema::TRIES, Params { tries: None, ..lock }),

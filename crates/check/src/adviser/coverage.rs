@@ -18,6 +18,9 @@ pub enum SkipReason {
     UnknownWork,
     /// A cron job recovers in time if its instances' timers fire together, but not if they drift apart.
     TimerAlignment,
+    /// An instance can be so late that the key of its period has expired, which never happens in
+    /// the model.
+    PeriodKeyExpiry,
     /// The lock has something that the model does not.
     Unmodeled(Unmodeled),
     /// The requirement has no meaning for this lock.
@@ -47,6 +50,7 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         Unmodeled::Provider | Unmodeled::OwnClient | Unmodeled::Timeouts | Unmodeled::Failsafe => {
             &[Outage]
         }
+        Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         Unmodeled::Backoff => &[Attempts],
         Unmodeled::Succession => &[FailoverTime],
         Unmodeled::NoRelease => &[Skew, Period],

@@ -1,7 +1,9 @@
 //! Measures one set of settings, and turns the measurements into findings.
 
-use locksim_model::limits::{LimitValue, has_too_many_renewals};
-use locksim_model::{Duration, JobTrigger, Outcome, ReleaseMode, Setup};
+use locksim_model::limits::LimitValue;
+use locksim_model::protocol::ReleaseMode;
+use locksim_model::{Duration, JobTrigger, Outcome, Setup};
+use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Resolved, Scenario, schema};
 use locksim_view::Resource;
@@ -18,6 +20,9 @@ use crate::query::{CheckQuery, RequirementKey, Store, differs_from_default};
 
 /// The time for which a crashed holder can block the lock without a warning.
 const SLOW_FAILOVER: Duration = Duration::from_secs(3_600);
+
+/// The lifetime of the lock of `onOneServer()` (`CacheSchedulingMutex`).
+const LARAVEL_PERIOD_KEY: Duration = Duration::from_secs(3_600);
 
 /// What is known about one set of settings.
 #[derive(Clone, PartialEq, Debug)]
@@ -125,7 +130,8 @@ impl Diagnosis {
     /// Returns a run in which the work or a pause clearly exceeds its limit.
     pub fn breaking_run(&self, requirement: Requirement) -> Option<Resolved> {
         let lock = self.query.run();
-        let lease = self.limit(requirement)?.max(lock.setup().profile().finite_lease());
+        let lease =
+            self.limit(requirement)?.max(lock.setup().profile().lease().unwrap_or_default());
         let duration = round_up(lease * 3 / 2);
         let required = if requirement == Requirement::Work {
             RequiredValues { work: Some(duration), ..self.required }
@@ -133,7 +139,7 @@ impl Diagnosis {
             // A pause during the work shows the harm, while the worst one may only cost the lock.
             let paused =
                 lock.edit(|params| (params.scenario, params.pause) = (Scenario::Pause, duration));
-            if Outcome::of(*paused.setup()).is_unsafe() {
+            if Outcome::of(paused.setup()).is_unsafe() {
                 return Some(paused);
             }
             RequiredValues { pause: Some(duration), ..self.required }
@@ -144,7 +150,19 @@ impl Diagnosis {
     /// Returns whether the model knows how a holder keeps and loses this lock.
     pub(super) fn can_simulate(&self) -> bool {
         skip_reason(&self.query, Requirement::Pause).is_none()
-            && !has_too_many_renewals(self.query.run().setup())
+    }
+
+    /// Returns what a fix must achieve, including the requirements whose limits are unknown for these
+    /// settings. Other settings may have known ones.
+    pub(super) fn required_with_unknown(&self) -> RequiredValues {
+        let is_waived = |requirement: &Requirement| {
+            !self.skipped.contains(&(*requirement, SkipReason::UnknownLimit))
+        };
+        self.required
+            .waived
+            .iter()
+            .filter(is_waived)
+            .fold(RequiredValues::of(&self.query), RequiredValues::waiving)
     }
 
     pub(super) fn fails(&self, requirement: Requirement) -> bool {
@@ -185,14 +203,16 @@ impl Diagnosis {
             }
         };
         let is_fault = matches!(requirement, Requirement::Pause | Requirement::Outage);
-        // Failover takes at least a lease, even if that is too long to simulate.
-        let is_too_slow = requirement == Requirement::FailoverTime
-            && required
-                .failover_time
-                .zip(lock.setup().granted_lease().finite())
-                .is_some_and(|(max, lease)| lease > max);
-        if measurement.limit.duration == LimitValue::Unknown && !is_too_slow {
+        let has_expiring_key = query.lock.library == Some(LibraryId::Laravel) && query.lock.once;
+        if measurement.limit.duration == LimitValue::Unknown
+            && !required.is_refuted(requirement, &lock)
+        {
             Err(SkipReason::UnknownLimit)
+        } else if requirement == Requirement::Skew
+            && has_expiring_key
+            && required.late_start() >= Some(LARAVEL_PERIOD_KEY)
+        {
+            Err(SkipReason::PeriodKeyExpiry)
         } else if requirement == Requirement::FailoverTime
             && measurement.fails()
             && self.recovers_on_schedule(&measurement)

@@ -3,8 +3,8 @@
 
 use locksim_model::limits::{DataLoss, Disruption, ToleranceSearch, max_work, with_skew};
 use locksim_model::{
-    ClientId, ClientSetup, Duration, EventKind, OutageMode, Outcome, OutcomeClass, Property, Setup,
-    StorageCheck, StorageCheckKind, Time, Trace,
+    Backoff, ClientId, ClientSetup, Duration, EventKind, OutageMode, Outcome, OutcomeClass,
+    Property, Setup, StorageCheck, StorageCheckKind, Time, Trace,
 };
 use locksim_params::{Params, Resolved, Scenario};
 use locksim_view::Resource;
@@ -68,7 +68,7 @@ fn worst_case_run(requirement: Requirement, lock: &Resolved, required: RequiredV
         // If B's timer fires after A's lease expires but while A is still working, B finds the lock
         // free.
         Requirement::Work if let Some(period) = workload.period() => {
-            let skew = (run.profile().finite_lease() + work) / 2;
+            let skew = (run.profile().lease().unwrap_or_default() + work) / 2;
             if run.profile().is_once_per_period() {
                 return Evidence::of(
                     &base,
@@ -122,7 +122,7 @@ pub fn failing_run(
     required: RequiredValues,
 ) -> Option<Evidence> {
     let evidence = worst_case_run(requirement, lock, required);
-    let outcome = Outcome::of(Setup { check: StorageCheck::Unchecked, ..*evidence.setup() });
+    let outcome = Outcome::of(&Setup { check: StorageCheck::Unchecked, ..*evidence.setup() });
     let is_shown = match requirement {
         Requirement::LibraryRules => false,
         Requirement::Attempts => !outcome.dropped.is_empty(),
@@ -143,21 +143,22 @@ pub fn failing_run(
 }
 
 fn has_abort(run: &Setup) -> bool {
-    Trace::of(*run).events.iter().any(|event| matches!(event.kind, EventKind::Aborted { .. }))
+    Trace::of(run).events.iter().any(|event| matches!(event.kind, EventKind::Aborted { .. }))
 }
 
 /// Returns the time from the first crash in `run` until a client acquires the lock, if one does.
 fn takeover_time(run: &Setup) -> Option<Duration> {
-    let mut events = Trace::of(*run).events.into_iter();
+    let mut events = Trace::of(run).events.into_iter();
     let crash = events.find(|event| matches!(event.kind, EventKind::Crashed))?;
     Some(events.find(|event| matches!(event.kind, EventKind::Acquired { .. }))?.at.since(crash.at))
 }
 
 /// Returns `run` with the seed that maximizes the overlap of the two leaders.
 fn with_max_leader_overlap(run: Setup) -> Setup {
-    let seeds = 0..if run.is_random() { OVERLAP_SEED_COUNT } else { 1 };
+    let seeds =
+        0..if run.is_random() && run.backoff == Backoff::Seeded { OVERLAP_SEED_COUNT } else { 1 };
     let runs = seeds.map(|seed| Setup { seed, ..run });
-    runs.max_by_key(|it| Outcome::of(*it).work_overlap).unwrap_or(run)
+    runs.max_by_key(|it| Outcome::of(it).work_overlap).unwrap_or(run)
 }
 
 /// Returns the scenario of `run` with the lock settings of `query`.

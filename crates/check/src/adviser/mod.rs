@@ -163,10 +163,17 @@ impl Assessment {
         if is_blind || may_hang || sets_rate || !current.can_simulate() {
             return;
         }
-        let Some(lock) = propose(&query.run(), current.required) else {
+        let is_decidable = |all: &RequiredValues| {
+            *all != current.required
+                && current.problems().next().is_some()
+                && propose(&query.run(), all.waiving(Requirement::FailoverTime)).is_some()
+        };
+        let required =
+            Some(current.required_with_unknown()).filter(is_decidable).unwrap_or(current.required);
+        let Some(lock) = propose(&query.run(), required) else {
             let is_missed =
                 current.problems().any(|finding| finding.id.severity() == Severity::Error);
-            self.conflict = is_missed.then(|| Conflict::of(&query.run(), current.required));
+            self.conflict = is_missed.then(|| Conflict::of(&query.run(), required));
             return;
         };
         let changes = changed_settings(query.run().params(), lock.params());
@@ -234,7 +241,7 @@ impl Assessment {
             let proposed = fix.map(|fix| replay_with_settings(&current, &fix.query));
             // A repeated job is a finding of its own, and would look like a failure of the fix.
             let can_repeat = self.after_fix().finding(FindingId::JobCanRepeat).is_some();
-            let repeats = |run: &Resolved| can_repeat && Outcome::of(*run.setup()).duplicates > 0;
+            let repeats = |run: &Resolved| can_repeat && Outcome::of(run.setup()).duplicates > 0;
             Some(Example { finding, current, proposed: proposed.filter(|run| !repeats(run)) })
         })
     }

@@ -60,10 +60,9 @@ fn lowers_tolerance(from: &Resolved, to: &Resolved, required: RequiredValues) ->
 /// Returns whether `left` has a larger safety margin than `right` for at least one requirement and
 /// a smaller margin for none. Any margin above 50% is ignored.
 fn has_more_margin(left: &Resolved, right: &Resolved, required: RequiredValues) -> bool {
-    let [left_values, right_values] =
-        [left, right].map(|it| required.with_margin().achieved_by(it, required).durations());
+    let achieved = |lock| Some(required.with_margin().achieved_by(lock, required)?.durations());
     // The margins can all be there separately, and yet not together.
-    left_values != right_values
-        && left_values.iter().zip(right_values).all(|(left, right)| *left >= right)
-        || required.is_met_with_margin_by(left)
+    achieved(left).zip(achieved(right)).is_some_and(|(left, right)| {
+        left != right && left.iter().zip(right).all(|(left, right)| *left >= right)
+    }) || required.is_met_with_margin_by(left)
 }

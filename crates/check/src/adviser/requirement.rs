@@ -1,10 +1,9 @@
 //! The requirements, and the measurements that decide whether a lock meets them.
 
 use locksim_model::limits::{
-    Disruption, Limit, LimitValue, ToleranceSearch, acquire_timeout, failover_time,
-    has_too_many_renewals, leader_overlap, max_work, min_hold_ends_before_next_run,
-    outage_tolerance, pause_tolerance, skew_tolerance, steps_down_in_time, unavoidable_overlap,
-    with_skew,
+    Disruption, Limit, LimitValue, ToleranceSearch, acquire_timeout, failover_time, leader_overlap,
+    max_work, min_hold_ends_before_next_run, outage_tolerance, pause_tolerance, skew_tolerance,
+    steps_down_in_time, unavoidable_overlap, with_skew,
 };
 use locksim_model::{Duration, JobTrigger, OutageMode, Setup};
 use locksim_params::{Resolved, keyword_enum, ranges};
@@ -234,7 +233,7 @@ impl RequiredValues {
         let work = match self.work {
             _ if setup.workload.kind().is_leader() => None,
             None if setup.has_renewals() => {
-                Some((setup.profile().finite_lease() * 2).min(*ranges::WORK.end()))
+                setup.profile().lease().map(|lease| (lease * 2).min(*ranges::WORK.end()))
             }
             None if setup.profile().expires() => Some(Duration::ZERO),
             work => work,
@@ -247,10 +246,13 @@ impl RequiredValues {
     fn exclusive_run(self, base: &Resolved) -> Setup {
         let (run, profile) = (*base.setup(), base.setup().profile());
         let is_extended = profile.is_once_per_period() && profile.expires() && !run.has_renewals();
-        let Some(period) = run.workload.period().filter(|_| is_extended) else { return run };
         let lease = profile.granted_lease;
-        let next_run =
-            lease.round_up(period).saturating_sub(self.skew.unwrap_or_default() + SECOND);
+        // A longer lease blocks a run, whose key then remains free for a late instance.
+        let Some(period) = run.workload.period().filter(|period| is_extended && lease < *period)
+        else {
+            return run;
+        };
+        let next_run = period.saturating_sub(self.skew.unwrap_or_default() + SECOND);
         Setup { service: run.service.with_lease(lease.max(next_run)), ..run }
     }
 
@@ -266,9 +268,6 @@ impl RequiredValues {
         let mut limit = match requirement {
             Requirement::LibraryRules => {
                 pass_fail_limit(lock.params().rule_violation().is_none(), *run)
-            }
-            _ if has_too_many_renewals(run) => {
-                Limit { duration: LimitValue::Unknown, witness: *run }
             }
             Requirement::Work => max_work(run),
             Requirement::Attempts => acquire_timeout(run),
@@ -305,6 +304,22 @@ impl RequiredValues {
         Measurement { required, is_met, limit, outage_mode, base }
     }
 
+    /// Returns whether `lock` can be shown to miss a requirement without knowing its limit.
+    pub fn is_refuted(self, requirement: Requirement, lock: &Resolved) -> bool {
+        let run = self.exclusive_run(&self.base_run(lock));
+        let Some(value) = self.value_for(requirement, &run) else { return false };
+        let loses_lock = |disruption| ToleranceSearch::new(&run, disruption).loses_lock(value);
+        match requirement {
+            Requirement::Pause => loses_lock(Disruption::Pause),
+            Requirement::Outage => {
+                self.outage_modes.iter().any(|mode| loses_lock(Disruption::Outage(*mode)))
+            }
+            // Failover takes at least a lease.
+            Requirement::FailoverTime => lock.setup().profile().lease() > Some(value),
+            _ => false,
+        }
+    }
+
     /// Returns the first requirement that `lock` does not meet.
     pub fn first_unmet(self, lock: &Resolved) -> Option<Requirement> {
         let can_fail = |requirement: &Requirement| match requirement {
@@ -338,8 +353,7 @@ impl RequiredValues {
             outage.is_zero()
                 || self.outage_modes.iter().all(|&mode| survives(Disruption::Outage(mode), outage))
         };
-        !has_too_many_renewals(&run)
-            && survives(Disruption::Pause, self.pause.unwrap_or_default())
+        survives(Disruption::Pause, self.pause.unwrap_or_default())
             && self.outage.is_none_or(survives_outage)
     }
 
@@ -348,21 +362,26 @@ impl RequiredValues {
         !self.measure(Requirement::FailoverTime, lock).fails()
     }
 
-    /// Returns these values, each lowered to what `lock` is known to tolerate if that is less. The
-    /// tolerances are measured with the work duration in `base`.
-    pub fn achieved_by(self, lock: &Resolved, base: RequiredValues) -> RequiredValues {
-        let achieved = |requirement: Requirement, target: Option<Duration>| {
-            let target = target.filter(|_| requirement.applies_to(lock.setup()))?;
-            let limit = base.measure(requirement, lock).limit.duration;
-            Some(if limit.covers(target) { target } else { limit.finite().unwrap_or_default() })
-        };
-        RequiredValues {
-            work: achieved(Requirement::Work, self.work),
-            pause: achieved(Requirement::Pause, self.pause),
-            skew: achieved(Requirement::Skew, self.skew),
-            outage: achieved(Requirement::Outage, self.outage),
-            ..self
+    /// Returns these values, each lowered to what `lock` tolerates if that is less, or `None` if a
+    /// tolerance is unknown. The tolerances are measured with the work duration in `base`.
+    pub fn achieved_by(mut self, lock: &Resolved, base: RequiredValues) -> Option<RequiredValues> {
+        for (requirement, value) in [
+            (Requirement::Work, &mut self.work),
+            (Requirement::Pause, &mut self.pause),
+            (Requirement::Skew, &mut self.skew),
+            (Requirement::Outage, &mut self.outage),
+        ] {
+            let Some(target) = value.take().filter(|_| requirement.applies_to(lock.setup())) else {
+                continue;
+            };
+            *value = Some(match base.measure(requirement, lock).limit.duration {
+                LimitValue::Unknown => return None,
+                LimitValue::Impossible => Duration::ZERO,
+                LimitValue::Finite(limit) => limit.min(target),
+                LimitValue::Unbounded => target,
+            });
         }
+        Some(self)
     }
 
     /// Returns the work, pause, skew and outage durations, with zero for any that is not required.
@@ -397,11 +416,9 @@ fn is_broken(requirement: Requirement, limit: Limit, lock: &Setup) -> bool {
     }
 }
 
-/// Returns whether the library accepts the settings, the renewals are few enough to simulate, and a
-/// partitioned leader steps down in time.
+/// Returns whether the library accepts the settings and a partitioned leader steps down in time.
 pub fn is_valid_config(lock: &Resolved) -> bool {
     let setup = lock.setup();
     lock.params().rule_violation().is_none()
-        && !has_too_many_renewals(setup)
         && (!setup.workload.kind().is_leader() || steps_down_in_time(setup))
 }

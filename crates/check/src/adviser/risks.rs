@@ -2,10 +2,12 @@
 //! that scenario shows the failure.
 
 use locksim_analysis::Run;
+use locksim_model::event::LockEndReason;
+use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, JobTrigger, LockEndReason,
-    OutageMode, Outcome, Property, ReleaseMode, ReleaseTiming, RenewMode, Route, Setup, Start,
-    StorageCheckKind, Target, Time, Trace, WorkloadKind,
+    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, JobTrigger, OutageMode,
+    Outcome, Property, ReleaseTiming, Route, Setup, Start, StorageCheckKind, Target, Time, Trace,
+    WorkloadKind,
 };
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Params, Resolved, Scenario, ranges, schema};
@@ -84,14 +86,14 @@ fn may_be_handled(id: FindingId, query: &CheckQuery) -> bool {
 /// Returns `run` if it shows one of these violations.
 fn if_violates(run: Params, violations: &[Property]) -> Option<Resolved> {
     let run = run.resolve();
-    let outcome = Outcome::of(*run.setup());
+    let outcome = Outcome::of(run.setup());
     violations.iter().any(|it| it.occurred_in(&outcome)).then_some(run)
 }
 
 /// Returns `run` if it has such an event.
 fn if_emits(run: Params, is_match: fn(EventKind) -> bool) -> Option<Resolved> {
     let run = run.resolve();
-    Trace::of(*run.setup()).events.iter().any(|it| is_match(it.kind)).then_some(run)
+    Trace::of(run.setup()).events.iter().any(|it| is_match(it.kind)).then_some(run)
 }
 
 struct Scenarios<'a> {
@@ -110,8 +112,8 @@ impl Scenarios<'_> {
         self.base.setup()
     }
 
-    fn lease(&self) -> Duration {
-        self.setup().profile().finite_lease()
+    fn lease(&self) -> Option<Duration> {
+        self.setup().profile().lease()
     }
 
     fn scenario(&self, scenario: Scenario, pause: Duration) -> Params {
@@ -129,7 +131,7 @@ impl Scenarios<'_> {
         Params {
             workload: WorkloadKind::Update,
             renew: params.renewal(),
-            work: self.lease() / 2,
+            work: self.lease().map_or(SECOND, |lease| lease / 2),
             hold: Duration::ZERO,
             tries: None,
             max_wait: None,
@@ -141,7 +143,7 @@ impl Scenarios<'_> {
     /// B's session expires while it waits. When A is done, both B and C believe that they are next.
     fn stale_candidate(&self) -> Option<Resolved> {
         self.has_unsafe(&schema::RECHECK, !self.params().recheck)?;
-        let (lease, at) = (self.lease(), |offset| Start::At(Time::ZERO + offset));
+        let (lease, at) = (self.lease()?, |offset| Start::At(Time::ZERO + offset));
         let partition =
             Fault::new(FaultKind::Partition, Target::Connection(B, None), Extent::For(lease * 2));
         let shutdown = Fault { kind: FaultKind::Shutdown, ..Fault::crash(A) };
@@ -172,7 +174,7 @@ impl Scenarios<'_> {
     fn fast_clock(&self) -> Option<Resolved> {
         let is_sql = !self.query.unmodeled.contains(Unmodeled::Provider);
         self.has_unsafe(&schema::DB_TIME, is_sql && !self.params().db_time)?;
-        let jump = Fault::new(FaultKind::ClockJump, Target::Client(B), Extent::By(self.lease()));
+        let jump = Fault::new(FaultKind::ClockJump, Target::Client(B), Extent::By(self.lease()?));
         if_violates(self.update_with(jump.with_start(Start::At(Time::ZERO))), SHARED_LOCK)
     }
 
@@ -192,7 +194,7 @@ impl Scenarios<'_> {
         // A key can be recreated only after the next holder has released it.
         let run = match self.params().extend {
             RenewMode::Naive => self.update_with(
-                Fault::pause(A, self.lease() * 3).with_start(Start::at_anchor(A, Anchor::Work)),
+                Fault::pause(A, self.lease()? * 3).with_start(Start::at_anchor(A, Anchor::Work)),
             ),
             RenewMode::Blind | RenewMode::Safe => self.paused_until_takeover(Anchor::Work)?,
         };
@@ -204,7 +206,7 @@ impl Scenarios<'_> {
         let with = |duration| {
             self.update_with(Fault::pause(A, duration).with_start(Start::at_anchor(A, anchor)))
         };
-        let events = Trace::of(*with(self.lease() * 3).resolve().setup()).events;
+        let events = Trace::of(with(self.lease()? * 3).resolve().setup()).events;
         let paused = events.iter().find(|it| matches!(it.kind, EventKind::Paused { .. }))?;
         let is_takeover = |it: &&locksim_model::Event| {
             it.at > paused.at && matches!(it.kind, EventKind::Acquired { .. })
@@ -220,7 +222,7 @@ impl Scenarios<'_> {
         let delay = Fault::new(
             FaultKind::Delay,
             Target::Message(A, Route::ToStorage),
-            Extent::For(self.lease()),
+            Extent::For(self.lease().unwrap_or(SECOND * 2)),
         );
         if_violates(
             self.update_with(delay.with_start(Start::at_anchor(A, Anchor::Write))),
@@ -236,7 +238,7 @@ impl Scenarios<'_> {
             self.required.work.is_some() && !self.required.waived.contains(Requirement::Attempts);
         let is_open = self.required.acquire_time.is_none() && !params.workload.repeats();
         (waits && is_known && is_open && self.setup().profile().has_bounded_wait())
-            .then(|| !Outcome::of(*self.setup()).dropped.is_empty())?
+            .then(|| !Outcome::of(self.setup()).dropped.is_empty())?
             .then_some(self.base)
     }
 
@@ -263,7 +265,7 @@ impl Scenarios<'_> {
         let profile = self.setup().profile();
         let is_exposed = (self.setup().has_renewals() || !profile.has_lease())
             && !self.params().workload.is_leader();
-        let expiry = if profile.has_lease() { self.lease() } else { profile.keepalive() };
+        let expiry = if profile.has_lease() { self.lease()? } else { profile.keepalive() };
         let duration = Extent::For(expiry.min(*ranges::FAULT.end() / 2) * 2);
         let fault = Fault::new(FaultKind::Partition, Target::Connection(A, None), duration);
         let faults = [fault.with_start(Start::at_anchor(A, Anchor::Work))].into();
@@ -278,7 +280,7 @@ impl Scenarios<'_> {
 
     /// The outage is too short for the lease or the renewal deadline to be the cause.
     fn refused_requests(&self) -> Option<Resolved> {
-        let patience = self.setup().renewal_deadline().unwrap_or(self.lease());
+        let patience = self.setup().renewal_deadline().unwrap_or(self.setup().granted_lease());
         let outage = |mode| self.outage(mode, (patience / 4).min(SECOND * 5));
         let is_leader = self.params().workload.is_leader() && self.required.outage.is_none();
         let refused =

@@ -1,7 +1,6 @@
 //! Restricts proposed durations to round numbers, such as 25 s rather than 21.3 s.
 
 use locksim_model::Duration;
-use locksim_model::limits::last_passing;
 
 pub const SECOND: Duration = Duration::from_secs(1);
 
@@ -60,6 +59,14 @@ impl DurationGrid {
         )
     }
 
+    /// Returns these durations, with the second before each divided into steps of `step`.
+    pub fn subdivided(&self, step: Duration) -> DurationGrid {
+        let count = (SECOND.as_micros() / step.as_micros()).max(1);
+        let parts =
+            |end: Duration| (0..count).rev().map(move |index| end.saturating_sub(step * index));
+        DurationGrid(self.0.iter().copied().flat_map(parts).collect())
+    }
+
     /// Returns `min` (unless it is zero), followed by all longer durations.
     pub fn starting_at(&self, min: Duration) -> DurationGrid {
         let longer = self.0.iter().copied().filter(|it| *it > min);
@@ -86,13 +93,12 @@ impl DurationGrid {
     /// Returns the index of the first duration that does not satisfy `predicate`. Uses exponential
     /// search, starting with the shortest duration, because long durations are slow to simulate.
     fn partition_point(&self, predicate: impl Fn(Duration) -> bool) -> usize {
-        let predicate =
-            |count: u64| self.0.get(count as usize - 1).is_some_and(|it| predicate(*it));
         let mut count = 1;
-        while predicate(count) {
+        while self.0.get(count - 1).is_some_and(|duration| predicate(*duration)) {
             count *= 2;
         }
-        last_passing(count / 2, count, predicate) as usize
+        let untested = &self.0[count / 2..self.0.len().min(count - 1)];
+        count / 2 + untested.partition_point(|duration| predicate(*duration))
     }
 }
 

@@ -40,10 +40,10 @@ impl Goal {
         Goal { floor: RequiredValues { pause, outage, ..self.required }, ..self }
     }
 
-    /// Lowers the goal to what `lock` achieves.
+    /// Lowers the goal to what `lock` achieves, or to the bare requirements if that is unknown.
     fn limited_to(self, lock: &Resolved) -> Goal {
-        let [margin, floor] =
-            [self.margin, self.floor].map(|it| it.achieved_by(lock, self.required));
+        let [margin, floor] = [self.margin, self.floor]
+            .map(|values| values.achieved_by(lock, self.required).unwrap_or(self.required));
         Goal { margin, floor, ..self }
     }
 
@@ -175,5 +175,5 @@ fn max_useful_lease(lock: &Setup, goal: Goal) -> Duration {
         + (pause + outage + floor + slack) * 6
         + lock.workload.min_hold()
         + SECOND * 120;
-    enough.max(lock.profile().finite_lease()).min(*locksim_params::ranges::LEASE.end())
+    enough.max(lock.profile().lease().unwrap_or_default()).min(*locksim_params::ranges::LEASE.end())
 }

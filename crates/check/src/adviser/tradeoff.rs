@@ -1,7 +1,7 @@
 //! Shows how the lease trades pause tolerance against failover time.
 
 use locksim_model::Duration;
-use locksim_model::limits::{LimitValue, has_too_many_renewals, pause_tolerance};
+use locksim_model::limits::{LimitValue, pause_tolerance};
 use locksim_params::Resolved;
 
 use super::requirement::{RequiredValues, Requirement};
@@ -47,9 +47,5 @@ pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
                 .as_millis(),
         })
     };
-    (1..=POINT_COUNT)
-        .map(with)
-        .filter(|it| !has_too_many_renewals(it.setup()))
-        .filter_map(point)
-        .collect()
+    (1..=POINT_COUNT).map(with).filter_map(point).collect()
 }

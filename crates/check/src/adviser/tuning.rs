@@ -22,7 +22,8 @@ pub struct Tuning {
     drift: u64,
     /// The longest renewal interval to use.
     max_interval: Duration,
-    /// Whether the lease may be any value that the library accepts, rather than a round one.
+    /// Whether the lease and the deadline may be any values that the library accepts, rather than
+    /// round ones.
     pub is_exact: bool,
 }
 
@@ -70,10 +71,16 @@ impl Tuning {
         expiry(self.lock.setup())
     }
 
-    /// Returns the smallest increment of the lease. TCP keepalive is set in whole seconds.
+    /// Returns the smallest increment of the lease. TCP keepalive and a Kubernetes Lease have whole
+    /// seconds.
     pub fn resolution(&self) -> Duration {
         let lease = Setting::of(&schema::LEASE, self.lock.params());
-        if self.lock.setup().profile().has_lease() { lease.resolution() } else { SECOND }
+        let profile = self.lock.setup().profile();
+        if profile.has_lease() && !profile.is_timed_by_waiters() {
+            lease.resolution()
+        } else {
+            SECOND
+        }
     }
 
     /// Returns the settings with this lease and a renewal schedule that suits it. The renewal
@@ -84,18 +91,20 @@ impl Tuning {
 
     /// Adjusts the renewal schedule and the minimum hold of `lock` to its lease.
     fn with_schedule(&self, lock: Resolved) -> Resolved {
-        let (params, lease) = (lock.params(), lock.setup().profile().finite_lease());
+        let (params, Some(lease)) = (lock.params(), lock.setup().profile().lease()) else {
+            return lock;
+        };
         let third =
             DurationGrid::coarse(SECOND).longest_passing(|it| it <= lease / 3).unwrap_or(lease / 3);
         let interval = params.interval.or(self.max_interval.finite());
         // An application that waits before it releases the lock keeps renewing it meanwhile.
-        let limits_hold = lock.setup().profile().has_lease()
-            && (!lock.setup().has_renewals() || params.library_field(&schema::HOLD).is_some());
+        let limits_hold =
+            !lock.setup().has_renewals() || params.library_field(&schema::HOLD).is_some();
         lock.edit(|it| {
             if limits_hold {
                 it.hold = it.hold.min(it.lease);
             }
-            if is_configurable(params, &schema::INTERVAL) && lock.setup().profile().has_lease() {
+            if is_configurable(params, &schema::INTERVAL) {
                 it.interval = interval.map(|it| it.min(self.max_interval).min(third));
             }
             if is_configurable(params, &schema::RENEW_THRESHOLD) {
@@ -118,8 +127,10 @@ impl Tuning {
                     && matches!(it.relation, Relation::Above | Relation::AtLeast)
             })
         };
-        let lease = expiry(lock.setup()).finite().unwrap_or(lock.setup().profile().finite_lease());
+        let lease = expiry(lock.setup()).finite()?;
+        let step = Setting::of(&schema::DEADLINE, lock.params()).resolution().max(SECOND / 10);
         let grid = DurationGrid::fine(SECOND).up_to(lease * 2);
+        let grid = if self.is_exact { grid.subdivided(step) } else { grid };
         let is_accepted = |it: &Resolved| {
             it.params().rule_violation().is_none() && self.keeps_drift_tolerance(it)
         };
@@ -161,7 +172,9 @@ fn step_down_timeout(lock: &Resolved) -> Option<Duration> {
 /// Returns whether a Kubernetes Lease outlasts its leader's attempt to release it.
 pub fn outlasts_release(lock: &Resolved) -> bool {
     let setup = lock.setup();
-    let releases = setup.profile().is_timed_by_waiters() && setup.releases_at_shutdown;
+    let releases = setup.workload.kind().is_leader()
+        && setup.profile().is_timed_by_waiters()
+        && setup.releases_at_shutdown;
     let timeout = step_down_timeout(lock).filter(|_| releases);
     timeout.is_none_or(|timeout| timeout + setup.renewal_interval() < setup.granted_lease())
 }

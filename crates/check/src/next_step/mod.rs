@@ -140,7 +140,8 @@ fn fencing_gap_run(run: &Run) -> Option<Resolved> {
     let paused_at = run.first_attempt(ClientId::A).pauses.first()?.from;
     // Use a long pause to find out when B acquires the lock after A's lease expires.
     let longer = Params {
-        pause: (params.lease * 3).max(setup.profile().finite_lease() + setup.handover_delay()),
+        pause: (params.lease * 3)
+            .max(setup.profile().lease().unwrap_or_default() + setup.handover_delay()),
         ..*params
     };
     let next = try_simulate(longer)?.first_attempt(ClientId::B).acquired_at?;

@@ -142,7 +142,7 @@ pub fn find_client_remedy(run: &Run) -> Option<Remedy> {
         .filter(|(_, it)| {
             it.params().rule_violation().is_none() || params.rule_violation().is_some()
         })
-        .map(|(kind, it)| (kind, it, Outcome::of(*it.setup())));
+        .map(|(kind, it)| (kind, it, Outcome::of(it.setup())));
     // If the job runs less often, fewer runs are missed, but the time between completed runs can
     // grow.
     let gap = |setup: &Setup, outcome: &Outcome| {

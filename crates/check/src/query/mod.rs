@@ -133,7 +133,7 @@ impl CheckQuery {
         let pause = longest(|kind| kind == FaultKind::Pause);
         // A waiter must outlast the work of all others, and the lease that a fault leaves behind.
         let queue = setup.max_work_duration() * u64::from(setup.clients.count() - 1);
-        let blocked = (!setup.faults.is_empty()).then(|| setup.profile().finite_lease());
+        let blocked = setup.profile().lease().filter(|_| !setup.faults.is_empty());
         let wait = (queue + blocked.max(pause).unwrap_or_default()).min(*ranges::FAULT.end());
         let requirements = Requirements {
             protects: None,

@@ -23,8 +23,10 @@ pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
         [exclusion_limit(diagnosis), failover_limit(diagnosis)].into_iter().flatten().collect();
     let lease =
         query.run().setup().granted_lease().finite().filter(|_| !query.lacks(&schema::LEASE));
-    match lease.filter(|_| sentences.is_empty() && !query.unmodeled.contains(Unmodeled::QueuedJob))
-    {
+    let may_end_sooner = [Unmodeled::QueuedJob, Unmodeled::SessionStore]
+        .into_iter()
+        .any(|feature| query.unmodeled.contains(feature));
+    match lease.filter(|_| sentences.is_empty() && !may_end_sooner) {
         Some(lease) => {
             let text = format!(
                 "Unless it is renewed, the lock expires after {}.",
@@ -202,6 +204,7 @@ pub fn unchecked(diagnosis: &Diagnosis) -> Vec<Unchecked> {
             SkipReason::Unmodeled(_)
             | SkipReason::NotApplicable
             | SkipReason::TimerAlignment
+            | SkipReason::PeriodKeyExpiry
             | SkipReason::UnknownLimit => None,
         };
         Unchecked {
@@ -240,6 +243,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
         SkipReason::UnknownSetting(key) => return format!("{} is unknown", setting_name(&Setting::of(key, &query.lock))),
         SkipReason::UnknownWork => "the result depends on how long the work takes",
         SkipReason::TimerAlignment => "the job recovers in time only if the timers of all instances fire together",
+        SkipReason::PeriodKeyExpiry => "the lock of onOneServer() expires after an hour, which is not modeled",
         SkipReason::UnknownLimit => "the model cannot determine the limit for these settings",
         SkipReason::NotApplicable => match query.lock.workload {
             WorkloadKind::Leader => "that does not apply to a leader",
@@ -256,6 +260,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::Timeouts => "the client’s own timeouts and retries are not modeled",
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
             Unmodeled::Succession => "a fair or coordinated choice of the next holder is not modeled",
+            Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",
             Unmodeled::NoRelease => "the text does not show whether the job releases its lock",
             Unmodeled::Watchdog => "the watchdog is not modeled",

@@ -1,7 +1,8 @@
 //! The wording of each finding.
 
 use locksim_model::limits::LimitValue;
-use locksim_model::{Duration, JobTrigger, Protocol, Setup, StorageCheckKind};
+use locksim_model::protocol::Protocol;
+use locksim_model::{Duration, JobTrigger, Setup, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Keyword, Params, Resolved, ranges, schema};
@@ -410,10 +411,10 @@ impl Context<'_> {
                 self.tolerance(requirement),
                 self.session_cap()
             ),
-            LimitValue::Finite(_)
-            | LimitValue::Impossible
-            | LimitValue::Unknown
-            | LimitValue::Unbounded => {
+            LimitValue::Unknown => {
+                "The model cannot determine how much your settings tolerate.".into()
+            }
+            LimitValue::Finite(_) | LimitValue::Impossible | LimitValue::Unbounded => {
                 format!("In the worst case, your settings tolerate none at all{condition}.")
             }
         };

@@ -1,6 +1,7 @@
 //! The report's fix and its advice.
 
 use locksim_model::JobTrigger;
+use locksim_model::limits::LimitValue;
 use locksim_params::library::{NoteTopic, SymptomId};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
@@ -123,6 +124,15 @@ pub fn describe_conflict(conflict: &Conflict, current: &Diagnosis) -> String {
         return "More retries would count against the lease, so we do not propose them.".into();
     }
     let goal = describe_requirement(current, requirement);
+    // A library accepts longer waits than the model does.
+    if requirement == Requirement::Attempts {
+        return format!(
+            "The time limits and attempt counts that we try do not allow for {goal}. Choose a higher one, or a longer retry delay."
+        );
+    }
+    if best.limit.duration == LimitValue::Unknown {
+        return format!("The model cannot determine whether any durations allow for {goal}.");
+    }
     match best.limit.duration.finite().filter(|_| current.is_stated(requirement)) {
         Some(time) if requirement.is_upper_bound() => format!(
             "No durations allow {goal} and meet your other requirements. The fastest failover takes {}, {condition}.",
@@ -147,7 +157,7 @@ impl AdviceText {
         let title = match key.name {
             name::STORAGE => return storage_advice(&advice.query),
             name::HOLD if lock.schedule != JobTrigger::Cron => format!(
-                "If the job must run only once every {} across all instances, set {}. The lease must be at least as long.",
+                "For about one run every {} across all instances, set {}. Starts are then at least that far apart. The lease must be at least as long.",
                 format_exact_nowrap(lock.every),
                 values()
             ),

@@ -49,12 +49,14 @@ impl Cell {
 
 pub fn rows(assessment: &Assessment) -> Vec<Row> {
     // The other requirements have no limit, and a finding explains it if they are missed.
-    let has_limit = |entry: &&(Requirement, Measurement)| {
-        !matches!(entry.0, Requirement::LibraryRules | Requirement::Period)
-    };
-    let shown = assessment.current.measurements.iter().filter(has_limit);
+    let shown = Requirement::ALL.iter().filter(|requirement| {
+        !matches!(requirement, Requirement::LibraryRules | Requirement::Period)
+    });
     shown
-        .map(|(requirement, current)| requirement_row(assessment, *requirement, current))
+        .filter_map(|&requirement| {
+            let known = columns(assessment).find_map(|column| column.measurement(requirement))?;
+            Some(requirement_row(assessment, requirement, known))
+        })
         .chain(protection_row(assessment))
         .collect()
 }

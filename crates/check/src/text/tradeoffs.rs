@@ -127,7 +127,7 @@ fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> 
         name::LEASE if lock.workload.is_scheduled() && lock.lease < lock.every && lock.every <= current.query.lock.lease => {
             "The lock now expires before the next run is due, so a run that takes too long no longer blocks the next one.".into()
         }
-        name::LEASE if lock.lease > current.query.lock.lease && current.limit(Requirement::FailoverTime).is_none() => "After a crash, the lock stays held for longer.".into(),
+        name::LEASE if lock.lease > current.query.lock.lease && current.limit(Requirement::FailoverTime).and(proposed.limit(Requirement::FailoverTime)).is_none() => "After a crash, the lock stays held for longer.".into(),
         name::LEASE if lock.max_wait.is_some_and(|wait| (current.query.lock.lease..lock.lease).contains(&wait)) => "The lease is now longer than a waiter’s time limit, so waiters can give up after a crash.".into(),
         name::HOLD if lock.hold > current.query.lock.hold => format!("The job cannot start again within {}, even if it has failed.", format_exact_nowrap(lock.hold)),
         name::HOLD => "The job can start again sooner, so it may run more often than it does now.".into(),

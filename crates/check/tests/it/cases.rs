@@ -11,6 +11,7 @@ use locksim_test_support::{millis, run, run_query, seconds};
 
 use crate::support::{
     advised, assert_report_contains, assessment, changes, findings, proposed, query, redesigned,
+    report_text,
 };
 
 fn achieved(input: &str, requirement: Requirement) -> Duration {
@@ -25,7 +26,7 @@ fn example(input: &str) -> Example {
 fn proposes_longer_lease_and_advises_idempotency_key_when_payment_outlasts_lease() {
     let input = "library=redisson&renew=off&lease=10&work=25&store=http";
     assert_eq!((changes(input), advised(input)), ("lease=40".into(), vec!["storage"]));
-    let trace = Trace::of(*example(input).current.setup());
+    let trace = Trace::of(example(input).current.setup());
     assert!(trace.setup.faults.is_empty() && trace.outcome.lost_updates > 0);
     assert_report_contains(
         input,
@@ -130,7 +131,7 @@ fn conflict_has_no_fix_but_the_best_achievable_failover_time() {
 fn tight_deadline_causes_split_brain_on_partition() {
     let Example { finding, current, proposed } =
         example("library=client-go&lease=60&deadline=55&interval=10");
-    let overlap = |setup: &Setup| Outcome::of(*setup).work_overlap;
+    let overlap = |setup: &Setup| Outcome::of(setup).work_overlap;
     assert_eq!(finding.id, FindingId::SplitBrain);
     assert!(
         !overlap(current.setup()).is_zero()
@@ -184,9 +185,9 @@ fn recommends_adding_or_strengthening_storage_check_when_unprotected() {
         );
         assert!(design.print().contains(change) && assessment.proposed.is_none(), "{input}");
         let current = *finding.evidence.expect(input).resolved().expect(input);
-        assert!(Outcome::of(*current.setup()).class() <= OutcomeClass::Duplicated, "{input}");
+        assert!(Outcome::of(current.setup()).class() <= OutcomeClass::Duplicated, "{input}");
         assert!(
-            Outcome::of(*replay_with_settings(&current, &design).setup()).class()
+            Outcome::of(replay_with_settings(&current, &design).setup()).class()
                 > OutcomeClass::Duplicated,
             "{input}"
         );
@@ -246,7 +247,7 @@ fn proposes_enough_attempts_for_every_waiter_to_acquire_lock() {
     for input in
         ["library=node-redlock&work=3&acquire=4", "library=redsync&work=7&clients=4&acquire=22"]
     {
-        assert_eq!(Outcome::of(*proposed(input).setup()).class(), OutcomeClass::Safe, "{input}");
+        assert_eq!(Outcome::of(proposed(input).setup()).class(), OutcomeClass::Safe, "{input}");
     }
 }
 
@@ -289,8 +290,42 @@ fn minimum_hold_fits_within_lease_and_job_period() {
 
 #[test]
 fn settings_with_too_many_renewals_are_not_approved() {
-    let assessment = assessment("service=kubernetes&lease=48h&interval=0.1&protects=work");
+    let assessment = assessment("service=zookeeper&lease=10&interval=0.100001&work=48h");
     assert!(assessment.current.skipped.contains(&(Requirement::Pause, SkipReason::UnknownLimit)));
+}
+
+#[test]
+fn longer_lease_is_a_cost_even_if_its_failover_time_is_unknown() {
+    assert!(
+        report_text("library=laravel&lease=120&every=10&work=6h").contains("stays held for longer")
+    );
+}
+
+#[test]
+fn pause_that_loses_the_lock_is_an_error_even_if_the_tolerance_is_unknown() {
+    let input = "service=zookeeper&lease=10&interval=8&work=30&pause=20";
+    assert!(assessment(input).current.has_errors());
+    assert!(proposed(input).params().lease > seconds(20));
+}
+
+#[test]
+fn key_per_period_does_not_replace_a_lease_that_blocks_the_next_run() {
+    let fixed = proposed("library=laravel&every=1h&once=on&work=70m&lease=65m&skew=6m");
+    assert!(fixed.params().lease > seconds(70 * 60));
+}
+
+#[test]
+fn skew_beyond_the_lifetime_of_laravels_key_is_not_checked() {
+    let skipped = assessment("library=laravel&every=24h&once=on&work=10m&skew=2h").current.skipped;
+    assert!(skipped.contains(&(Requirement::Skew, SkipReason::PeriodKeyExpiry)));
+}
+
+#[test]
+fn wait_beyond_the_range_of_the_model_is_not_called_impossible() {
+    assert!(
+        !report_text("library=redis-py&lease=60&work=20&max-wait=10&acquire=15m")
+            .contains("No durations")
+    );
 }
 
 #[test]
@@ -325,7 +360,7 @@ fn proposed_settings_fix_failing_run() {
         let before = run_query(input);
         assert!(before.outcome.class() < OutcomeClass::Protected, "{input}");
         assert_eq!(
-            Outcome::of(*with_proposed_settings(&before.resolved).expect(input).setup()).class(),
+            Outcome::of(with_proposed_settings(&before.resolved).expect(input).setup()).class(),
             OutcomeClass::Safe,
             "{input}"
         );
@@ -429,7 +464,7 @@ fn report_lists_options_that_are_not_modeled() {
 #[test]
 fn example_of_short_acquire_timeout_keeps_work_within_lease() {
     let example = example("library=redsync&work=0.1&acquire=45");
-    assert!(!Outcome::of(*example.current.setup()).dropped.is_empty());
+    assert!(!Outcome::of(example.current.setup()).dropped.is_empty());
     let fixed = example.proposed.expect("more attempts should help");
-    assert_eq!(Outcome::of(*fixed.setup()).class(), OutcomeClass::Safe);
+    assert_eq!(Outcome::of(fixed.setup()).class(), OutcomeClass::Safe);
 }

@@ -123,7 +123,7 @@ fn fixed_delay_job_runs_about_once_per_period_with_proposed_settings() {
     let lock = *redesigned(input).params();
     assert_eq!((lock.lease, lock.hold), (seconds(70), seconds(60)));
     let short = Params { work: seconds(5), starts: lock.starts.with(B, seconds(20)), ..lock };
-    assert!(Outcome::of(*short.resolve().setup()).work_overlap.is_zero());
+    assert!(Outcome::of(short.resolve().setup()).work_overlap.is_zero());
 }
 
 #[test]

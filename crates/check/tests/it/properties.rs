@@ -9,6 +9,7 @@ use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configur
 use locksim_check::text::Report;
 use locksim_check::text::form::{FormField, format_setting_for_prose};
 use locksim_model::OutcomeClass;
+use locksim_model::event::LockEndReason;
 use locksim_model::limits::{
     LimitValue, Limits, acquire_timeout, failover_time, min_hold_ends_before_next_run,
     skew_tolerance, steps_down_in_time,
@@ -19,16 +20,33 @@ use locksim_model::{
     ServiceKind, Start, StorageCheckKind, Time, Trace, WorkloadKind,
 };
 use locksim_params::library::LibrarySpec;
-use locksim_params::{KEYS, Params, PoolMode, parse_duration, schema};
-use locksim_test_support::{B, millis, run, run_query, seconds, start_search, sweep};
+use locksim_params::{KEYS, Params, PoolMode, parse_duration, ranges, schema};
+use locksim_test_support::{
+    B, logarithmic, millis, run, run_query, sample, seconds, seeded, start_search, sweep,
+};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
 
-use crate::support::checks;
+use crate::support::{assessment, checks};
 
-/// The advice for 20 random queries per library and per service, or for a sample of those queries.
-pub static ASSESSMENTS: LazyLock<Vec<Assessment>> =
-    LazyLock::new(|| checks().take(sweep::input_count(19 * 20)).map(|it| assess(&it)).collect());
+/// Queries on which a property has failed.
+const REGRESSIONS: &[&str] = &[
+    "service=kubernetes&workload=cron&storage=conditional&every=300&deadline=2&work=0.1&pause=0&skew=0&outage=20&protects=data&lease=15",
+    "library=client-go&lease=120&renew=on&work=1&pause=1&skew=0&wait=8&acquire=3",
+    "library=redisson&workload=cron&storage=conditional&lease=12&every=10&work=1&wait=25",
+    "library=node-redlock&workload=cron&lease=20&every=10&hold=30&work=1",
+    "library=node-redlock&workload=cron&lease=5&renew=on&every=60&hold=90&work=4&pause=0",
+    "service=kubernetes&workload=update&lease=20&renew=off&shutdown=release&work=200&wait=8",
+    "service=zookeeper&lease=10&interval=8&work=30&pause=20&wait=2",
+    "service=zookeeper&lease=10&interval=8&work=30&pause=0.5&wait=2",
+];
+
+/// The advice for 20 random queries per library and per service, or for a sample of those queries,
+/// and for the [`REGRESSIONS`].
+pub static ASSESSMENTS: LazyLock<Vec<Assessment>> = LazyLock::new(|| {
+    let random = checks().take(sweep::input_count(19 * 20)).map(|query| assess(&query));
+    random.chain(REGRESSIONS.iter().copied().map(assessment)).collect()
+});
 
 /// Returns the entries of `ASSESSMENTS` without errors after any fix, each with those settings.
 fn proposals() -> impl Iterator<Item = (&'static Assessment, CheckQuery)> {
@@ -47,7 +65,7 @@ fn assert_all<T>(
             (!holds(assessment, it)).then(|| assessment.current.query.print())
         })
         .collect();
-    assert!(broken.is_empty(), "{broken:#?}");
+    assert!(broken.is_empty(), "{:?} {broken:#?}", seeded(0).rng_seed);
 }
 
 #[test]
@@ -108,11 +126,11 @@ fn violated_requirements(query: &CheckQuery) -> Vec<&'static str> {
     let (holder, acquired) =
         acquisition(&baseline, Time::ZERO).expect("a client acquires the lock");
     let setup = &baseline.setup;
-    let (lease, workload) = (setup.profile().finite_lease(), setup.workload.kind());
+    let (lease, workload) = (setup.profile().lease().unwrap_or(seconds(5)), setup.workload.kind());
     let tenure = if workload == WorkloadKind::Leader { lease } else { setup.clients[holder].work };
     for at in [1, 3, 5].map(|sixths| acquired + tenure * sixths / 6) {
         let inject = |params: Params, fault: Fault| {
-            Trace::of(params.resolve().setup().with_faults([fault.with_start(Start::At(at))]))
+            Trace::of(&params.resolve().setup().with_faults([fault.with_start(Start::At(at))]))
         };
         if let Some(pause) = required(RequirementKey::Pause) {
             results.push(("pause", is_safe(&inject(lock, Fault::pause(holder, pause)).outcome)));
@@ -165,6 +183,29 @@ fn proposal_meets_all_requirements_and_library_rules() {
         .collect();
     assert!(violations.is_empty(), "{violations:#?}");
     assert!(proposals().count() >= sweep::min_hits(30).max(1));
+}
+
+#[test]
+fn fix_for_requirements_of_up_to_48_hours_meets_them_or_leaves_them_unchecked() {
+    let (mut fixed, mut failures) = (0, Vec::new());
+    let long = logarithmic(seconds(30)..=*ranges::FAULT.end());
+    let keys = [RequirementKey::Work, RequirementKey::Pause, RequirementKey::Outage];
+    let inputs = checks().zip(keys.into_iter().cycle()).zip(sample(long));
+    for ((query, key), duration) in inputs.take(sweep::input_count(19 * 6)) {
+        let requirements =
+            query.requirements.with(key, Some(duration)).with(RequirementKey::FailoverTime, None);
+        let query = CheckQuery { requirements, ..query };
+        let Some(mut fix) = assess(&query).proposed else { continue };
+        for key in fix.skipped.iter().filter_map(|(requirement, _)| requirement.key()) {
+            fix.query.requirements = fix.query.requirements.with(key, None);
+        }
+        fixed += usize::from(fix.query.required_value(key).is_some());
+        if !meets_requirements(*fix.query.run().params(), &fix.query) {
+            failures.push(query.print());
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
+    assert!(fixed >= sweep::min_hits(25), "only {fixed} long requirements are known to be met");
 }
 
 #[test]
@@ -403,16 +444,18 @@ fn meets_requirements(lock: Params, query: &CheckQuery) -> bool {
     let (run, required) = (lock.resolve(), |key| query.required_value(key));
     let setup = run.setup();
     let is_in_time = |limit: LimitValue| {
-        limit.finite().is_some_and(|time| {
-            required(RequirementKey::FailoverTime).is_none_or(|max| time <= max)
-        })
+        required(RequirementKey::FailoverTime)
+            .map_or(limit != LimitValue::Unbounded, |max| limit.is_within(max))
     };
     if run.params().rule_violation().is_some() || !is_in_time(failover_time(setup).duration) {
         return false;
     }
-    // Outside a manager, client-go's release may have no timeout, and takes a second deadline.
+    // Outside a manager, a leader's release may have no timeout, and takes a second deadline.
     let release = setup.renewal_deadline().filter(|_| {
-        setup.profile().is_timed_by_waiters() && setup.releases_at_shutdown && !lock.manager
+        lock.workload.is_leader()
+            && setup.profile().is_timed_by_waiters()
+            && setup.releases_at_shutdown
+            && !lock.manager
     });
     if release.is_some_and(|deadline| deadline * 2 + setup.renewal_interval() >= lock.lease) {
         return false;
@@ -452,7 +495,7 @@ fn default_settings_have_only_errors_that_their_runs_show() {
             .current
             .findings
         {
-            let outcome = finding.evidence.map(|it| Outcome::of(*it.setup()).class());
+            let outcome = finding.evidence.map(|it| Outcome::of(it.setup()).class());
             assert!(
                 !finding.is_error() || outcome.is_some_and(OutcomeClass::is_violation),
                 "{}",
@@ -508,7 +551,9 @@ fn report_shows_proposed_values_consistently() {
             .into_iter()
             .filter(|it| it.value(&proposed.lock).duration().is_some())
             .all(|setting| {
-                let is_in_code = setting.field.is_none()
+                let is_in_code = setting
+                    .field
+                    .is_none_or(|field| example.contains(&field.expression(&proposed.lock)))
                     || example.contains(&FormField::Setting(setting).value(&proposed));
                 is_in_code
                     && steps.contains(&format!(
@@ -577,7 +622,7 @@ fn proposed_run_has_same_fault_and_no_violation() {
         .filter_map(|it| Some((it, it.example().filter(|it| it.finding.is_error())?)));
     assert_all(examples, |_, example| {
         example.proposed.is_none_or(|replay| {
-            let outcome = Outcome::of(*replay.setup());
+            let outcome = Outcome::of(replay.setup());
             // A partitioned leader is expected to step down.
             let stays = outcome.stepdowns == 0 || example.finding.id == FindingId::SplitBrain;
             replay.setup().faults == example.current.setup().faults
@@ -590,7 +635,7 @@ fn proposed_run_has_same_fault_and_no_violation() {
 #[test]
 fn search_finds_no_violation_within_reported_tolerances() {
     let is_short = |it: &CheckQuery| {
-        it.run().setup().profile().finite_lease() <= seconds(45)
+        it.run().setup().profile().lease().unwrap_or(seconds(5)) <= seconds(45)
             && it.run().setup().max_work_duration() <= seconds(13)
     };
     let searched = std::cell::Cell::new(0);
@@ -630,7 +675,13 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 let late =
                     duration + proposed.required_value(RequirementKey::Skew).unwrap_or_default();
                 let is_too_late = skew.is_some_and(|it| !it.limit.duration.covers(late));
-                !limit.covers(duration) || is_too_late
+                // Jobs that retry at random after an outage can run one after the other. That is the
+                // note `job-can-repeat`, and says nothing about how long a holder keeps its lock.
+                let is_sequential = assessment.after_fix().finding(FindingId::JobCanRepeat).is_some()
+                    && Trace::of(&it).events.iter().all(|event| {
+                        !matches!(event.kind, EventKind::LockEnded { reason, .. } if reason != LockEndReason::Released)
+                    });
+                !limit.covers(duration) || is_too_late || is_sequential
             })
         })
     });

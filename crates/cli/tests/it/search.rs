@@ -14,7 +14,7 @@ fn counterexample_query_reproduces_violation() {
     let (query, notices) = Query::parse(counterexample);
     assert_eq!(notices, [], "{counterexample}");
     assert_eq!(query.print(), counterexample);
-    assert!(Outcome::of(*query.params.resolve().setup()).lost_updates > 0, "{counterexample}");
+    assert!(Outcome::of(query.params.resolve().setup()).lost_updates > 0, "{counterexample}");
     assert!(result["runs"].as_u64() > Some(100), "{result}");
     assert!(result["states"].as_u64() > Some(100), "{result}");
     assert!(result["seconds"].as_f64() > Some(0.0), "{result}");

@@ -3,9 +3,11 @@
 use std::ops::RangeInclusive;
 
 use fastrand::Rng;
+use locksim_model::event::LockEndReason;
+use locksim_model::trace::SpanKind;
 use locksim_model::{
-    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, FaultList, LockEndReason,
-    Route, ServiceKind, Setup, SpanKind, Start, Target, Time, Trace,
+    Anchor, ClientId, Duration, EventKind, Extent, Fault, FaultKind, FaultList, Route, ServiceKind,
+    Setup, Start, Target, Time, Trace,
 };
 use locksim_params::library::{LibraryId, LibrarySpec, Variant};
 use locksim_params::schema::{
@@ -62,7 +64,7 @@ pub fn draw_cases(seed: u64, count: usize, libraries: &[LibraryId]) -> Vec<Case>
 /// Returns whether a holder loses its lock in the model: the service ends it, or the holder aborts
 /// its work, while the holder’s process is alive.
 pub fn predicts_lost_lock(setup: &Setup) -> bool {
-    let trace = Trace::of(*setup);
+    let trace = Trace::of(setup);
     let spans = trace.spans();
     trace.events.iter().any(|event| {
         let client = match event.kind {
@@ -273,7 +275,7 @@ fn draw_start(run: &Resolved, client: ClientId, random: &mut Rng) -> Option<Star
     let setup = run.setup();
     let (start, lease) = (setup.clients[client].start, setup.granted_lease());
     let at_anchor = |anchor, offset| {
-        let acquires = Trace::of(*setup)
+        let acquires = Trace::of(setup)
             .spans()
             .iter()
             .any(|it| (it.kind, it.client) == (SpanKind::Belief, client));

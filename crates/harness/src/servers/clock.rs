@@ -12,7 +12,7 @@ use std::os::unix::fs::FileExt as _;
 use std::time::Duration;
 
 use anyhow::{Context as _, Result, bail, ensure};
-use locksim_model::ClockDirection;
+use locksim_model::fault::ClockDirection;
 use object::{Object as _, ObjectSymbol as _};
 use rustix::process::{Pid, Signal, kill_process};
 use tokio::time::sleep;

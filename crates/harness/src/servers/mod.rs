@@ -14,7 +14,8 @@ use std::time::{Duration, SystemTime};
 
 use anyhow::{Context as _, Result, bail, ensure};
 pub use clock::ProcessClock;
-use locksim_model::{ClockDirection, FaultKind, ServerId, Service, ServiceKind, Setup};
+use locksim_model::fault::ClockDirection;
+use locksim_model::{FaultKind, ServerId, Service, ServiceKind, Setup};
 use locksim_params::Keyword;
 use process::Package;
 pub use process::ServerProcess;

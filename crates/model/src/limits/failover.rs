@@ -3,20 +3,18 @@
 use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
 use super::worst_case::{
-    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, with_max_latency,
+    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, reconnects_at_random,
+    with_max_latency,
 };
 use crate::event::EventKind;
 use crate::fault::{Fault, FaultKind, Start, Target};
 use crate::outcome::{Outcome, RunEndReason};
 use crate::protocol::Protocol;
+use crate::random::Backoff;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::workload::JobTrigger;
-
-/// The number of seeds to try when a waiter polls at random times, so that its worst case is
-/// unknown.
-const SEED_COUNT: u32 = 256;
 
 /// Returns the longest time from the holder's crash until the next client acquires the lock.
 ///
@@ -26,38 +24,32 @@ pub fn failover_time(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let (margin, profile) = (Margins::of(lock).failover, lock.profile());
     let waits = lock.workload.period().is_none();
-    let mut lock = with_max_latency(lock).with_first_clients(2);
-    lock.service = lock.service.with_unlimited_attempts(waits);
-    let lock =
-        align_to_tick(lock, (profile.finite_lease() + lock.latency).saturating_sub(MICROSECOND));
+    if waits && reconnects_at_random(lock) {
+        return Limit { duration: LimitValue::Unknown, witness: *lock };
+    }
+    let mut lock = with_max_latency(lock).with_clients_up_to(B);
+    lock.service = lock.service.with_unlimited_attempts();
+    let polls = matches!(profile.protocol, Protocol::Keys(_) | Protocol::Record(_));
+    lock.backoff = if waits && polls { Backoff::Longest } else { Backoff::Seeded };
+    if let Some(lease) = profile.lease() {
+        lock = align_to_tick(lock, (lease + lock.latency).saturating_sub(MICROSECOND));
+    }
     let crash = worst_crash_time(&lock);
-    let run = with_crash(&lock, crash);
+    let witness = Setup { seed: 0, ..with_crash(&lock, crash) };
     if profile.is_pooled() {
-        // The pool keeps the lock, so the next client can acquire it only by chance.
-        let mut runs = (0..SEED_COUNT).map(|seed| Setup { seed, ..run });
-        let witness = runs.find(|it| Outcome::of(*it).waits.is_empty()).unwrap_or(run);
+        // The pool keeps the lock, so the next client acquires it only by chance. Any seed with
+        // which it does not will do as the example.
+        let mut runs = (0..u8::MAX).map(|seed| Setup { seed: seed.into(), ..witness });
+        let witness = runs.find(|run| Outcome::of(run).waits.is_empty()).unwrap_or(witness);
         return Limit { duration: LimitValue::Unbounded, witness };
     }
-    let waits_at_random = match profile.protocol {
-        Protocol::Sessions(_) => waits && profile.is_random,
-        Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => false,
-    };
-    let mut longest = Limit { duration: LimitValue::Finite(Duration::ZERO), witness: run };
-    for seed in 0..if waits_at_random { SEED_COUNT } else { 1 } {
-        let witness = Setup { seed, ..run };
-        let Some(acquired) =
-            first_event_time(witness, |it| matches!(it, EventKind::Acquired { .. }))
-        else {
-            let is_truncated = Outcome::of(witness).ending == RunEndReason::Truncated;
-            let reason = if is_truncated { LimitValue::Unknown } else { LimitValue::Unbounded };
-            return Limit { duration: reason, witness };
+    let duration =
+        match first_event_time(witness, |kind| matches!(kind, EventKind::Acquired { .. })) {
+            Some(acquired) => LimitValue::Finite(acquired.since(crash) + margin),
+            None if Outcome::of(&witness).ending == RunEndReason::Truncated => LimitValue::Unknown,
+            None => LimitValue::Unbounded,
         };
-        let wait = acquired.since(crash) + margin;
-        if longest.duration.finite().is_some_and(|known| known < wait) {
-            longest = Limit { duration: LimitValue::Finite(wait), witness };
-        }
-    }
-    longest
+    Limit { duration, witness }
 }
 
 /// Returns the earliest time at which client A can crash and still be granted the lock.
@@ -98,8 +90,10 @@ fn with_crash(lock: &Setup, at: Time) -> Setup {
 
 /// Returns the start time that makes B's request arrive one microsecond before the lock is free.
 fn near_miss_start(run: &Setup, crash: Time) -> Time {
-    let expiry = first_event_time(*run, |kind| matches!(kind, EventKind::LockEnded { .. }))
-        .unwrap_or(crash + run.profile().finite_lease());
+    let ended = first_event_time(*run, |kind| matches!(kind, EventKind::LockEnded { .. }));
+    let Some(expiry) = ended.or(run.profile().lease().map(|lease| crash + lease)) else {
+        return run.clients[B].start;
+    };
     let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
     // For a scheduled job, keep B's timer in the first job period, but after A's timer.
     run.workload.period().map_or(start, |period| {
@@ -114,7 +108,7 @@ fn near_miss_start(run: &Setup, crash: Time) -> Time {
 /// Returns the time from client B's first scheduled attempt to its second. A fixed delay begins only
 /// when an attempt has failed, which takes one or more round trips.
 fn time_between_attempts(run: &Setup) -> Option<Duration> {
-    let events = Trace::of(*run).events.into_iter();
+    let events = Trace::of(run).events.into_iter();
     let mut due =
         events.filter(|it| it.client() == Some(B) && matches!(it.kind, EventKind::JobDue { .. }));
     let first = due.next()?;

@@ -1,5 +1,7 @@
 //! The type that represents one limit, and the binary search that computes a limit.
 
+use std::fmt;
+
 use crate::setup::Setup;
 use crate::time::Duration;
 
@@ -20,7 +22,8 @@ pub enum LimitValue {
     /// No duration works, not even zero, for example because the work outlasts a lease that is
     /// never renewed.
     Impossible,
-    /// The limit was not computed, for example because a run would take too many steps.
+    /// The limit was not computed, because a run would take too many steps, or because the worst
+    /// case depends on a timing that is not varied.
     Unknown,
     /// The limit is this duration.
     Finite(Duration),
@@ -45,18 +48,19 @@ impl LimitValue {
     }
 }
 
-/// Returns the highest number for which `passes` is true, using binary search. `good` is assumed to
-/// pass and `bad` to fail, and neither is tested.
-pub fn last_passing(mut good: u64, mut bad: u64, passes: impl Fn(u64) -> bool) -> u64 {
-    while bad > good + 1 {
-        let middle = good.midpoint(bad);
-        if passes(middle) { good = middle } else { bad = middle }
+/// Formats a finite limit like a [`Duration`], and any other as the name of its variant.
+impl fmt::Display for LimitValue {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        out.pad(&self.finite().map_or_else(|| format!("{self:?}"), |limit| limit.to_string()))
     }
-    good
 }
 
 /// Returns the longest duration below `too_long` for which `passes` is true, in whole milliseconds.
 pub(super) fn bisect(too_long: Duration, passes: impl Fn(Duration) -> bool) -> Duration {
-    let passes = |millis| passes(Duration::from_millis(millis));
-    Duration::from_millis(last_passing(0, too_long.as_millis(), passes))
+    let (mut good, mut bad) = (0, too_long.as_millis());
+    while bad > good + 1 {
+        let middle = good.midpoint(bad);
+        if passes(Duration::from_millis(middle)) { good = middle } else { bad = middle }
+    }
+    Duration::from_millis(good)
 }

@@ -3,8 +3,7 @@
 
 use super::tolerance::{Disruption, Injection};
 use super::worst_case::{
-    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, has_too_many_renewals,
-    with_shared_connection,
+    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, with_shared_connection,
 };
 use crate::event::EventKind;
 use crate::fault::{Anchor, Extent, Fault, FaultKind, Route, Start, Target};
@@ -37,8 +36,7 @@ impl DataLoss {
         if setup.guarantee() == StorageGuarantee::Always {
             return DataLoss::RuledOut;
         }
-        let found = (!has_too_many_renewals(setup)).then(|| find_witness(setup));
-        found.flatten().map_or(DataLoss::NotFound, DataLoss::Found)
+        find_witness(setup).map_or(DataLoss::NotFound, DataLoss::Found)
     }
 
     /// Returns the run that loses data, if one was found.
@@ -52,7 +50,7 @@ impl DataLoss {
 
 /// Stops at the first loss, because a leader with a long lease would keep writing for hours.
 fn loses_data(run: &Setup) -> bool {
-    let (mut world, mut tracker) = (World::new(*run), OutcomeTracker::default());
+    let (mut world, mut tracker) = (World::new(run), OutcomeTracker::default());
     let has_loss = |outcome: &Outcome| outcome.lost_updates + outcome.duplicates > 0;
     while !has_loss(tracker.partial_outcome()) && world.step(&mut tracker).is_continue() {}
     has_loss(tracker.partial_outcome())
@@ -76,7 +74,7 @@ fn find_witness(setup: &Setup) -> Option<Setup> {
     }
     // No client-side check can stop a write after this point.
     let at_write = Injection {
-        run: align_to_tick(lock, profile.finite_lease() + lock.latency + MICROSECOND),
+        run: align_to_tick(lock, profile.lease().unwrap_or_default() + lock.latency + MICROSECOND),
         disruption: Disruption::Pause,
         start: Start::at_anchor(A, Anchor::Write),
     };
@@ -111,15 +109,18 @@ fn with_request_just_after_release(run: Setup) -> Option<Setup> {
 /// that timing, the update is lost even if storage checks fencing tokens on writes.
 fn pause_until_next_read(injection: &Injection) -> Duration {
     let lock = &injection.run;
-    let mut run = injection
-        .to_setup(lock.profile().finite_lease() + lock.handover_delay() + Duration::from_secs(180));
+    let mut run = injection.to_setup(
+        lock.profile().lease().unwrap_or_default()
+            + lock.handover_delay()
+            + Duration::from_secs(180),
+    );
     // Only the first read counts, so a leader need not keep writing.
     if let Workload::Leader { retries } = run.workload {
         let release =
             ReleasePolicy { timing: ReleaseTiming::AfterWriteConfirmed, min_hold: Duration::ZERO };
         run.workload = Workload::Update { release, retries };
     }
-    let trace = Trace::of(run);
+    let trace = Trace::of(&run);
     let first = |client, is: fn(EventKind) -> bool| {
         trace.events.iter().find(|it| it.client() == Some(client) && is(it.kind)).map(|it| it.at)
     };

@@ -1,8 +1,8 @@
 //! Safety margins for the timings that the limit computations do not simulate.
 //!
-//! Limits are computed with the maximum latency and the worst-case first backoff. With jitter or
-//! further random backoffs, another timing can be worse. One function per protocol bounds the
-//! difference, and the tests check these bounds against runs with random seeds.
+//! Limits are computed with the maximum latency and the longest backoffs. A mix of short and long
+//! delays can be worse. One function per protocol bounds the difference, and the tests check these
+//! bounds against runs with random seeds.
 
 use super::worst_case::{A, with_max_latency};
 use crate::protocol::{Protocol, SessionRules};
@@ -37,8 +37,9 @@ impl Margins {
 /// Returns the safety margins for a session lock (etcd, ZooKeeper, Chubby, Consul). They consist of
 /// the [`renewal_margins`] plus the following:
 ///
-/// - Outage: a client may reconnect several times, but only its first backoff is forced to the
-///   maximum. This does not apply to a leader that steps down as soon as it is disconnected.
+/// - Outage: with shorter backoffs at first, a reconnection can fail just before the outage ends,
+///   and be followed by the longest backoff. This does not apply to a leader that steps down as soon
+///   as it is disconnected.
 /// - Failover: a waiter whose own session may have expired confirms the session before it takes the
 ///   lock, which costs one more round trip.
 /// - Step-down: a library that has no deadline and checks its lease only periodically notices the

@@ -1,9 +1,9 @@
 //! Worst-case limits of a lock: its pause tolerance, outage tolerance and failover time, and
 //! whether a single fault can lose data.
 //!
-//! [`Limits::of`] computes all of these, and the free functions in this module compute one each.
+//! [`Setup::limits`] computes all of these, and the free functions in this module compute one each.
 //! Every result includes a *witness*: a [`Setup`] that demonstrates the result when run. A witness
-//! uses worst-case timing, so its start times, latency and seed can differ from yours. Its holder
+//! uses worst-case timing, so its start times, latency and backoff can differ from yours. Its holder
 //! is client A, which may have waited in the queue behind client B.
 //!
 //! All limits assume a single fault at the worst possible time, and that each client acquires the
@@ -21,21 +21,21 @@ mod tolerance;
 mod worst_case;
 
 pub use failover::failover_time;
-pub use limit::{Limit, LimitValue, last_passing};
+pub use limit::{Limit, LimitValue};
 pub use loss::DataLoss;
 pub use overlap::{leader_overlap, steps_down_in_time, unavoidable_overlap};
 pub use timing::{
     acquire_timeout, max_work, min_hold_ends_before_next_run, runs_once, skew_tolerance, with_skew,
 };
 pub use tolerance::{Disruption, Injection, ToleranceSearch, outage_tolerance, pause_tolerance};
-pub use worst_case::has_too_many_renewals;
 
 use crate::fault::OutageMode;
-use crate::setup::Setup;
+use crate::setup::{Setup, SetupError};
 use crate::time::Duration;
 
 /// The worst-case limits of a lock.
 #[derive(Clone, PartialEq, Debug)]
+#[non_exhaustive]
 pub struct Limits {
     /// The lease that the service grants. It is [`Duration::FOREVER`] if the lock never expires.
     pub lease: Duration,
@@ -61,24 +61,39 @@ pub struct OutageLimit {
     pub limit: Limit,
 }
 
-impl Limits {
-    /// Computes the limits of the lock in `setup`, ignoring `setup.faults`.
+impl Setup {
+    /// Computes the worst-case limits of the lock, ignoring the setup's faults. This takes thousands
+    /// of runs, which is usually a few milliseconds in a release build.
     ///
-    /// This takes thousands of runs, which is usually a few milliseconds in a release build.
+    /// ```
+    /// use locksim_model::{Duration, Service, ServiceKind, Setup};
+    ///
+    /// let redis = Setup::new(Service::new(ServiceKind::Redis, Duration::from_secs(10)));
+    /// let limits = redis.with_work(Duration::from_secs(4)).limits()?;
+    /// assert!(limits.tolerates_pause(Duration::from_secs(5)));
+    /// assert!(!limits.tolerates_pause(Duration::from_secs(6)));
+    /// # Ok::<(), locksim_model::SetupError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if the setup is [invalid](Self::validate).
+    pub fn limits(&self) -> Result<Limits, SetupError> {
+        self.validate().map(|()| Limits::of(self))
+    }
+}
+
+impl Limits {
+    /// Computes the limits of a setup that is known to be valid, like [`Setup::limits`].
     pub fn of(setup: &Setup) -> Limits {
         let lock = worst_case::baseline(setup);
-        let is_known = !has_too_many_renewals(&lock);
-        let known = |limit: &dyn Fn() -> Limit| match is_known {
-            true => limit(),
-            false => Limit { duration: LimitValue::Unknown, witness: lock },
-        };
         Limits {
             lease: lock.granted_lease(),
-            pause: known(&|| pause_tolerance(&lock)),
+            pause: pause_tolerance(&lock),
             outages: OutageMode::supported_by(&lock.profile())
-                .map(|mode| OutageLimit { mode, limit: known(&|| outage_tolerance(&lock, mode)) })
+                .map(|mode| OutageLimit { mode, limit: outage_tolerance(&lock, mode) })
                 .collect(),
-            failover: known(&|| failover_time(&lock)),
+            failover: failover_time(&lock),
             loss: DataLoss::of(setup),
         }
     }

@@ -4,7 +4,7 @@ use std::ops::ControlFlow;
 
 use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
-use super::tolerance::{Disruption, ToleranceSearch};
+use super::tolerance::{Disruption, ProbeResult, ToleranceSearch};
 use super::worst_case::{A, MICROSECOND, baseline};
 use crate::event::{Event, EventKind};
 use crate::fault::{Anchor, Extent, Fault, FaultKind, OutageMode, Start, Target};
@@ -24,26 +24,36 @@ pub fn leader_overlap(setup: &Setup) -> Limit {
         duration: LimitValue::Finite(Duration::ZERO),
         witness: lock.with_faults([PARTITION.with_start(Start::at_anchor(A, Anchor::Work))]),
     };
-    search.visit_points(|world, at, run| {
+    let result = search.visit_points(|world, at, run| {
         let duration = overlap_after_partition(world, at, lock, search.saturation_duration());
         let limit =
             Limit { duration, witness: run.with_faults([PARTITION.with_start(Start::At(at))]) };
-        // An unknown overlap may be the longest.
-        if duration == LimitValue::Unknown || duration > worst.duration {
+        if duration > worst.duration {
             worst = limit;
         }
-        worst.duration.finite().is_some()
+        match duration {
+            LimitValue::Finite(_) => ProbeResult::Kept,
+            LimitValue::Unknown => ProbeResult::Unknown,
+            LimitValue::Impossible | LimitValue::Unbounded => ProbeResult::Lost,
+        }
     });
-    worst
+    // An unknown overlap may be the longest.
+    if result == ProbeResult::Unknown {
+        Limit { duration: LimitValue::Unknown, ..worst }
+    } else {
+        worst
+    }
 }
 
 /// Returns whether a partitioned leader steps down before its lock becomes free, apart from the
 /// [`unavoidable_overlap`].
 pub fn steps_down_in_time(lock: &Setup) -> bool {
     let (search, allowed) = (partition_search(lock), unavoidable_overlap(lock));
-    search.visit_points(|world, at, _| {
-        overlap_after_partition(world, at, lock, search.saturation_duration()).is_within(allowed)
-    })
+    let result = search.visit_points(|world, at, _| {
+        let overlap = overlap_after_partition(world, at, lock, search.saturation_duration());
+        if overlap.is_within(allowed) { ProbeResult::Kept } else { ProbeResult::Lost }
+    });
+    result == ProbeResult::Kept
 }
 
 /// Returns the part of the [`leader_overlap`] that no lease setting can eliminate, because the
@@ -71,7 +81,9 @@ fn overlap_after_partition(world: &World, at: Time, lock: &Setup, cutoff: Durati
         match driver.step(&mut world, &mut events) {
             ControlFlow::Continue(()) => {}
             ControlFlow::Break(StopReason::Finished | StopReason::Horizon) => break,
-            ControlFlow::Break(StopReason::StepLimit) => return LimitValue::Unknown,
+            ControlFlow::Break(StopReason::StepLimit | StopReason::InvalidSetup) => {
+                return LimitValue::Unknown;
+            }
         }
         for event in events.drain(..) {
             let is_own = event.client() == Some(A);

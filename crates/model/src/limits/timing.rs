@@ -2,7 +2,7 @@
 //! and the acquire timeout.
 
 use super::limit::{Limit, LimitValue, bisect};
-use super::tolerance::{Disruption, ToleranceSearch};
+use super::tolerance::{Disruption, ProbeResult, ToleranceSearch};
 use super::worst_case::{A, B, baseline, with_max_latency};
 use crate::outcome::Outcome;
 use crate::protocol::Protocol;
@@ -17,25 +17,26 @@ pub fn max_work(setup: &Setup) -> Limit {
     if !idle.tolerates(Duration::ZERO) {
         return idle.limit();
     }
-    let search = |work| ToleranceSearch::new(&lock.with_work(work), Disruption::Pause);
-    let keeps_lock = |work| search(work).tolerates(Duration::ZERO);
+    let result = |work| {
+        ToleranceSearch::new(&lock.with_work(work), Disruption::Pause).probe_all(Duration::ZERO)
+    };
     // A holder that keeps its lock for three lease durations keeps it indefinitely.
-    let cutoff = lock.profile().finite_lease() * 3;
-    if keeps_lock(cutoff) {
-        let witness = lock.with_work(cutoff.max(lock.max_work_duration()));
-        return Limit { duration: LimitValue::Unbounded, witness };
-    }
-    if search(cutoff).is_cut_short() {
-        return Limit { duration: LimitValue::Unknown, witness: *lock };
-    }
-    let work = bisect(cutoff, keeps_lock);
+    let cutoff = lock.profile().lease().map_or(lock.max_work_duration(), |lease| lease * 3);
+    let work = match result(cutoff) {
+        ProbeResult::Kept => {
+            let witness = lock.with_work(cutoff.max(lock.max_work_duration()));
+            return Limit { duration: LimitValue::Unbounded, witness };
+        }
+        ProbeResult::Unknown => return Limit { duration: LimitValue::Unknown, witness: *lock },
+        ProbeResult::Lost => bisect(cutoff, |work| result(work) == ProbeResult::Kept),
+    };
     Limit { duration: LimitValue::Finite(work), witness: lock.with_work(work) }
 }
 
 /// Returns a run of a scheduled job in which B's timer fires `skew` after A's. The work takes no
 /// time, which is the worst case because longer work would keep the lock held.
 pub fn with_skew(lock: &Setup, skew: Duration) -> Setup {
-    let pair = baseline(lock).with_first_clients(2).with_work(Duration::ZERO);
+    let pair = baseline(lock).with_clients_up_to(B).with_work(Duration::ZERO);
     pair.with_start(A, Time::ZERO).with_start(B, Time::ZERO + skew)
 }
 
@@ -45,7 +46,7 @@ pub fn runs_once(lock: &Setup, skew: Duration) -> bool {
     // If the skew is a whole job period or more, the late timer collides with the next scheduled
     // run.
     let is_same_period = lock.workload.period().is_none_or(|period| skew < period);
-    let outcome = Outcome::of(with_skew(lock, skew));
+    let outcome = Outcome::of(&with_skew(lock, skew));
     outcome.duplicates + outcome.deduplicated == 0
         && (lock.profile().is_once_per_period() || is_same_period)
 }
@@ -71,7 +72,7 @@ pub fn skew_tolerance(lock: &Setup) -> Limit {
 /// Returns whether a scheduled job's minimum hold time elapses before its next run is due.
 pub fn min_hold_ends_before_next_run(lock: &Setup) -> bool {
     lock.workload.min_hold().is_zero()
-        || Outcome::of(with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
+        || Outcome::of(&with_skew(&with_max_latency(lock), Duration::ZERO)).missed == 0
 }
 
 /// Returns a lower bound on the time that a waiter keeps trying to acquire the lock, if its

@@ -12,25 +12,27 @@ use monitor::LeaseMonitor;
 
 use super::limit::{Limit, LimitValue, bisect};
 use super::margin::Margins;
-use super::worst_case::{A, MICROSECOND, baseline, with_single_job};
+use super::worst_case::{A, MICROSECOND, baseline, reconnects_at_random, with_single_job};
+use crate::budget::StepBudget;
 use crate::fault::{Anchor, Fault, OutageMode, Start};
 use crate::node::Node;
 use crate::protocol::{CleanupPolicy, Protocol, ReleaseMode};
+use crate::random::Backoff;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::world::{FastForward, StopReason, World};
 
-/// The maximum number of points in a run at which a fault is injected. Only a holder that renews
-/// very often has more steps than this, and the extra steps are repetitive.
-const MAX_INJECTION_POINTS: u64 = 400;
+/// The maximum number of points at which a fault is injected in each phase of a tenure. Only a holder
+/// that renews very often, and never in an exact cycle, has more steps than this.
+const MAX_INJECTION_POINTS: u64 = 100;
 
 /// Returns the longest process pause during which a holder always keeps the lock, in whole
 /// milliseconds.
 ///
 /// The result depends on the duration of the work, so set that first with [`Setup::with_work`].
-/// Work that ends before the first renewal tolerates almost the whole lease, while longer work
-/// tolerates only what is left of the lease just before a renewal.
+/// Work that ends before the first renewal tolerates about the lease minus the work, while longer
+/// work tolerates only what is left of the lease just before a renewal.
 pub fn pause_tolerance(lock: &Setup) -> Limit {
     ToleranceSearch::new(lock, Disruption::Pause).limit()
 }
@@ -112,11 +114,16 @@ struct WorstCase {
 
 /// What happens to the holder's lock in one run.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum ProbeResult {
+pub(super) enum ProbeResult {
     Kept,
     Lost,
-    /// The run was cut short before that was decided.
+    /// That is not decided, usually because the run was cut short.
     Unknown,
+}
+
+/// Returns the first of `results` in which the lock is not known to be kept.
+fn all_kept(mut results: impl Iterator<Item = ProbeResult>) -> ProbeResult {
+    results.find(|result| *result != ProbeResult::Kept).unwrap_or(ProbeResult::Kept)
 }
 
 /// A search for the start time at which a disruption is worst for the lock holder.
@@ -127,8 +134,10 @@ pub struct ToleranceSearch {
     /// The safety margin that is added to the duration of every disruption; see [`Margins`].
     margin: Duration,
     disruption: Disruption,
-    /// The seed of the original setup. The entries of `runs` may use a different seed.
-    seed: u32,
+    /// The backoff of the original setup. The entries of `runs` may use the longest instead.
+    backoff: Backoff,
+    /// Whether `runs` include the worst case. Otherwise, they can prove only that the lock is lost.
+    is_exhaustive: bool,
 }
 
 impl ToleranceSearch {
@@ -140,7 +149,8 @@ impl ToleranceSearch {
             runs: runs::holder_runs(lock, disruption.is_outage()),
             margin: if disruption.is_outage() { margins.outage } else { margins.pause },
             disruption,
-            seed: lock.seed,
+            backoff: lock.backoff,
+            is_exhaustive: !reconnects_at_random(lock),
         }
     }
 
@@ -154,13 +164,23 @@ impl ToleranceSearch {
     /// Returns whether the holder is known to keep the lock during any disruption of exactly this
     /// duration. That is much faster than computing the [`limit`](Self::limit).
     pub fn tolerates(&self, duration: Duration) -> bool {
-        runs::with_shared_lock(&self.runs[0]).is_none()
-            && self.visit_points(|world, at, _| self.keeps_lock(world, at, duration))
+        self.probe_all(duration) == ProbeResult::Kept
     }
 
-    /// Returns whether a run reaches the step limit even without a disruption.
-    pub(super) fn is_cut_short(&self) -> bool {
-        self.runs.iter().any(|run| self.visit_points_of(run, |_, _| true) == ProbeResult::Unknown)
+    /// Returns whether a disruption of this duration is known to cost the holder its lock, which is
+    /// possible even if the [`limit`](Self::limit) is unknown.
+    pub fn loses_lock(&self, duration: Duration) -> bool {
+        self.probe_all(duration.saturating_sub(self.margin)) == ProbeResult::Lost
+    }
+
+    pub(super) fn probe_all(&self, duration: Duration) -> ProbeResult {
+        if runs::with_shared_lock(&self.runs[0]).is_some() {
+            return ProbeResult::Lost;
+        }
+        match self.visit_points(|world, at, _| self.probe(world, at, duration)) {
+            ProbeResult::Kept if !self.is_exhaustive => ProbeResult::Unknown,
+            result => result,
+        }
     }
 
     /// Returns the run and start time for which the disruption is hardest to tolerate.
@@ -179,16 +199,19 @@ impl ToleranceSearch {
                     .to_setup(self.saturation_duration())
             }
         };
-        // Restore the original seed in the example run, unless that changes its events or those of
-        // the shortest disruption that is not tolerated.
-        let reseeded = |run| Setup { seed: self.seed, ..run };
-        let longer = duration.finite().map(|it| injection.to_setup(it + Duration::from_millis(1)));
-        let is_same = witness.seed == self.seed
+        // Keep the longest backoff only if it may change the example run, or that of the shortest
+        // disruption that is not tolerated.
+        let restored = |run| Setup { backoff: self.backoff, ..run };
+        let longer =
+            duration.finite().map(|limit| injection.to_setup(limit + Duration::from_millis(1)));
+        let budget = StepBudget::of(10_000);
+        let events = |run| Trace::with_budget(&run, &budget).events;
+        let is_same = witness.backoff == self.backoff
             || [witness]
                 .into_iter()
                 .chain(longer)
-                .all(|run| Trace::of(reseeded(run)).events == Trace::of(run).events);
-        Limit { duration, witness: if is_same { reseeded(witness) } else { witness } }
+                .all(|run| events(restored(run)) == events(run) && !budget.is_exhausted());
+        Limit { duration, witness: if is_same { restored(witness) } else { witness } }
     }
 
     fn worst_case(&self) -> WorstCase {
@@ -203,17 +226,17 @@ impl ToleranceSearch {
         let mut value = LimitValue::Unbounded;
         for run in &self.runs {
             let result = self.visit_points_of(run, |world, at| {
-                if !self.keeps_lock(world, at, longest) {
-                    longest = bisect(longest, |duration| self.keeps_lock(world, at, duration));
-                    worst = injection(*run, at);
-                    let beyond = self.probe(world, at, longest + Duration::from_millis(1));
-                    value = if beyond == ProbeResult::Unknown {
-                        LimitValue::Unknown
-                    } else {
-                        LimitValue::Finite(longest)
-                    };
+                let probe = |duration| self.probe(world, at, duration);
+                let result = probe(longest);
+                if result != ProbeResult::Lost {
+                    return result;
                 }
-                !longest.is_zero() || self.keeps_lock(world, at, longest)
+                longest = bisect(longest, |duration| probe(duration) == ProbeResult::Kept);
+                (worst, value) = (injection(*run, at), LimitValue::Finite(longest));
+                match probe(longest + Duration::from_millis(1)) {
+                    ProbeResult::Unknown => ProbeResult::Unknown,
+                    ProbeResult::Kept | ProbeResult::Lost => probe(longest),
+                }
             });
             let injection = Injection { run: *run, ..worst };
             match result {
@@ -224,7 +247,8 @@ impl ToleranceSearch {
                 }
             }
         }
-        WorstCase { duration: value, injection: worst }
+        let duration = if self.is_exhaustive { value } else { LimitValue::Unknown };
+        WorstCase { duration, injection: worst }
     }
 
     /// Returns the longest disruption worth trying: a holder that tolerates this duration tolerates
@@ -236,44 +260,57 @@ impl ToleranceSearch {
             Protocol::Keys(_) | Protocol::Record(_) | Protocol::Connection(_) => Duration::ZERO,
         };
         silence
-            + profile.finite_lease() * 2
+            + profile.lease().unwrap_or_default() * 2
             + run.deadline.unwrap_or_default()
             + Duration::from_secs(60)
     }
 
-    /// Calls `visit` at every injection point of every run. Stops and returns false as soon as a
-    /// call returns false, or if the holder may lose the lock without a fault.
-    pub(super) fn visit_points(&self, mut visit: impl FnMut(&World, Time, &Setup) -> bool) -> bool {
-        self.runs.iter().all(|run| {
-            self.visit_points_of(run, |world, at| visit(world, at, run)) == ProbeResult::Kept
-        })
+    /// Calls `visit` at every injection point of every run, until the lock is not known to be kept,
+    /// either in a visit or without a fault.
+    pub(super) fn visit_points(
+        &self,
+        mut visit: impl FnMut(&World, Time, &Setup) -> ProbeResult,
+    ) -> ProbeResult {
+        all_kept(
+            self.runs
+                .iter()
+                .map(|run| self.visit_points_of(run, |world, at| visit(world, at, run))),
+        )
     }
 
-    /// Simulates `run` and calls `visit` before each of the holder's steps. The lock counts as lost
-    /// if a call returns false.
+    /// Simulates `run`, and calls `visit` before each of the holder's steps that is not skipped.
     fn visit_points_of(
         &self,
         run: &Setup,
-        mut visit: impl FnMut(&World, Time) -> bool,
+        mut visit: impl FnMut(&World, Time) -> ProbeResult,
     ) -> ProbeResult {
-        // Skip the middle of long work, where each renewal behaves like the first few.
+        // Renewals that drift against the service's scans never form a cycle, but in the middle of
+        // long work each behaves like the first few.
         let (holder, lease) = (run.clients[A], run.granted_lease());
-        let steady = holder.start + lease * u64::from(run.clients.count())
+        let middle = holder.start + lease * u64::from(run.clients.count())
             ..holder.start + holder.work - lease;
-        let mut world = World::new(with_single_job(runs::without_waiter(run)));
+        let mut world = World::new(&with_single_job(runs::without_waiter(run)));
         let mut monitor = LeaseMonitor::new(run, self.disruption.is_outage());
-        // Make fewer visits if the holder renews often, because each visit then takes longer and
-        // more of them are redundant.
-        let lease = run.profile().finite_lease();
-        let renewals = lease.as_micros() / run.nominal_interval(lease).as_micros().max(1);
-        let max_visits = (MAX_INJECTION_POINTS * 100 / renewals.max(10).saturating_pow(2)).max(12);
         let (mut visits, is_pause) = (0, self.disruption == Disruption::Pause);
-        let (mut while_steady, mut after_visits) =
-            (FastForward::until(steady.end), FastForward::until(Time::NEVER));
+        // A lease check or a write sees the faults of the last lease, and especially those after the
+        // last renewals, so each is a phase with its own visits. A leader's work has no end.
+        let is_leader = run.workload.kind().is_leader();
+        let last_renewals = holder.start + holder.work - run.max_renewal_gap() * 2;
+        let phase_end_after = |at| {
+            let ends =
+                [middle.end, last_renewals].into_iter().filter(|end| *end > at && !is_leader);
+            ends.min().unwrap_or(Time::NEVER)
+        };
+        let mut phase_end = phase_end_after(Time::ZERO);
+        let mut driver = FastForward::until(phase_end);
         while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
+            if at >= phase_end {
+                phase_end = phase_end_after(at);
+                (driver, visits) = (FastForward::until(phase_end), 0);
+            }
             let is_point = at > world.now()
-                && !steady.contains(&at)
-                && visits < max_visits
+                && !middle.contains(&at)
+                && visits < MAX_INJECTION_POINTS
                 && (monitor.has_lock || is_pause)
                 && world.next_events_may_involve(|node| node == Node::Client(A));
             // Also pause 1 µs earlier: a client that is still working may see the lease loss and
@@ -282,22 +319,18 @@ impl ToleranceSearch {
                 .is_working(A)
                 .then(|| at - MICROSECOND)
                 .filter(|it| *it > world.now() && is_pause);
-            if is_point && ![at].into_iter().chain(earlier).all(|at| visit(&world, at)) {
-                return ProbeResult::Lost;
+            let starts = [at].into_iter().chain(earlier).filter(|_| is_point);
+            let result = all_kept(starts.map(|at| visit(&world, at)));
+            if result != ProbeResult::Kept {
+                return result;
             }
             visits += u64::from(is_point);
-            // A leader's work never ends, so stop once the visits are used up.
-            if visits == max_visits && run.workload.kind().is_leader() && monitor.renewals > 1 {
+            if driver.step(&mut world, &mut monitor).is_break() {
                 break;
             }
-            let step = if visits == max_visits {
-                after_visits.step(&mut world, &mut monitor)
-            } else if steady.contains(&at) {
-                while_steady.step(&mut world, &mut monitor)
-            } else {
-                world.step(&mut monitor)
-            };
-            if step.is_break() {
+            // Once a leader's cycle has been skipped, or its visits are used up, the rest is alike.
+            let is_covered = world.now() > at || visits == MAX_INJECTION_POINTS;
+            if is_leader && is_covered && monitor.renewals > 1 {
                 break;
             }
         }
@@ -308,10 +341,6 @@ impl ToleranceSearch {
             None if monitor.has_lock => ProbeResult::Kept,
             Some(false) | None => ProbeResult::Lost,
         }
-    }
-
-    fn keeps_lock(&self, world: &World, at: Time, duration: Duration) -> bool {
-        self.probe(world, at, duration) == ProbeResult::Kept
     }
 
     fn probe(&self, world: &World, at: Time, duration: Duration) -> ProbeResult {

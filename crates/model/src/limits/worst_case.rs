@@ -2,7 +2,8 @@
 
 use crate::event::EventKind;
 use crate::node::ClientId;
-use crate::setup::{Clients, Setup};
+use crate::protocol::Protocol;
+use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::workload::Workload;
 use crate::world::{FastForward, World};
@@ -11,20 +12,26 @@ pub(super) const A: ClientId = ClientId::A;
 pub(super) const B: ClientId = ClientId::B;
 pub(super) const MICROSECOND: Duration = Duration::from_micros(1);
 
-/// Returns whether so many renewals fit into one lease that runs could hit the step limit. The
-/// limits of such a lock are not computed.
-pub fn has_too_many_renewals(lock: &Setup) -> bool {
-    const MAX_RENEWALS: u64 = 50_000;
-    let lease = lock.profile().finite_lease();
-    lock.has_renewals() && lease > lock.nominal_interval(lease) * MAX_RENEWALS
-}
-
 /// Returns `setup` reduced to its lock configuration: no faults, at least two clients, and default
 /// start times, so that client A acquires the lock first. Every limit is computed from this
 /// baseline.
 pub(super) fn baseline(setup: &Setup) -> Setup {
-    let clients = Clients::new(setup.clients.count().max(2), |id| setup.clients[id]);
-    Setup { clients, ..*setup }.with_faults([]).with_default_starts()
+    Setup { min_duration: Duration::ZERO, ..*setup }
+        .with_clients_up_to(setup.clients.last_id().max(B))
+        .with_faults([])
+        .with_default_starts()
+}
+
+/// Returns whether a connection can time out between two heartbeats. Random backoffs then decide
+/// when each heartbeat is sent, and neither the shortest nor the longest are the worst case.
+pub(super) fn reconnects_at_random(lock: &Setup) -> bool {
+    let Protocol::Sessions(rules) = lock.profile().protocol else { return false };
+    let silence = (lock.renewal_interval() + lock.jitter * 2).max(lock.max_latency() * 2);
+    (lock.has_renewals() || !lock.workload.kind().is_scheduled())
+        && !rules.on_leader_loss.max_reconnect_backoff().is_zero()
+        && rules.disconnect_timeout.is_some_and(|timeout| {
+            timeout.deadline(Time::ZERO, Time::ZERO, lock.granted_lease()) <= Time::ZERO + silence
+        })
 }
 
 /// Returns the setup with every message taking the maximum latency.
@@ -60,7 +67,7 @@ pub(super) fn with_shared_connection(lock: &Setup) -> Setup {
 
 /// Returns the time of the first event for which `matches` is true.
 pub(super) fn first_event_time(run: Setup, matches: fn(EventKind) -> bool) -> Option<Time> {
-    let (mut world, mut events) = (World::new(run), Vec::new());
+    let (mut world, mut events) = (World::new(&run), Vec::new());
     let mut driver = FastForward::until(Time::NEVER);
     while driver.step(&mut world, &mut events).is_continue() {
         if let Some(event) = events.drain(..).find(|event| matches(event.kind)) {

@@ -10,14 +10,16 @@ mod rules;
 mod server;
 mod sessions;
 
-pub use client::LockClient;
+pub(crate) use client::LockClient;
 pub use client_rules::{
     CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy,
     SessionClientRules,
 };
-pub use options::{LockEvent, LockOptions, reply_timeout};
+pub(crate) use options::{LockEvent, LockOptions, reply_timeout};
 pub use rules::{
     ConnectionPolicy, ConnectionRules, KeyRules, PollingPolicy, Protocol, RecordRules, ReleaseMode,
     RenewMode, SessionRules, SilenceTimeout, TimeoutOrigin,
 };
-pub use server::LockService;
+pub(crate) use server::LockService;
+
+pub use crate::network::Transport;

@@ -172,8 +172,6 @@ pub struct PollingPolicy {
     /// How long a client keeps trying, from its first attempt. With `None`, a scheduled job makes
     /// a single attempt, and other clients have no time limit.
     pub max_wait: Option<Duration>,
-    /// Whether the client always uses the maximum jitter instead of a random one.
-    pub worst_case_backoff: bool,
 }
 
 impl PollingPolicy {
@@ -182,7 +180,6 @@ impl PollingPolicy {
         retry_delay: Duration::from_millis(200),
         max_attempts: None,
         max_wait: None,
-        worst_case_backoff: false,
     };
 
     /// Returns whether a waiter gives up after a number of attempts or a timeout.
@@ -194,8 +191,6 @@ impl PollingPolicy {
 /// The rules of a service that stores the lock as a compare-and-set record.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct RecordRules {
-    /// Whether a waiter chooses the backoffs that delay its takeover the most.
-    pub worst_case_backoff: bool,
     /// How many times a waiter polls per retry interval. It is 1, except when a what-if analysis
     /// simulates faster polling.
     pub polls_per_interval: u64,

@@ -36,7 +36,7 @@ impl Branch {
     /// Creates a branch at the start of the run.
     pub fn new(space: &SearchSpace, property: Property) -> Branch {
         Branch {
-            world: World::new(*space.base()),
+            world: World::new(space.base()),
             monitor: PropertyMonitor::new(property, space.base()),
             at_write: [None; ClientId::MAX],
             faults: [None; Bounds::MAX_FAULTS as usize],

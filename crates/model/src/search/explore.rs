@@ -8,7 +8,7 @@ use super::space::SearchSpace;
 use crate::fault::{Fault, FaultList};
 use crate::monitor::MonitorStatus;
 use crate::outcome::Outcome;
-use crate::setup::Setup;
+use crate::setup::{Setup, SetupError};
 use crate::time::Time;
 use crate::world::{InjectionEffect, InjectionPoint};
 
@@ -70,14 +70,30 @@ pub struct Search {
     has_undecided: bool,
 }
 
+impl Setup {
+    /// Prepares a search that adds faults within `bounds` to the setup's own.
+    ///
+    /// ```
+    /// use locksim_model::search::{Bounds, SearchAnswer};
+    /// use locksim_model::{Duration, Property, Service, ServiceKind, Setup};
+    ///
+    /// let redis = Setup::new(Service::new(ServiceKind::Redis, Duration::from_secs(5)));
+    /// let result = redis.search(Bounds::new(Property::LostUpdate))?.finish();
+    /// assert_eq!(result.answer(), SearchAnswer::Yes);
+    /// # Ok::<(), locksim_model::SetupError>(())
+    /// ```
+    ///
+    /// # Errors
+    ///
+    /// Fails if the setup is [invalid](Self::validate).
+    pub fn search(&self, bounds: Bounds) -> Result<Search, SetupError> {
+        self.validate().map(|()| Search::from_space(SearchSpace::new(*self, bounds)))
+    }
+}
+
 impl Search {
     /// The default limit on the number of states that a search visits.
     pub const DEFAULT_BUDGET: u64 = 100_000_000;
-
-    /// Prepares a search that adds faults within `bounds` to those of `setup`.
-    pub fn new(setup: Setup, bounds: Bounds) -> Search {
-        Search::from_space(SearchSpace::new(setup, bounds))
-    }
 
     /// Prepares a search of `space`.
     pub fn from_space(space: SearchSpace) -> Search {
@@ -336,7 +352,7 @@ impl Search {
             let setup = base.with_faults(faults);
             // A replay may skip different polling steps than the search did, so check that it
             // reproduces the violation.
-            if !branch.has_skipped_steps() || self.bounds.property.occurred_in(&Outcome::of(setup))
+            if !branch.has_skipped_steps() || self.bounds.property.occurred_in(&Outcome::of(&setup))
             {
                 self.best = Some((size, setup));
             }
@@ -357,7 +373,8 @@ impl Search {
 mod tests {
     use super::*;
     use crate::search::FaultKinds;
-    use crate::{Duration, FaultKind, Property, Redlock, Service, ServiceKind, StorageCheck};
+    use crate::service::Redlock;
+    use crate::{Duration, FaultKind, Property, Service, ServiceKind, StorageCheck};
 
     /// Runs the search without symmetry reduction, and returns the number of fault schedules
     /// checked.
@@ -386,8 +403,12 @@ mod tests {
             overwritten(&[FaultKind::Pause, FaultKind::ClockJump, FaultKind::Restart]),
             Bounds::new(Property::LateWrite),
         ] {
-            let reduced = Search::new(setup, bounds).finish().runs;
-            assert_eq!(reduced, count_without_symmetry(Search::new(setup, bounds)), "{bounds:?}");
+            let reduced = setup.search(bounds).expect("setup is valid").finish().runs;
+            assert_eq!(
+                reduced,
+                count_without_symmetry(setup.search(bounds).expect("setup is valid")),
+                "{bounds:?}"
+            );
         }
     }
 }

@@ -4,7 +4,7 @@
 //! within those bounds in order of increasing fault count. The [crate's tutorial](crate) has an
 //! example.
 //!
-//! The search clones the running [`World`](crate::World) wherever a fault can begin or end, so a
+//! The search clones the running [`World`](crate::engine::World) wherever a fault can begin or end, so a
 //! prefix that several runs share is simulated once. It is depth-first, so with n faults it keeps
 //! at most 2n + 1 worlds.
 

@@ -4,6 +4,7 @@ use crate::setup::Setup;
 
 /// The result of a search, or its result so far.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct SearchResult {
     /// A lower bound on the number of fault schedules checked. It includes schedules that were not
     /// simulated because they are equivalent to one that was.

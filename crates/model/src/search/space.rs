@@ -127,7 +127,7 @@ impl SearchSpace {
         let extra_wait = setup.workload.period().unwrap_or_default()
             + setup.workload.min_hold()
             + setup.deadline.unwrap_or_default();
-        let tenure = setup.profile().finite_lease()
+        let tenure = setup.profile().lease().unwrap_or_default()
             + extra_wait
             + setup.max_work_duration()
             + setup.handover_delay()
@@ -146,14 +146,14 @@ impl SearchSpace {
 
     /// Returns the clock jump sizes to try: half the lease, and the lease plus one second.
     pub fn clock_jumps(&self) -> [Duration; 2] {
-        let lease = self.base.profile().finite_lease();
-        [lease / 2, lease + Duration::from_secs(1)]
+        let profile = self.base.profile();
+        [profile.lease().unwrap_or(profile.beyond_lease()) / 2, profile.beyond_lease()]
     }
 
     /// Returns the server downtimes to try: 0.1 s, and the lease plus one second. If
     /// [`Setup::restart_delay`] is set, it is the only downtime.
     pub fn downtimes(&self) -> Vec<Duration> {
-        let beyond_lease = self.base.profile().finite_lease() + Duration::from_secs(1);
+        let beyond_lease = self.base.profile().beyond_lease();
         match self.base.restart_delay {
             Duration::ZERO => vec![Duration::from_millis(100), beyond_lease.min(self.horizon)],
             delay => vec![delay],

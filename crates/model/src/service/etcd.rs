@@ -25,7 +25,7 @@ const MIN_LEASE_TTL: Duration = Duration::from_secs(2);
 ///   doing (`client/v3/concurrency/session.go`, `NewSession`).
 /// - A waiter watches the last key created before its own. Once that key is deleted, the waiter
 ///   checks that its own key still exists (`client/v3/concurrency`: `Mutex.Lock`, `waitDeletes`).
-///   The check was added to `Mutex` in December 2019, for 3.5. Without it (`recheck=off`), a waiter
+///   The check was added to `Mutex` in December 2019, for 3.5. Without it ([`Self::recheck`]), a waiter
 ///   that has lost its key wrongly believes that it holds the lock (etcd#11456). `Mutex` in 3.4
 ///   still has this bug, and so does `Election.Campaign`, which did not get the check.
 /// - The token is the revision that created the client's key, so it is assigned when the client
@@ -38,6 +38,9 @@ const MIN_LEASE_TTL: Duration = Duration::from_secs(2);
 ///   includes a monotonic reading, so a wall clock jump has no effect.
 /// - A leader that is partitioned from its followers cannot renew leases, because it must first
 ///   confirm its leadership with them (`EtcdServer.LeaseRenew`, `ensureLeadership`; etcd#16822).
+///
+/// The protocol calls a lease a session. [`SessionRules::session_deadline`] and
+/// [`SessionRules::expiry_detected_at`] compute its expiry.
 ///
 /// Not modeled: the round trips that grant the lease and confirm an uncontended lock; Raft commit
 /// latency; and other traffic, so tokens are consecutive.

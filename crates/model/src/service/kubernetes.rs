@@ -37,8 +37,6 @@ pub struct Kubernetes {
     pub lease: Duration,
     /// Whether a release checks that the Lease still names the client.
     pub release: ReleaseMode,
-    /// Whether a waiter chooses the backoffs that delay its takeover the most.
-    pub worst_case_backoff: bool,
 }
 
 impl Kubernetes {
@@ -47,7 +45,7 @@ impl Kubernetes {
         ServiceProfile {
             protocol: Protocol::Record(RecordRules {
                 release: self.release,
-                worst_case_backoff: self.worst_case_backoff,
+
                 polls_per_interval: 1,
             }),
             servers: 1,

@@ -102,9 +102,7 @@ impl Service {
                 is_once_per_period: false,
             }),
             ServiceKind::Chubby => Service::Chubby(Chubby { lease, lock_delay: None }),
-            ServiceKind::Kubernetes => {
-                Service::Kubernetes(Kubernetes { lease, release, worst_case_backoff: false })
-            }
+            ServiceKind::Kubernetes => Service::Kubernetes(Kubernetes { lease, release }),
             ServiceKind::Postgres => Service::Postgres(Postgres {
                 is_pooled: false,
                 keepalive: Postgres::DEFAULT_KEEPALIVE,
@@ -150,22 +148,16 @@ impl Service {
         }
     }
 
-    /// Returns this service with no limit on polling. If `worst_case_backoff` is set,
-    /// waiters always choose the backoff that delays them the most.
-    pub(crate) fn with_unlimited_attempts(mut self, worst_case_backoff: bool) -> Service {
+    /// Returns this service with no limit on polling.
+    pub(crate) fn with_unlimited_attempts(mut self) -> Service {
         match &mut self {
             Service::Redis(Redis { polling, .. })
             | Service::Redlock(Redlock { polling, .. })
             | Service::ShedLock(ShedLock { polling, .. }) => {
-                *polling = PollingPolicy {
-                    max_attempts: None,
-                    max_wait: None,
-                    worst_case_backoff,
-                    ..*polling
-                };
+                *polling = PollingPolicy { max_attempts: None, max_wait: None, ..*polling };
             }
-            Service::Kubernetes(service) => service.worst_case_backoff = worst_case_backoff,
-            Service::Etcd(_)
+            Service::Kubernetes(_)
+            | Service::Etcd(_)
             | Service::ZooKeeper(_)
             | Service::Chubby(_)
             | Service::Postgres(_)

@@ -5,13 +5,11 @@
 use crate::protocol::Protocol;
 use crate::time::Duration;
 
-/// The lease duration to assume for a lock that never expires. Other durations are derived from it.
-const NOMINAL_LEASE: Duration = Duration::from_secs(5);
-
 /// The rules of a lock service for one run.
 ///
 /// Each service builds its profile from its options, and cites the sources in its own module.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
+#[non_exhaustive]
 pub struct ServiceProfile {
     /// The protocol between clients and servers.
     pub protocol: Protocol,
@@ -109,12 +107,18 @@ impl ServiceProfile {
 
     /// Returns whether the lock expires unless it is renewed.
     pub fn expires(&self) -> bool {
-        self.granted_lease.finite().is_some()
+        self.lease().is_some()
     }
 
-    /// Returns the granted lease, or 5 s if the lock never expires, as a basis for other durations.
-    pub fn finite_lease(&self) -> Duration {
-        self.granted_lease.finite().unwrap_or(NOMINAL_LEASE)
+    /// Returns the granted lease, or `None` if the lock never expires.
+    pub fn lease(&self) -> Option<Duration> {
+        self.granted_lease.finite()
+    }
+
+    /// Returns a clock jump or downtime that is long enough to expire the lock. No duration does
+    /// that to a lock without expiry, for which the result is 6 s.
+    pub fn beyond_lease(&self) -> Duration {
+        self.lease().map_or(Duration::from_secs(6), |lease| lease + Duration::from_secs(1))
     }
 
     /// Returns the number of grants that a client needs to hold the lock.

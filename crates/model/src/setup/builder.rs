@@ -5,6 +5,7 @@ use crate::fault::FaultList;
 use crate::network::Transport;
 use crate::node::ClientId;
 use crate::protocol::ClientRules;
+use crate::random::Backoff;
 use crate::service::Service;
 use crate::storage::StorageCheck;
 use crate::time::{Duration, Time};
@@ -38,7 +39,7 @@ impl Setup {
             service,
             workload: Workload::Update { release, retries: false },
             check: StorageCheck::Unchecked,
-            clients: Clients::new(2, |id| ClientSetup {
+            clients: Clients::up_to(ClientId::B, |id| ClientSetup {
                 start: ClientSetup::default_start(id),
                 work: Duration::from_millis(500),
                 renewal: if renews { RenewalPolicy::Always } else { RenewalPolicy::Never },
@@ -57,6 +58,8 @@ impl Setup {
             restart_delay: Duration::ZERO,
             faults: FaultList::default(),
             seed: 0,
+            backoff: Backoff::Seeded,
+            min_duration: Duration::ZERO,
         }
     }
 
@@ -81,14 +84,19 @@ impl Setup {
     /// Returns the setup with each client replaced by the result of `change`.
     #[must_use]
     pub fn map_clients(self, change: impl Fn(ClientId, ClientSetup) -> ClientSetup) -> Setup {
-        let clients = Clients::new(self.clients.count(), |id| change(id, self.clients[id]));
+        let clients = Clients::up_to(self.clients.last, |id| change(id, self.clients[id]));
         Setup { clients, ..self }
     }
 
-    /// Returns the setup with only its first `count` clients, but at least one.
+    /// Returns the setup with the clients from A to `last`. A new client behaves like the one that
+    /// was last before, and has its default start time.
     #[must_use]
-    pub(crate) fn with_first_clients(self, count: u8) -> Setup {
-        let clients = Clients::new(count.min(self.clients.count()), |id| self.clients[id]);
+    pub fn with_clients_up_to(self, last: ClientId) -> Setup {
+        let new = |id| ClientSetup {
+            start: ClientSetup::default_start(id),
+            ..self.clients[self.clients.last]
+        };
+        let clients = Clients::up_to(last, |id| self.clients.get(id).copied().unwrap_or(new(id)));
         Setup { clients, ..self }
     }
 

@@ -19,7 +19,7 @@ const MIN_PERIODS: u32 = 2;
 /// each other, so a repeated backlog does not prove a steady state.
 const MIN_DRIFTING_PERIODS: u32 = 40;
 
-/// The number of job periods for which overdue fixed-rate runs are followed. Their start times can
+/// The number of job periods for which overdue or waiting runs are followed. Their start times can
 /// drift for thousands of periods before they repeat exactly.
 const MAX_OVERDUE_PERIODS: usize = 200;
 
@@ -55,6 +55,9 @@ struct Backlog {
     /// The exact age of each running fixed-rate job. Overdue runs can start a little later in every
     /// period, until one is skipped.
     fixed_rate_ages: [Option<Duration>; ClientId::MAX],
+    /// The exact age of the lock, if jobs wait for it. Each can then acquire it a little later than
+    /// the one before, until one gives up.
+    awaited_lock_age: Option<Duration>,
     /// The number of job timers that have not fired yet.
     pending_timers: usize,
     /// The most recent holder, and the number of job periods since it acquired or lost the lock.
@@ -81,6 +84,8 @@ pub struct Schedule {
     pub period: Option<Period>,
     /// The most recent holder, and the job period in which it acquired or lost the lock.
     last_tenure: Option<(Tenure, Period)>,
+    /// When the lock last changed hands.
+    last_handover: Time,
     /// The start of the first job period after the last fault.
     fault_free_since: Option<Time>,
     /// The leftover state at the start of each job period since `fault_free_since`.
@@ -98,7 +103,7 @@ impl Schedule {
     }
 
     /// Records the current lock holder. Called after each step.
-    pub fn observe_holder(&mut self, holder: Option<ClientId>) {
+    pub fn observe_holder(&mut self, holder: Option<ClientId>, now: Time) {
         let previous = self.last_tenure.map(|(tenure, _)| tenure);
         let tenure = match holder {
             Some(client) => Some(Tenure { client, has_ended: false }),
@@ -106,6 +111,7 @@ impl Schedule {
         };
         if tenure != previous {
             self.last_tenure = tenure.zip(self.period);
+            self.last_handover = now;
         }
     }
 
@@ -118,9 +124,9 @@ impl Schedule {
         } else if self.fault_free_since <= run.last_fault_time() {
             (self.fault_free_since, self.first_repeated_period) = (Some(now), None);
             self.backlogs.clear();
-            self.backlogs.push(self.backlog(period, run));
+            self.backlogs.push(self.backlog(period, now, run));
         } else if self.first_repeated_period.is_none() {
-            let backlog = self.backlog(period, run);
+            let backlog = self.backlog(period, now, run);
             // Skip the earliest backlogs: a job or lock that was active during a fault may end
             // differently from later jobs and locks.
             let mut fault_free = self.backlogs.iter().skip(backlog.age());
@@ -146,17 +152,21 @@ impl Schedule {
         }
     }
 
-    fn backlog(&self, due: Period, run: &impl RunStatus) -> Backlog {
+    fn backlog(&self, due: Period, now: Time, run: &impl RunStatus) -> Backlog {
         let age = |since: Period| due.number() - since.number();
 
         // When a lock on a pooled connection is released depends on chance, not on the lock's age.
         let ignores_age = run.is_lock_free() || run.is_lock_pooled() || run.is_deadlocked();
+        let follows_drift = self.backlogs.len() < MAX_OVERDUE_PERIODS;
         Backlog {
             job_ages: run.running_jobs().map(|job| job.map(age)),
-            fixed_rate_ages: match self.backlogs.len() {
-                ..MAX_OVERDUE_PERIODS => run.fixed_rate_ages(),
-                _ => [None; ClientId::MAX],
+            fixed_rate_ages: if follows_drift {
+                run.fixed_rate_ages()
+            } else {
+                [None; ClientId::MAX]
             },
+            awaited_lock_age: (follows_drift && !ignores_age && run.jobs_wait())
+                .then(|| now.since(self.last_handover)),
             pending_timers: run.pending_timers(),
             lock: self
                 .last_tenure

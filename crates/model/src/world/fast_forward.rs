@@ -24,11 +24,12 @@ const MIN_STEPS: u32 = 24;
 /// A run that keeps drawing random numbers never repeats. Use one `FastForward` for one world.
 ///
 /// ```
-/// use locksim_model::{Duration, FastForward, Service, ServiceKind, Setup, Time, World};
+/// use locksim_model::engine::{FastForward, World};
+/// use locksim_model::{Duration, Service, ServiceKind, Setup, Time};
 ///
 /// let day = Duration::from_secs(86_400);
 /// let etcd = Service::new(ServiceKind::Etcd, Duration::from_secs(6));
-/// let mut world = World::new(Setup::new(etcd).with_work(day));
+/// let mut world = World::new(&Setup::new(etcd).with_work(day));
 /// let (mut driver, mut events) = (FastForward::until(Time::NEVER), Vec::new());
 /// while driver.step(&mut world, &mut events).is_continue() {}
 ///
@@ -62,9 +63,12 @@ impl FastForward {
         if let Some(cycle) =
             self.snapshot.as_ref().and_then(|earlier| Cycle::between(earlier, world))
         {
-            self.snapshot = None;
-            if let Some(later) = cycle.skip(world, self.end) {
-                (*world, self.steps) = (later, 0);
+            let most = cycle.max_skips(world.now, self.end);
+            // A cycle that does not last may be part of a longer one, so its snapshot is kept.
+            if !cycle.is_worth_skipping(most) {
+                self.snapshot = None;
+            } else if let Some(later) = cycle.skip(world, most) {
+                (*world, self.steps, self.snapshot) = (later, 0, None);
             }
         } else if self.steps.is_multiple_of(MIN_STEPS) && (self.steps / MIN_STEPS).is_power_of_two()
         {
@@ -112,13 +116,21 @@ impl Cycle {
         Some(Cycle { steps: later.steps.checked_sub(earlier.steps)?, period, increments, end })
     }
 
-    /// Returns the state before a late repetition of the cycle, or `None` if few steps can be saved.
-    fn skip(&self, world: &World, end: Time) -> Option<World> {
-        let remaining = self.end.min(end).since(world.now).as_micros().checked_sub(1)?;
-        let most = (remaining / self.period.as_micros()).checked_sub(1)?;
+    /// Returns how many cycles can be skipped so that one more fits in before `end`.
+    fn max_skips(&self, now: Time, end: Time) -> u64 {
+        let remaining = self.end.min(end).since(now).as_micros().saturating_sub(1);
+        (remaining / self.period.as_micros()).saturating_sub(1)
+    }
+
+    fn is_worth_skipping(&self, count: u64) -> bool {
+        count.saturating_mul(self.steps.into()) >= MIN_STEPS.into()
+    }
+
+    /// Returns the state after up to `most` cycles, or `None` if few steps can be saved.
+    fn skip(&self, world: &World, most: u64) -> Option<World> {
         // Not every deadline has a timer, so the cycle can end sooner than the queue shows.
         std::iter::successors(Some(most), |count| Some(count / 2))
-            .take_while(|count| count.saturating_mul(self.steps.into()) >= MIN_STEPS.into())
+            .take_while(|count| self.is_worth_skipping(*count))
             .find_map(|count| {
                 let predicted = self.repeat(world, count);
                 let mut next = predicted.clone();

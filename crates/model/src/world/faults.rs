@@ -168,7 +168,7 @@ impl World {
 
     pub(super) fn inject_now(&mut self, fault: Fault, observer: &mut dyn Observer) {
         if fault.is_possible(self.profile(), self.setup().clients.count()) {
-            self.record_fault_activity();
+            self.restart_settling();
             self.with_actors(observer, |actors, context| actors.begin_fault(fault, context));
         }
     }
@@ -179,11 +179,12 @@ impl World {
         target: Target,
         observer: &mut dyn Observer,
     ) {
-        self.record_fault_activity();
+        self.restart_settling();
         self.with_actors(observer, |actors, context| actors.end_fault(kind, target, context));
     }
 
-    pub(super) fn record_fault_activity(&mut self) {
+    /// Makes the run continue until it has reached a steady state after now.
+    pub(super) fn restart_settling(&mut self) {
         self.faults.record_activity(self.now);
         self.clients.iter_mut().for_each(Client::on_fault);
     }

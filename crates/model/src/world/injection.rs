@@ -100,6 +100,7 @@ impl World {
             || self.event_queue.any_at_next_time(|event| match *event {
                 ScheduledEvent::FaultBegins(_)
                 | ScheduledEvent::FaultEnds(..)
+                | ScheduledEvent::MinDurationEnds
                 | ScheduledEvent::PeriodBegins(_) => true,
                 ScheduledEvent::LockDelayCheck => predicate(Node::Server(ServerId::FIRST)),
                 ScheduledEvent::MessageArrives(envelope) => {
@@ -131,7 +132,7 @@ impl World {
     }
 
     /// Returns the nodes that may be involved in the events of the next instant.
-    pub fn active_nodes(&self) -> ActiveNodes {
+    pub(crate) fn active_nodes(&self) -> ActiveNodes {
         let is_involved =
             |id: &ClientId| self.next_events_may_involve(|node| node == Node::Client(*id));
         ActiveNodes {
@@ -143,7 +144,7 @@ impl World {
 
     /// Returns the effect of starting `fault` at `point`. `previous` is the value of
     /// [`World::active_nodes`] at the previous step.
-    pub fn injection_effect(
+    pub(crate) fn injection_effect(
         &self,
         fault: &Fault,
         point: InjectionPoint,
@@ -293,6 +294,7 @@ fn is_write_arrival(client: ClientId, event: &ScheduledEvent) -> bool {
         ScheduledEvent::MessageArrives(_)
         | ScheduledEvent::FaultBegins(_)
         | ScheduledEvent::FaultEnds(..)
+        | ScheduledEvent::MinDurationEnds
         | ScheduledEvent::LeaseCheck(..)
         | ScheduledEvent::LockDelayCheck
         | ScheduledEvent::PeriodBegins(_)

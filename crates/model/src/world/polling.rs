@@ -52,6 +52,7 @@ impl World {
                 .any(|end| matches!(end, Node::Client(it) if polls(it))),
             ScheduledEvent::FaultBegins(_)
             | ScheduledEvent::FaultEnds(..)
+            | ScheduledEvent::MinDurationEnds
             | ScheduledEvent::LeaseCheck(..)
             | ScheduledEvent::LockDelayCheck
             | ScheduledEvent::PeriodBegins(_) => true,

@@ -19,6 +19,9 @@ const MAX_STEPS: u32 = 400_000;
 /// and for a client's reply timeout.
 const SETTLE_MARGIN: Duration = Duration::from_secs(2);
 
+/// How long a lock that never expires is observed after a fault, so that a trace shows the wait.
+const DEADLOCK_OBSERVATION: Duration = Duration::from_secs(5);
+
 /// The reason that a [`World`] takes no further step.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 #[non_exhaustive]
@@ -30,12 +33,17 @@ pub enum StopReason {
     Horizon,
     /// The run has used up its steps or its job periods. This says nothing about the lock.
     StepLimit,
+    /// The run never began, because [`Setup::validate`](crate::Setup::validate) fails.
+    InvalidSetup,
 }
 
 impl World {
     /// Returns the state to report if the run ends now.
     pub fn run_end(&self) -> RunEnd {
-        let ending = self.progress.ending(self);
+        let ending = self
+            .config
+            .error
+            .map_or_else(|| self.progress.ending(self), |_| RunEndReason::Truncated);
         let last = self.progress.schedule().and_then(|schedule| schedule.period);
         RunEnd {
             at: self.now,
@@ -52,11 +60,12 @@ impl World {
     }
 
     pub(super) fn is_finished(&self) -> bool {
-        self.steps >= MAX_STEPS || self.progress.is_finished(self)
+        self.steps >= MAX_STEPS || self.config.error.is_some() || self.progress.is_finished(self)
     }
 
     pub(crate) fn is_cut_short(&self) -> bool {
         self.steps >= MAX_STEPS
+            || self.config.error.is_some()
             || self.progress.schedule().is_some_and(|schedule| schedule.is_truncated())
     }
 
@@ -71,7 +80,7 @@ impl World {
             let setup = self.setup();
             self.now
                 >= last
-                    + self.profile().finite_lease()
+                    + self.profile().lease().unwrap_or(DEADLOCK_OBSERVATION)
                     + setup.handover_delay()
                     + setup.max_latency() * 4
                     + SETTLE_MARGIN
@@ -153,7 +162,9 @@ impl RunStatus for World {
         self.faults.last_activity > Some(self.now)
             || self.service.holder_keepalive_deadline().is_some()
             || self.event_queue.iter().any(|(at, event)| match event {
-                ScheduledEvent::FaultBegins(_) | ScheduledEvent::FaultEnds(..) => true,
+                ScheduledEvent::FaultBegins(_)
+                | ScheduledEvent::FaultEnds(..)
+                | ScheduledEvent::MinDurationEnds => true,
                 ScheduledEvent::MessageArrives(envelope) => {
                     self.is_delayed_write(&envelope.message, at)
                 }
@@ -183,6 +194,10 @@ impl RunStatus for World {
             let start = jobs[index].and(self.clients.get(index)?.fixed_rate_start())?;
             Some(self.now.since(start))
         })
+    }
+
+    fn jobs_wait(&self) -> bool {
+        self.profile().max_wait() > Some(Duration::ZERO)
     }
 
     fn pending_timers(&self) -> usize {

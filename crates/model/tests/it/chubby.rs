@@ -1,8 +1,8 @@
 //! Chubby-specific behavior: the lock-delay, sequencers, jeopardy and the grace period.
 
-use locksim_model::{
-    EventKind, LockEndReason, OutcomeClass, RejectReason, SpanKind, Time, Token, Trace,
-};
+use locksim_model::event::{LockEndReason, RejectReason, Token};
+use locksim_model::trace::SpanKind;
+use locksim_model::{ClientId, EventKind, OutcomeClass, Time, Trace};
 use locksim_test_support::{
     A, B, SimulatedRun, at_millis, final_outcome, find_overlap, first_acquisition,
     first_event_time, has_event, lock_end_time, run_query, seconds, spans_of, write_results,
@@ -89,16 +89,10 @@ fn generation_number_counts_acquisitions_not_waiters() {
         format!("service={service}&clients=3&scenario=custom&work=8&renew=on&faults=crash:B:1")
     };
     let second = Token::FIRST.next();
+    assert_eq!(first_acquisition(&run_query(&query("chubby")), ClientId::C).1, Some(second));
+    assert_eq!(first_acquisition(&run_query(&query("etcd")), ClientId::C).1, Some(second.next()));
     assert_eq!(
-        first_acquisition(&run_query(&query("chubby")), crate::support::client_c()).1,
-        Some(second)
-    );
-    assert_eq!(
-        first_acquisition(&run_query(&query("etcd")), crate::support::client_c()).1,
-        Some(second.next())
-    );
-    assert_eq!(
-        first_acquisition(&run_query(&query("zookeeper")), crate::support::client_c()).1,
+        first_acquisition(&run_query(&query("zookeeper")), ClientId::C).1,
         Some(second.next())
     );
 }

@@ -1,8 +1,8 @@
 //! Stepped and slewed clocks, and the exact boundaries of leases.
 
-use locksim_model::{
-    AbortReason, Duration, EventKind, LockEndReason, OutcomeClass, Ppm, ServiceKind, Trace,
-};
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::fault::Ppm;
+use locksim_model::{Duration, EventKind, OutcomeClass, ServiceKind, Trace};
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SESSION_SERVICES, at_millis, final_outcome, first_acquisition, has_event,

@@ -1,9 +1,8 @@
 //! Kubernetes, PostgreSQL, ShedLock and Consul. Their timing is tested in `worst_cases.rs`.
 
 use locksim_model::OutcomeClass::{Corrupted, Duplicated, Interrupted, Protected, Safe, Stuck};
-use locksim_model::{
-    AbortReason, EventKind, LockEndReason, Outcome, ServiceKind, StorageCheckKind,
-};
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::{EventKind, Outcome, ServiceKind, StorageCheckKind};
 use locksim_params::presets::{ChoiceTracker, UserChoice};
 use locksim_params::{Params, Query};
 use locksim_test_support::{
@@ -118,7 +117,7 @@ fn update_is_never_lost_if_transaction_checks_lock() {
         for service in [ServiceKind::Postgres, ServiceKind::ShedLock] {
             let run =
                 Params { service, storage: StorageCheckKind::Transaction, ..params }.resolve();
-            assert_eq!(Outcome::of(*run.setup()).lost_updates, 0, "{}", run.print());
+            assert_eq!(Outcome::of(run.setup()).lost_updates, 0, "{}", run.print());
         }
     }
 }

@@ -1,8 +1,8 @@
 //! The behavior of a lock when the service loses its leader or primary.
 
-use locksim_model::{
-    EventKind, LockEndReason, OutcomeClass, ServiceKind, SpanKind, StorageCheckKind, Token,
-};
+use locksim_model::event::{LockEndReason, Token};
+use locksim_model::trace::SpanKind;
+use locksim_model::{EventKind, OutcomeClass, ServiceKind, StorageCheckKind};
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SESSION_SERVICES, at_millis, final_outcome, find_overlap, first_acquisition,

@@ -4,8 +4,9 @@
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::ops::ControlFlow::{Break, Continue};
 
+use locksim_model::engine::{FastForward, StopReason, World};
 use locksim_model::limits::{LimitValue, outage_tolerance, pause_tolerance};
-use locksim_model::{Event, FastForward, OutageMode, Setup, StopReason, Time, World};
+use locksim_model::{Event, OutageMode, Setup, Time};
 use locksim_test_support::{any_setups, long_setups, resolve_query, sample, seconds, sweep};
 use proptest::prop_oneof;
 
@@ -17,7 +18,7 @@ fn fingerprint(world: &World) -> u64 {
 
 /// Runs `setup` both ways, and compares the states after each skip. Returns the number of skips.
 fn compare_with_stepping(setup: Setup, link: &str) -> usize {
-    let (mut fast, mut plain) = (World::new(setup), World::new(setup));
+    let (mut fast, mut plain) = (World::new(&setup), World::new(&setup));
     let (mut driver, mut skips) = (FastForward::until(Time::NEVER), 0);
     let (mut observed, mut skipped) = (Vec::<Event>::new(), Vec::<Event>::new());
     loop {
@@ -90,8 +91,13 @@ fn pause_tolerance_is_not_capped_by_number_of_job_periods() {
 }
 
 #[test]
-fn tolerance_is_unknown_if_random_reconnections_exceed_step_limit() {
-    let lock =
-        resolve_query("service=zookeeper&workload=leader&lease=48h&max-session=48h&deadline=48h");
-    assert_eq!(outage_tolerance(lock.setup(), OutageMode::Refuse).duration, LimitValue::Unknown);
+fn tolerance_is_unknown_if_renewals_never_repeat_and_exceed_step_limit() {
+    let lock = resolve_query("service=zookeeper&lease=10&interval=0.100001&work=48h");
+    assert_eq!(pause_tolerance(lock.setup()).duration, LimitValue::Unknown);
+}
+
+#[test]
+fn cycle_that_spans_several_renewals_is_skipped() {
+    let query = "service=zookeeper&lease=1h&max-session=1h&interval=1&work=1h&scenario=custom&faults=crash:B:0";
+    assert!(compare_with_stepping(*resolve_query(query).setup(), query) > 0);
 }

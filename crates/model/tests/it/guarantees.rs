@@ -1,13 +1,13 @@
 //! Lock guarantees, checked on random runs: mutual exclusion, local leases that the service honors,
 //! and increasing fencing tokens.
 
-use locksim_model::{
-    AbortReason, Duration, EventKind, Extent, Fault, FaultKind, ReleaseMode, RenewMode,
-    ServiceKind, SpanKind, Target, Token, Trace,
-};
+use locksim_model::event::{AbortReason, Token};
+use locksim_model::protocol::{ReleaseMode, RenewMode};
+use locksim_model::trace::SpanKind;
+use locksim_model::{Duration, EventKind, Extent, Fault, FaultKind, ServiceKind, Target, Trace};
 use locksim_params::{ClockAdjustment, Params, ServiceOption};
 use locksim_test_support::{
-    custom_setups, find_overlap, services_with_tokens, spans_of, update_setups,
+    custom_setups, find_overlap, seeded, services_with_tokens, spans_of, update_setups,
 };
 use proptest::prelude::*;
 
@@ -80,13 +80,13 @@ fn with_healing_partitions(params: Params) -> Params {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(200))]
 
     #[test]
     fn local_leases_never_overlap_unless_service_can_fail(
         params in any_setups(),
     ) {
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         let overlap = find_overlap(&spans_of(&trace, SpanKind::LocalLease));
         prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), overlap.is_none());
         if !service_can_fail(&params) {
@@ -96,7 +96,7 @@ proptest! {
 
     #[test]
     fn slewed_clock_shortens_lease_by_at_most_its_gain(params in any_setups()) {
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         if only_slews(&params) {
             // Each grant or renewal may add to the overlap as much as the clock gains during one
             // lease, plus 1 ms for the clock's resolution.
@@ -111,7 +111,7 @@ proptest! {
 
     #[test]
     fn service_never_grants_lock_to_two_clients_at_same_time(params in any_setups()) {
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         prop_assert_eq!(find_overlap(&spans_of(&trace, SpanKind::Ownership)), None);
     }
 
@@ -120,7 +120,7 @@ proptest! {
         if service_can_fail(&params) {
             return Ok(());
         }
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         let ownerships = spans_of(&trace, SpanKind::Ownership);
         for lease in spans_of(&trace, SpanKind::LocalLease) {
             let is_covered = ownerships.iter().any(|ownership| {
@@ -134,7 +134,7 @@ proptest! {
 
     #[test]
     fn tokens_increase_with_each_grant_unless_redis_loses_counter(params in any_setups()) {
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         let granted: Vec<Token> = trace
             .events
             .iter()
@@ -163,7 +163,7 @@ proptest! {
     fn every_waiter_acquires_or_aborts_after_partitions_heal(
         params in custom_setups(services_with_tokens()).prop_map(with_healing_partitions),
     ) {
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
         prop_assert_eq!(&trace.outcome.unfinished, &[]);
     }
@@ -174,7 +174,7 @@ proptest! {
     ) {
         let is_permanent = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
         if !params.resolve().setup().faults.iter().any(is_permanent) {
-            let trace = Trace::of(*params.resolve().setup());
+            let trace = Trace::of(params.resolve().setup());
             prop_assert_eq!(&trace.outcome.waiting, &[]);
             prop_assert_eq!(&trace.outcome.unfinished, &[]);
         }
@@ -182,7 +182,7 @@ proptest! {
 
     #[test]
     fn waiter_reports_session_ended_only_after_losing_session(params in custom_setups(services_with_tokens())) {
-        let trace = Trace::of(*params.resolve().setup());
+        let trace = Trace::of(params.resolve().setup());
         for (index, event) in trace.events.iter().enumerate() {
             let reason = AbortReason::SessionEnded;
             if event.kind != (EventKind::Aborted { reason }) {

@@ -1,9 +1,9 @@
 //! Causes of two simultaneous holders: service failures, naive Redis clients, and waiters that have
 //! lost their session.
 
-use locksim_model::{
-    AbortReason, ClientId, EventKind, LockEndReason, OutcomeClass, ServiceKind, SpanKind, Time,
-};
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::trace::SpanKind;
+use locksim_model::{ClientId, EventKind, OutcomeClass, ServiceKind, Time};
 use locksim_params::Keyword;
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, SimulatedRun, at_millis,
@@ -11,7 +11,7 @@ use locksim_test_support::{
     run_query, services_with_tokens, spans_of, write_results,
 };
 
-use crate::support::{client_c, event_time, grant_time};
+use crate::support::{event_time, grant_time};
 
 /// Returns a run in which A releases its expired lock while another client holds the lock.
 fn late_release(service: ServiceKind, extra: &str) -> SimulatedRun {
@@ -153,9 +153,9 @@ fn etcd_waiter_without_recheck_wrongly_assumes_lock() {
     let trace = expired_waiter(ServiceKind::Etcd, "&recheck=off&clients=3");
     // The service grants the lock to C, while B also believes that it holds the lock.
     assert!(!spans_of(&trace, SpanKind::Ownership).iter().any(|span| span.client == B));
-    let [b, third] = [B, client_c()].map(|client| first_acquisition(&trace, client).0);
+    let [b, third] = [B, ClientId::C].map(|client| first_acquisition(&trace, client).0);
     assert!(
-        b < grant_time(&trace, client_c()) + locksim_test_support::seconds(1)
+        b < grant_time(&trace, ClientId::C) + locksim_test_support::seconds(1)
             && third > at_millis(15_000)
     );
     assert!(!trace.outcome.belief_overlap.is_zero());
@@ -163,7 +163,7 @@ fn etcd_waiter_without_recheck_wrongly_assumes_lock() {
     assert_eq!(trace.outcome.class(), OutcomeClass::Corrupted);
     assert_eq!(trace.outcome.lost_updates, 1);
     let rechecking = expired_waiter(ServiceKind::Etcd, "&clients=3");
-    assert_eq!(write_results(&rechecking), [(A, true), (client_c(), true)]);
+    assert_eq!(write_results(&rechecking), [(A, true), (ClientId::C, true)]);
     assert_eq!(rechecking.outcome.class(), OutcomeClass::Stuck, "B should abort without writing");
 }
 

@@ -1,8 +1,9 @@
 //! Checks that the modeled clients behave like the real libraries, whose runs are recorded in
 //! `crates/conformance/clients.json`.
 
+use locksim_model::event::AbortReason;
 use locksim_model::limits::{LimitValue, Limits};
-use locksim_model::{AbortReason, Duration, EventKind, OutageMode, OutcomeClass};
+use locksim_model::{Duration, EventKind, OutageMode, OutcomeClass};
 use locksim_test_support::{
     A, B, at_millis, first_event_time, has_event, millis, parse_query, run_query, seconds,
 };

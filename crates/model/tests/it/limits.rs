@@ -1,16 +1,18 @@
 //! Checks that the computed limits, such as the pause tolerance, hold whenever the fault starts.
 //! Also checks that they agree with each other and with the search.
 
+use locksim_model::engine::World;
+use locksim_model::event::{AbortReason, Attempt, LockEndReason, SkipReason};
 use locksim_model::limits::{
     DataLoss, Limit, LimitValue, Limits, OutageLimit, failover_time, max_work, pause_tolerance,
 };
+use locksim_model::protocol::Protocol;
 use locksim_model::search::Bounds;
 use locksim_model::{
-    AbortReason, Attempt, Clients, Duration, Event, EventKind, Fault, FaultList, LockEndReason,
-    OutageMode, Outcome, OutcomeClass, Property, Protocol, Service, ServiceKind, Setup, SkipReason,
-    Start, Time, Trace, WorkloadKind, World,
+    Clients, Duration, Event, EventKind, Fault, FaultList, OutageMode, Outcome, OutcomeClass,
+    Property, Service, ServiceKind, Setup, Start, Time, Trace, WorkloadKind,
 };
-use locksim_params::{AnalysisOptions, Keyword, Params, Query, Resolved, StartTimes};
+use locksim_params::{AnalysisOptions, Keyword, Params, Resolved, StartTimes};
 use locksim_test_support::{
     A, B, SimulatedRun, any_setups, first_acquisition, millis, resolve_query, run, sample, seconds,
     start_search, sweep,
@@ -40,10 +42,14 @@ fn locks() -> impl Iterator<Item = Resolved> {
 }
 
 pub(super) fn loses_lock(trace: &Trace) -> bool {
+    loses_lock_in(&trace.setup, &trace.events)
+}
+
+pub(super) fn loses_lock_in(setup: &Setup, events: &[Event]) -> bool {
     // The limits apply only to A's first tenure, and only until A has finished its work.
     // A grant that the library discards after a pause never becomes a tenure.
     let has_timed_out = |kind| {
-        trace.setup.client_rules.keys().ignores_late_replies
+        setup.client_rules.keys().ignores_late_replies
             && matches!(
                 kind,
                 EventKind::AcquireFailed { replies: 0, .. }
@@ -56,18 +62,18 @@ pub(super) fn loses_lock(trace: &Trace) -> bool {
                 || it.attempt > Some(Attempt::FIRST)
                 || has_timed_out(it.kind))
     };
-    trace.events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
+    events.iter().take_while(|it| !is_done(it)).any(|event| match event.kind {
         EventKind::LockEnded { client, reason } => client == A && reason != LockEndReason::Released,
         // A candidate that pauses after its read has no lock to lose.
         EventKind::AcquireFailed { .. }
         | EventKind::JobSkipped { reason: SkipReason::LockDenied, .. }
-            if trace.setup.profile().is_timed_by_waiters() =>
+            if setup.profile().is_timed_by_waiters() =>
         {
             false
         }
         // After the local lease expires, a waiter with the right timing can take over.
         EventKind::LocalLeaseExpired => {
-            event.client() == Some(A) && trace.setup.profile().is_timed_by_waiters()
+            event.client() == Some(A) && setup.profile().is_timed_by_waiters()
         }
         EventKind::Aborted { .. }
         | EventKind::LossDetected { .. }
@@ -89,7 +95,7 @@ fn with_fault(
 ) -> impl Iterator<Item = (Time, SimulatedRun)> + use<> {
     let setup = lock.setup();
     let term = if setup.workload.kind() == WorkloadKind::Leader {
-        setup.profile().finite_lease()
+        setup.profile().lease().unwrap_or(seconds(5))
     } else {
         Duration::ZERO
     };
@@ -158,7 +164,11 @@ fn holder_survives_pause_within_limit_at_random_times() {
 #[test]
 fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
     let (mut tried, mut failures) = (0, Vec::new());
-    for lock in search_bases().take(sweep::input_count(150)) {
+    let regressions = [
+        "library=node-redlock&scenario=custom&lease=2&renew=work&work=1&hold=2.25&renew-threshold=3.1\
+         &latency=250&worst-backoff=on&tries=unlimited",
+    ];
+    for lock in search_bases().take(sweep::input_count(150)).chain(regressions.map(resolve_query)) {
         let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {
             continue;
         };
@@ -171,7 +181,7 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
             // therefore get a lease that is up to 1 ms shorter, which the limits ignore.
             let polls = second == A && matches!(lock.setup().profile().protocol, Protocol::Keys(_));
             let duration = duration.saturating_sub(millis(polls.into()));
-            let mut world = World::new(run(params).setup);
+            let mut world = World::new(&run(params).setup);
             while let Some(at) = world.next_event_time() {
                 let pause = Fault::pause(A, duration).with_start(Start::At(at));
                 let mut trace = run(Params { faults: [pause].into(), ..params });
@@ -179,8 +189,8 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
                 let is_denial = |kind| {
                     matches!(
                         kind,
-                        EventKind::AcquireFailed { .. }
-                            | EventKind::JobSkipped { .. }
+                        EventKind::AcquireFailed { replies: 1.., .. }
+                            | EventKind::JobSkipped { reason: SkipReason::LockDenied, .. }
                             | EventKind::Aborted { reason: AbortReason::AttemptsExhausted }
                     )
                 };
@@ -219,7 +229,7 @@ fn each_limit_is_demonstrated_by_its_example_run() {
             limits
                 .loss
                 .witness()
-                .is_none_or(|it| Outcome::of(it).class() <= OutcomeClass::Duplicated),
+                .is_none_or(|it| Outcome::of(&it).class() <= OutcomeClass::Duplicated),
             "{query}"
         );
 
@@ -227,10 +237,10 @@ fn each_limit_is_demonstrated_by_its_example_run() {
         if let (LimitValue::Finite(duration), Some(fault)) =
             (limits.pause.duration, witness.faults.iter().next())
         {
-            assert!(!loses_lock(&Trace::of(witness)), "{query}");
+            assert!(!loses_lock(&Trace::of(&witness)), "{query}");
             let longer = witness.with_faults([fault.with_amount(duration + millis(1))]);
             let has_jitter = !lock.setup().jitter.is_zero();
-            assert!(has_jitter || loses_lock(&Trace::of(longer)), "{query}");
+            assert!(has_jitter || loses_lock(&Trace::of(&longer)), "{query}");
         }
     }
 }
@@ -308,15 +318,13 @@ fn update_and_job_limits_hold_for_1000_seeds() {
 }
 
 #[test]
-fn limits_requiring_millions_of_renewals_are_unknown() {
+fn limits_are_known_despite_millions_of_renewals() {
     for query in [
         "service=kubernetes&lease=48h&interval=0.1&workload=leader",
         "service=redlock&lease=48h&work=48h&renew=on&interval=0.1",
     ] {
-        assert_eq!(
-            Limits::of(Query::parse(query).0.run().setup()).pause.duration,
-            LimitValue::Unknown
-        );
+        let pause = Limits::of(resolve_query(query).setup()).pause.duration;
+        assert!(pause.covers(seconds(3_600)) && pause.is_within(seconds(48 * 3_600)), "{pause:?}");
     }
 }
 
@@ -349,7 +357,7 @@ fn pause_tolerance_is_two_thirds_of_100_hour_lease() {
 fn limits_ignore_faults_start_times_and_missing_second_client() {
     for &kind in ServiceKind::ALL {
         let lock = Setup::new(Service::new(kind, seconds(10)));
-        let alone = Setup { clients: Clients::new(1, |id| lock.clients[id]), ..lock };
+        let alone = Setup { clients: Clients::up_to(A, |id| lock.clients[id]), ..lock };
         let late = lock.with_start(A, Time::ZERO + seconds(1));
         for other in [alone, late, lock.with_faults([Fault::crash(A)])] {
             for limit in [failover_time, max_work, pause_tolerance] {
@@ -371,4 +379,20 @@ fn pause_tolerance_is_unchanged_if_only_one_client_renews() {
 fn kubernetes_lease_that_predecessor_releases_has_no_pause_tolerance() {
     let lock = resolve_query("service=kubernetes&lease=1&renew=work&hold=1.5&release=naive");
     assert!(Limits::of(lock.setup()).pause.duration.finite().is_none());
+}
+
+#[test]
+fn session_that_times_out_between_heartbeats_has_no_guaranteed_pause() {
+    let pause = |query| pause_tolerance(resolve_query(query).setup()).duration;
+    let doomed = "service=zookeeper&lease=2&renew=work&work=1.75&hold=2.5&interval=1.928&tick=0.1";
+    assert_eq!(pause(doomed), LimitValue::Impossible);
+    assert_eq!(pause("service=zookeeper&lease=10&interval=8&work=30"), LimitValue::Unknown);
+}
+
+#[test]
+fn lease_check_after_many_renewals_limits_the_pause() {
+    for timing in ["lease=90&work=20&interval=1", "lease=1h&work=1000&interval=1.0001"] {
+        let lock = *resolve_query(&format!("service=consul&check=on&{timing}")).setup();
+        assert!(pause_tolerance(&lock).duration.is_within(lock.granted_lease()), "{timing}");
+    }
 }

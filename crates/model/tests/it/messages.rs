@@ -1,8 +1,8 @@
 //! Delayed and lost messages between a client and a lock server or storage.
 
-use locksim_model::{
-    AbortReason, EventKind, MessageTopic, OutcomeClass, ServerId, ServiceKind, SpanKind,
-};
+use locksim_model::event::{AbortReason, MessageTopic};
+use locksim_model::trace::SpanKind;
+use locksim_model::{EventKind, OutcomeClass, ServerId, ServiceKind};
 use locksim_params::Keyword;
 use locksim_test_support::{
     A, B, SimulatedRun, at_millis, final_outcome, first_acquisition, first_event_time, has_event,

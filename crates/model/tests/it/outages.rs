@@ -1,9 +1,10 @@
 //! Outages in which the service hangs, refuses requests or loses its state.
 
+use locksim_model::event::LockEndReason;
 use locksim_model::limits::{LimitValue, Limits, OutageLimit};
 use locksim_model::{
-    Duration, EventKind, Extent, Fault, FaultKind, LockEndReason, OutageMode, OutcomeClass,
-    ServerId, Service, ServiceKind, Setup, Start, Target, Trace,
+    Duration, EventKind, Extent, Fault, FaultKind, OutageMode, OutcomeClass, ServerId, Service,
+    ServiceKind, Setup, Start, Target, Trace,
 };
 use locksim_params::Keyword;
 use locksim_test_support::{
@@ -58,7 +59,7 @@ fn restart_loses_lock_exactly_when_limits_predict_it() {
             (loses_state, loses_state),
             "{service}"
         );
-        assert_eq!(has_event(&Trace::of(limit.witness), is_state_lost), loses_state, "{service}");
+        assert_eq!(has_event(&Trace::of(&limit.witness), is_state_lost), loses_state, "{service}");
         assert_eq!(trace.outcome.class() == OutcomeClass::Safe, !loses_state, "{service}");
     }
 }
@@ -82,7 +83,7 @@ fn restart_delay_extends_only_shorter_restarts() {
     };
     let events = |restart_delay, downtime| {
         let lock = Setup::new(Service::new(ServiceKind::Redis, seconds(5)));
-        Trace::of(Setup { restart_delay, ..lock }.with_faults([restart(downtime)])).events
+        Trace::of(&Setup { restart_delay, ..lock }.with_faults([restart(downtime)])).events
     };
     let undelayed = |downtime| events(Duration::ZERO, downtime);
     assert_ne!(undelayed(seconds(1)), undelayed(seconds(6)));

@@ -1,9 +1,12 @@
 //! The expected outcome of every scenario, for each service and storage policy.
 
+use locksim_model::engine::{OutcomeTracker, RunEnd};
+use locksim_model::event::{
+    LockEndReason, Node, Observer as _, RejectReason, Token, Version, Write,
+};
 use locksim_model::{
-    ClientId, Duration, Event, EventKind, LockEndReason, Node, Observer as _, Outcome,
-    OutcomeClass, OutcomeTracker, RejectReason, RunEnd, ServerId, ServiceKind, StorageCheckKind,
-    Time, Token, Version, Write,
+    ClientId, Duration, Event, EventKind, Outcome, OutcomeClass, ServerId, ServiceKind,
+    StorageCheckKind, Time,
 };
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{

@@ -1,8 +1,8 @@
 //! Network partitions between clients and servers, and how clients detect them.
 
-use locksim_model::{
-    AbortReason, EventKind, LockEndReason, OutcomeClass, ServiceKind, SpanKind, Time, Trace,
-};
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::trace::SpanKind;
+use locksim_model::{ClientId, EventKind, OutcomeClass, ServiceKind, Time, Trace};
 use locksim_params::Keyword;
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, SimulatedRun, at_millis,
@@ -207,7 +207,7 @@ fn etcd_waiter_without_recheck_assumes_lock_after_missed_grant() {
     let query = "scenario=custom&clients=3&work=3.84&faults=partition:C-service:7.99:4";
     let naive = run_query(&[query, "&recheck=off"].concat());
     assert_eq!(naive.outcome.waiting, []);
-    assert_eq!(write_results(&naive), [(A, true), (B, true), (crate::support::client_c(), true)]);
+    assert_eq!(write_results(&naive), [(A, true), (B, true), (ClientId::C, true)]);
     assert_eq!(write_results(&run_query(query)), [(A, true), (B, true)]);
 }
 

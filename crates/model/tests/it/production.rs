@@ -3,7 +3,8 @@
 use locksim_model::OutcomeClass::{
     Corrupted, Duplicated, Incomplete, Interrupted, Protected, Safe, Stuck,
 };
-use locksim_model::{EventKind, Fault, LockEndReason, RunEndReason, Start};
+use locksim_model::event::LockEndReason;
+use locksim_model::{EventKind, Fault, RunEndReason, Start};
 use locksim_params::{Keyword, Query};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SERVICES, SimulatedRun, at_millis, first_acquisition, has_event,

@@ -1,12 +1,16 @@
 //! Invariants of every run, checked on random setups.
 
+use locksim_model::engine::{OutcomeTracker, World};
+use locksim_model::event::{AbortReason, Observer as _, Version};
+use locksim_model::fault::ClockDirection;
+use locksim_model::service::LeaseClock;
+use locksim_model::trace::SpanKind;
 use locksim_model::{
-    AbortReason, ClientId, ClockDirection, Event, EventKind, Fault, LeaseClock, Observer as _,
-    Outcome, OutcomeClass, OutcomeTracker, RunEndReason, ServiceKind, SpanKind, Start, Time,
-    Version, World,
+    ClientId, Event, EventKind, Fault, Outcome, OutcomeClass, RunEndReason, ServiceKind, Start,
+    Time,
 };
 use locksim_params::Params;
-use locksim_test_support::{SimulatedRun, custom_setups, run, seconds, update_setups};
+use locksim_test_support::{SimulatedRun, custom_setups, run, seconds, seeded, update_setups};
 use proptest::prelude::*;
 
 /// Runs `world` to completion, and returns its remaining events, end time and waiting clients.
@@ -57,7 +61,7 @@ fn end_of_faults(trace: &SimulatedRun) -> Time {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 100, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(100))]
 
     #[test]
     fn same_setup_produces_same_trace(params in any_setups()) {
@@ -102,7 +106,7 @@ proptest! {
         let is_stranded = trace.setup.profile().is_pooled() && !trace.outcome.waiting.is_empty();
         if early && !is_stranded && !trace.setup.client_ids().all(has_terminated) {
             // When many clients poll many servers, the run reaches the step limit first.
-            let (mut world, mut tracker) = (World::new(*params.resolve().setup()), OutcomeTracker::default());
+            let (mut world, mut tracker) = (World::new(params.resolve().setup()), OutcomeTracker::default());
             let steps = (0..).take_while(|_| world.step(&mut tracker).is_continue()).count();
             prop_assert_eq!((trace.outcome.ending, steps), (RunEndReason::Truncated, 400_000), "ended at {}", trace.end);
         }
@@ -203,17 +207,17 @@ proptest! {
 
     #[test]
     fn outcome_tracker_matches_trace_outcome(params in any_setups()) {
-        let mut world = World::new(*params.resolve().setup());
+        let mut world = World::new(params.resolve().setup());
         let mut tracker = OutcomeTracker::default();
         while world.step(&mut tracker).is_continue() {}
         let outcome = tracker.finish(world.run_end());
         prop_assert_eq!(&outcome, &run(params).outcome);
-        prop_assert_eq!(outcome, Outcome::of(*params.resolve().setup()));
+        prop_assert_eq!(outcome, Outcome::of(params.resolve().setup()));
     }
 
     #[test]
     fn cloned_world_continues_like_original(params in any_setups(), steps in 0_usize..400) {
-        let mut world = World::new(*params.resolve().setup());
+        let mut world = World::new(params.resolve().setup());
         for _ in 0..steps {
             let _ = world.step(&mut ());
         }
@@ -222,7 +226,7 @@ proptest! {
 
     #[test]
     fn finished_world_stays_finished(params in any_setups()) {
-        let mut world = World::new(*params.resolve().setup());
+        let mut world = World::new(params.resolve().setup());
         while world.step(&mut ()).is_continue() {}
         let end = world.now();
         let mut events = Vec::new();

@@ -1,9 +1,8 @@
 //! Redlock-specific behavior: multiple servers, majorities, and the lock's validity time.
 
-use locksim_model::{
-    ClientId, Duration, EventKind, LockEndReason, Node, OutcomeClass, ServiceKind, SpanKind, Time,
-    Trace,
-};
+use locksim_model::event::{LockEndReason, Node};
+use locksim_model::trace::SpanKind;
+use locksim_model::{ClientId, Duration, EventKind, OutcomeClass, ServiceKind, Time, Trace};
 use locksim_params::{Params, Scenario};
 use locksim_test_support::{
     A, B, SimulatedRun, at_millis, final_outcome, first_acquisition, first_event_time, has_event,

@@ -1,6 +1,7 @@
 //! Clients that retry their work after a failure.
 
-use locksim_model::{EventKind, OutcomeClass, ServiceKind, Token, Trace};
+use locksim_model::event::Token;
+use locksim_model::{EventKind, OutcomeClass, ServiceKind, Trace};
 use locksim_params::Keyword;
 use locksim_test_support::{A, B, FAST_EXPIRY_SERVICES, final_outcome, run_query, write_results};
 
@@ -48,7 +49,8 @@ fn retries_at_most_twice_and_never_after_confirmed_write() {
 #[test]
 fn events_record_their_attempt() {
     let trace = run_query("storage=fencing&retry-work=on");
-    let writes = trace.events.iter().filter(|event| event.actor == locksim_model::Node::Storage);
+    let writes =
+        trace.events.iter().filter(|event| event.actor == locksim_model::event::Node::Storage);
     let attempts: Vec<_> = writes.map(|event| event.attempt).collect();
     assert_eq!(serde_json::json!(attempts), serde_json::json!([1, 1, 2]));
 }

@@ -1,7 +1,8 @@
 //! Fixed-rate and fixed-delay jobs, bounded waits, and keys per period.
 
+use locksim_model::event::AbortReason;
 use locksim_model::limits::{LimitValue, acquire_timeout, pause_tolerance, skew_tolerance};
-use locksim_model::{AbortReason, ClientId, EventKind, OutcomeClass, Trace};
+use locksim_model::{ClientId, EventKind, OutcomeClass, Trace};
 use locksim_test_support::{
     A, B, at_millis, first_event_time, millis, resolve_query, run_query, seconds,
 };

@@ -35,7 +35,7 @@ fn parse_params(text: &str) -> Params {
 /// the run in which the search found it.
 fn replayed(searched: Params, found: Setup) -> Outcome {
     let query = searched.resolve().query_for(&found).expect("counterexample should have a URL");
-    Outcome::of(*resolve_query(&query).setup())
+    Outcome::of(resolve_query(&query).setup())
 }
 
 #[test]
@@ -99,7 +99,7 @@ fn search_finds_violations_of_single_fault_scenarios() {
             if params.setup().faults.len() > 1 {
                 continue;
             }
-            let outcome = Outcome::of(*params.setup());
+            let outcome = Outcome::of(params.setup());
             for property in Property::SEARCHABLE
                 .iter()
                 .copied()
@@ -207,7 +207,7 @@ fn no_lease_overlap_without_state_loss_or_clock_fault() {
 fn curator_leader_that_returns_to_standby_causes_no_lease_overlap() {
     let leader = "library=curator&workload=leader&scenario=custom";
     let partitioned = resolve_query(&format!("{leader}&faults=partition:A-service:1:100"));
-    assert_eq!(Outcome::of(*partitioned.setup()).lease_overlap, Duration::ZERO);
+    assert_eq!(Outcome::of(partitioned.setup()).lease_overlap, Duration::ZERO);
     let found = search(parse_params(leader), parse_bounds("double:1:partition"));
     assert_eq!(found.counterexample, None);
 }

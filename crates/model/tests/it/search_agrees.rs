@@ -31,7 +31,7 @@ fn assert_agree_on(base: Resolved, kinds: FaultKinds, max_faults: u8) {
         let found = start_search(&base, bounds).finish();
         let smallest = found.counterexample.map(|found| {
             let replayed = base.reproduce(&found).expect("counterexample should be reproducible");
-            let outcome = Outcome::of(*replayed.setup());
+            let outcome = Outcome::of(replayed.setup());
             assert!(
                 property.occurred_in(&outcome),
                 "{query} {}: replay has no violation",
@@ -126,7 +126,7 @@ fn search_counts_every_schedule() {
         let is_write = |kind: &EventKind| {
             matches!(kind, EventKind::WriteAccepted { .. } | EventKind::WriteRejected { .. })
         };
-        let trace = Trace::of(*base.setup());
+        let trace = Trace::of(base.setup());
         let last = trace.events.iter().rfind(|event| is_write(&event.kind));
         let last = last.expect("run should have a write").at;
         let tried = enumerate_schedules(base, kinds, 1).started_by(last);
@@ -160,7 +160,7 @@ fn zero_fault_search_agrees_with_base_run() {
     assert_eq!(retried.outcome.late_accepted, 1);
     for params in sample(any_setups()).take(sweep::input_count(10_000)).chain([*retried.params()]) {
         let run = params.resolve();
-        let outcome = Outcome::of(run.search_base());
+        let outcome = Outcome::of(&run.search_base());
         for &property in Property::SEARCHABLE {
             let found =
                 start_search(&run, Bounds { property, max_faults: 0, kinds: FaultKinds::ALL })

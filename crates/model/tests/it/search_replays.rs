@@ -4,7 +4,7 @@ use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{FaultKind, Outcome, Property, ServiceKind, Setup};
 use locksim_params::{AnalysisOptions, Params, Query, Resolved};
 use locksim_test_support::{
-    custom_setups, resolve_query, sample, start_search, sweep, update_setups,
+    custom_setups, resolve_query, sample, seeded, start_search, sweep, update_setups,
 };
 use proptest::prelude::*;
 
@@ -66,7 +66,7 @@ fn counterexample_reproduces_violation_from_url() {
         let (parsed, notices) = Query::parse(&query);
         assert!(notices.is_empty(), "{query}: {notices:?}");
         assert!(
-            bounds.property.occurred_in(&Outcome::of(*parsed.run().setup())),
+            bounds.property.occurred_in(&Outcome::of(parsed.run().setup())),
             "{} {query}",
             bounds.print()
         );
@@ -87,6 +87,8 @@ fn search_tries_client_clock_jump_if_lease_expires_by_client_clocks() -> Result<
 }
 
 proptest! {
+    #![proptest_config(seeded(256))]
+
     #[test]
     fn bounds_round_trip(bounds in any_bounds()) {
         prop_assert_eq!(Bounds::parse(&bounds.print()), Ok(bounds));

@@ -46,7 +46,9 @@ fn model_checker_agrees_for_every_service_and_storage() {
         let quick = match params.service {
             ServiceKind::Kubernetes | ServiceKind::Consul => Params {
                 latency: Duration::ZERO,
-                interval: Some(quick.resolve().setup().profile().finite_lease() / 2),
+                interval: Some(
+                    quick.resolve().setup().profile().lease().unwrap_or(quick.lease) / 2,
+                ),
                 ..quick
             },
             _ => quick,

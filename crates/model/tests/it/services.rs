@@ -1,8 +1,8 @@
 //! Behavior specific to each lock service.
 
+use locksim_model::event::{AbortReason, LockEndReason};
 use locksim_model::{
-    AbortReason, Duration, Event, EventKind, LockEndReason, OutcomeClass, ServiceKind,
-    StorageCheckKind, Time,
+    Duration, Event, EventKind, OutcomeClass, ServiceKind, StorageCheckKind, Time,
 };
 use locksim_params::{Params, RenewalChoice, Scenario};
 use locksim_test_support::{

@@ -1,13 +1,13 @@
 //! The violations that each storage policy prevents, in random runs and specific cases.
 
-use locksim_model::{
-    EventKind, FaultKind, Observer as _, OutcomeClass, OutcomeTracker, RejectReason, RenewMode,
-    ServiceKind, StorageCheckKind, Token, Trace, Version,
-};
+use locksim_model::engine::OutcomeTracker;
+use locksim_model::event::{Observer as _, RejectReason, Token, Version};
+use locksim_model::protocol::RenewMode;
+use locksim_model::{EventKind, FaultKind, OutcomeClass, ServiceKind, StorageCheckKind, Trace};
 use locksim_params::{Params, Scenario};
 use locksim_test_support::{
     A, B, SimulatedRun, custom_setups, final_outcome, has_event, millis, run, run_query, seconds,
-    services_with_lock_values, services_with_tokens, update_setups, write_results, writes,
+    seeded, services_with_lock_values, services_with_tokens, update_setups, write_results, writes,
 };
 use proptest::prelude::*;
 
@@ -36,13 +36,13 @@ fn revives_key(trace: &SimulatedRun) -> bool {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig { cases: 200, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(200))]
 
     #[test]
     fn conditional_writes_never_lose_update(
         params in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)],
     ) {
-        let trace = Trace::of(*with_storage(params, StorageCheckKind::Conditional, false).expect("conditional writes should always be valid").resolve().setup());
+        let trace = Trace::of(with_storage(params, StorageCheckKind::Conditional, false).expect("conditional writes should always be valid").resolve().setup());
         prop_assert_eq!(trace.outcome.lost_updates, 0);
     }
 
@@ -81,7 +81,7 @@ proptest! {
     ) {
         let sequencer = locksim_params::SequencerCheck::Checked;
         let params = Params { storage: StorageCheckKind::Fencing, sequencer, ..base };
-        let trace = Trace::of(*params.try_resolve().expect("Chubby should support sequencers").setup());
+        let trace = Trace::of(params.try_resolve().expect("Chubby should support sequencers").setup());
         prop_assert_eq!((trace.outcome.late_accepted, trace.outcome.lost_updates), (0, 0));
     }
 

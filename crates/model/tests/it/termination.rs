@@ -2,7 +2,8 @@
 //! a run with custom faults.
 
 use locksim_model::{
-    Duration, Fault, JobTrigger, Outcome, OutcomeClass, Property, RunEndReason, Start, Time, Trace,
+    Backoff, Duration, Fault, JobTrigger, Outcome, OutcomeClass, Property, RunEndReason, Setup,
+    Start, Time, Trace,
 };
 use locksim_params::{Params, Scenario, ranges};
 use locksim_test_support::{
@@ -12,7 +13,8 @@ use locksim_test_support::{
 
 /// Returns random runs that end without being truncated. Runs with jitter, a connection pool or a
 /// fixed delay are excluded, because their timing never repeats, so every further scheduled run can
-/// produce a new outcome.
+/// produce a new outcome. A job that reconnects or polls even without a fault gets fixed backoffs
+/// for the same reason.
 fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
     let is_steady = |it: &Params| {
         let setup = *it.resolve().setup();
@@ -20,8 +22,22 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
             && !setup.profile().is_pooled()
             && setup.workload.trigger() != Some(JobTrigger::FixedDelay)
     };
+    let regressions = [
+        "service=redis&workload=cron&scenario=normal&lease=3.5&renew=on&work=1.25&every=2.25&hold=2.25\
+         &worst-backoff=on&max-wait=1.093932&once=on",
+        "service=zookeeper&workload=cron&scenario=normal&lease=0.5&renew=on&check=on&work=1.936807\
+         &every=2.5&schedule=fixed-rate&hold=1.542&interval=2.85&unlock=early&clients=5&latency=250\
+         &tick=1.125&max-session=1.5",
+    ];
+    let regressions = regressions.map(|query| *resolve_query(query).params());
     let runs =
-        sample(any_setups()).filter(is_steady).map(|it| (it, Trace::of(*it.resolve().setup())));
+        regressions.into_iter().chain(sample(any_setups()).filter(is_steady)).map(|mut params| {
+            let lock = params.resolve().setup().with_faults([]);
+            let events = |backoff| Trace::of(&Setup { backoff, ..lock }).events;
+            params.worst_backoff |= params.workload.is_scheduled()
+                && events(Backoff::Shortest) != events(Backoff::Longest);
+            (params, Trace::of(params.resolve().setup()))
+        });
     runs.filter(|(_, trace)| trace.outcome.ending != RunEndReason::Truncated)
 }
 
@@ -32,7 +48,7 @@ fn with_noop_fault(params: &Params, at: Time) -> Option<(Params, Outcome)> {
     let fault =
         Fault::pause(A, Duration::ZERO).with_start(Start::At(at.min(ranges::MAX_FAULT_START)));
     let extended = Params { faults: custom.faults.with(fault)?, ..custom };
-    Some((extended, Outcome::of(*extended.resolve().setup())))
+    Some((extended, Outcome::of(extended.resolve().setup())))
 }
 
 #[test]
@@ -40,10 +56,10 @@ fn continuing_past_end_shows_no_new_violation() {
     let mut failures = Vec::new();
     for (params, trace) in finished_runs().take(sweep::input_count(6_000)) {
         let later = trace.end + trace.end.since(Time::ZERO) * 2 + seconds(100);
-        let Some((extended, after)) = with_noop_fault(&params, later) else { continue };
+        let after = Outcome::of(&Setup { min_duration: later.since(Time::ZERO), ..trace.setup });
         let violations = Property::ALL.iter().filter(|it| it.severity() < OutcomeClass::Incomplete);
         let new = violations.filter(|it| it.occurred_in(&after) && !it.occurred_in(&trace.outcome));
-        failures.extend(new.map(|violation| format!("{violation:?} {}", query_string(&extended))));
+        failures.extend(new.map(|violation| format!("{violation:?} {params:?}")));
     }
     assert!(failures.is_empty(), "{failures:#?}");
 }
@@ -109,7 +125,7 @@ fn leader_keeps_writing_in_partition_scenario() {
 #[test]
 fn job_continues_until_stale_key_on_old_primary_has_expired() {
     let query = "service=redis&workload=cron&scenario=custom&work=1.5&every=2.5&faults=split:B:4";
-    let outcome = Outcome::of(*resolve_query(query).setup());
+    let outcome = Outcome::of(resolve_query(query).setup());
     assert!(outcome.duplicates > 0);
 }
 
@@ -117,11 +133,11 @@ fn job_continues_until_stale_key_on_old_primary_has_expired() {
 fn job_whose_library_disconnects_continues_until_expiry_scans_repeat() {
     let query = "service=zookeeper&workload=cron&scenario=crash&lease=1.851&work=1.479701&every=1.595\
                  &hold=0.25&interval=1.35&unlock=early&tick=0.6";
-    assert!(Outcome::of(*resolve_query(query).setup()).late_accepted > 0);
+    assert!(Outcome::of(resolve_query(query).setup()).late_accepted > 0);
 }
 
 #[test]
 fn run_continues_until_slewed_client_clock_has_gained_its_skew() {
     let query = "service=shedlock&workload=leader&scenario=clock-jump&clock=slew&slew=83333";
-    assert!(!Outcome::of(*resolve_query(query).setup()).work_overlap.is_zero());
+    assert!(!Outcome::of(resolve_query(query).setup()).work_overlap.is_zero());
 }

@@ -1,6 +1,7 @@
 //! Prints and parses library settings in the library's own units.
 
-use locksim_model::{Duration, ZooKeeper};
+use locksim_model::Duration;
+use locksim_model::service::ZooKeeper;
 
 use crate::library::{Field, FieldCondition, Unit};
 use crate::{Params, Query, RenewalChoice, Value, parse_duration};

@@ -126,7 +126,7 @@ impl LibrarySpec {
 
 #[cfg(test)]
 mod tests {
-    use locksim_model::{ClientRules, Protocol};
+    use locksim_model::protocol::{ClientRules, Protocol};
 
     use super::*;
 

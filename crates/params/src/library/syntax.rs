@@ -30,6 +30,8 @@ keyword_enum! {
         NoRelease = "no-release",
         /// Patroni's `failsafe_mode`.
         Failsafe = "failsafe",
+        /// Patroni on ZooKeeper, where `ttl` is a session timeout that the server caps.
+        SessionStore = "session-store",
         /// Patroni's required watchdog.
         Watchdog = "watchdog",
     }

@@ -8,7 +8,7 @@ use locksim_params::{
     Quiz, QuizSubject, Scenario, StartTimes, Value, ValueKind, ViewOptions, alternative_service,
     control_names, ranges, schema,
 };
-use locksim_test_support::{custom_setups, update_setups};
+use locksim_test_support::{custom_setups, seeded, update_setups};
 use proptest::prelude::*;
 
 /// Returns a query that compares `run` with `other`, or has no second run if they are equal.
@@ -26,7 +26,7 @@ fn any_setup() -> impl Strategy<Value = Params> {
 /// leases do not depend on a wall clock.
 fn relevant_events(query: &Query) -> Vec<Event> {
     let setup = *query.params.resolve().setup();
-    let mut events = Trace::of(setup).events;
+    let mut events = Trace::of(&setup).events;
     let is_clock_adjustment = |kind| {
         matches!(kind, EventKind::ServerClockJumped { .. } | EventKind::ServerClockSlewed { .. })
     };
@@ -43,6 +43,8 @@ fn round_trip(url: &str) -> (Vec<String>, String) {
 }
 
 proptest! {
+    #![proptest_config(seeded(256))]
+
     #[test]
     fn every_pair_of_runs_round_trips(run in any_setup(), other in any_setup()) {
         let query = comparison(&run, &other);
@@ -57,7 +59,7 @@ proptest! {
 
 proptest! {
     // Use fewer cases because some runs are slow to simulate.
-    #![proptest_config(ProptestConfig::with_cases(48))]
+    #![proptest_config(seeded(48))]
 
     #[test]
     fn comparison_preserves_relevant_differences(run in any_setup(), other in any_setup()) {

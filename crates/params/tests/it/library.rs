@@ -106,9 +106,7 @@ fn each_remedy_improves_outcome() {
         for remedy in library.remedies {
             let change = remedy.change_query();
             let [before, after] = [&[remedy.problem_query][..], &[remedy.problem_query, &change]]
-                .map(|keys| {
-                    Outcome::of(*library.id.params_with(&keys.join("&")).resolve().setup())
-                });
+                .map(|keys| Outcome::of(library.id.params_with(&keys.join("&")).resolve().setup()));
             let makes_more_progress =
                 after.downtime < before.downtime || after.accepted > before.accepted;
             let is_more_available = after.class() == before.class() && makes_more_progress;

@@ -6,7 +6,7 @@ use locksim_params::{
     AnalysisRequest, Controls, KEYS, Keyword, MAX_QUERY_LEN, Notice, Params, Query, Quiz,
     QuizSubject, Scenario, ThemeChoice, ValueKind, ViewOptions, control_names,
 };
-use locksim_test_support::{custom_setups, update_setups};
+use locksim_test_support::{custom_setups, seeded, update_setups};
 use proptest::prelude::*;
 
 /// Asserts the invariants that hold for any input: the notices are few and short, and printing and
@@ -135,6 +135,8 @@ fn query_strings() -> impl Strategy<Value = String> {
 }
 
 proptest! {
+    #![proptest_config(seeded(256))]
+
     #[test]
     fn plausible_query_round_trips(
         url in query_strings(),
@@ -333,7 +335,7 @@ fn faults_with_missing_target_are_reported_and_dropped() {
             "{message}"
         );
         assert!(query.print().contains(&["&", remaining].concat()), "{url}: {}", query.print());
-        Trace::of(*query.run().setup());
+        Trace::of(query.run().setup());
     }
 }
 
@@ -348,7 +350,7 @@ fn notices_for_invalid_faults_are_capped() {
         let (query, notices) = Query::parse(&text);
         assert_eq!(query.params.scenario, Scenario::Custom);
         assert!(notices.len() <= 9, "{piece}: {} notices", notices.len());
-        Trace::of(*query.run().setup());
+        Trace::of(query.run().setup());
     }
 }
 

@@ -14,7 +14,7 @@ fn converting_scenario_to_custom_preserves_trace() {
                 let original = params.try_resolve().expect("parameters are valid");
                 let custom =
                     original.to_custom().params().try_resolve().expect("parameters are valid");
-                let (expected, actual) = (Trace::of(*original.setup()), Trace::of(*custom.setup()));
+                let (expected, actual) = (Trace::of(original.setup()), Trace::of(custom.setup()));
                 assert_eq!(expected.events, actual.events, "{service:?} {scenario:?} {pause}");
                 assert_eq!(expected.outcome, actual.outcome, "{service:?} {scenario:?} {pause}");
             }

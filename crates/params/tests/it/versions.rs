@@ -83,7 +83,7 @@ fn meaning(url: &str) -> String {
     }
     let compared = query.compared_query().map(|other| other.print()).unwrap_or_default();
     writeln!(text, "  compare = {compared}").expect("writing to a String cannot fail");
-    let outcome = Outcome::of(*query.run().setup());
+    let outcome = Outcome::of(query.run().setup());
     let class = outcome.class().keyword();
     let stored = outcome.stored.map(|client| client.to_string()).unwrap_or_default();
     writeln!(text, "  ends {class}, stored {stored}").expect("writing to a String cannot fail");

@@ -6,7 +6,7 @@ use locksim_model::search::{Bounds, FaultKinds};
 use locksim_model::{ClientId, Property, Setup, Start, Time};
 use locksim_params::library::LibraryId;
 use locksim_params::{Query, Resolved, ranges};
-use locksim_test_support::{any_setups, long_setups, sample, start_search, sweep};
+use locksim_test_support::{any_setups, long_setups, resolve_query, sample, start_search, sweep};
 
 /// Returns the default run of every library, followed by random runs that vary every URL parameter.
 fn runs(count: usize) -> impl Iterator<Item = Resolved> {
@@ -14,6 +14,9 @@ fn runs(count: usize) -> impl Iterator<Item = Resolved> {
     libraries
         .chain(sample(any_setups()).take(sweep::input_count(count)))
         .map(|params| params.resolve())
+        .chain([resolve_query(
+            "library=redis-py&scenario=custom&lease=3&pause=1.25&work=1.5&client-a=renews",
+        )])
 }
 
 /// Returns whether `witness` has a value that is out of range for its URL parameter.

@@ -154,7 +154,7 @@ fn without_faults(run: &Resolved) -> Resolved {
 /// Returns whether the faults in `run` would violate `property` on a single Redis server.
 fn violates_with_redis(run: &Resolved, property: Property) -> bool {
     property
-        .occurred_in(&Outcome::of(*run.edit(|params| params.service = ServiceKind::Redis).setup()))
+        .occurred_in(&Outcome::of(run.edit(|params| params.service = ServiceKind::Redis).setup()))
 }
 
 fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {

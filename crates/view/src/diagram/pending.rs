@@ -1,7 +1,8 @@
 //! Simulates a scene's runs incrementally, so that the page stays responsive.
 
 use locksim_analysis::Run;
-use locksim_model::{Recording, StepBudget};
+use locksim_model::engine::StepBudget;
+use locksim_model::trace::Recording;
 use locksim_params::Resolved;
 
 use super::scene::{Placement, Scene, SceneSpec, quick_verdict};
@@ -33,7 +34,7 @@ pub struct PendingScene {
 impl PendingScene {
     /// Creates a pending scene without simulating any steps.
     pub fn new(spec: SceneSpec) -> PendingScene {
-        let recording = |run: Resolved| Recording::new(*run.setup());
+        let recording = |run: Resolved| Recording::new(run.setup());
         PendingScene {
             spec,
             primary: recording(spec.primary),

@@ -2,7 +2,8 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::quiz::QuizQuestion;
-use locksim_model::{LockEndReason, Time, Write};
+use locksim_model::Time;
+use locksim_model::event::{LockEndReason, Write};
 use locksim_params::{Quiz, QuizSubject};
 
 use super::story::{AnswerMask, InFlightMessage, Playhead};

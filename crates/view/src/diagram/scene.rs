@@ -4,7 +4,8 @@ use std::sync::OnceLock;
 
 use locksim_analysis::run::Interval;
 use locksim_analysis::{Run, explain, explain_within};
-use locksim_model::{Duration, StepBudget, Time};
+use locksim_model::engine::StepBudget;
+use locksim_model::{Duration, Time};
 use locksim_params::{Params, Query, Quiz, Resolved, ResolvedQuery};
 
 use super::axis;

@@ -1,7 +1,8 @@
 //! Text for the fault editor.
 
 use locksim_analysis::editor::{FaultTimes, available_faults};
-use locksim_model::{Anchor, ClientId, Fault, Node, Setup, Time};
+use locksim_model::event::Node;
+use locksim_model::{Anchor, ClientId, Fault, Setup, Time};
 
 use super::faults::{anchor_clause, fault_option_label};
 use super::phrases::format_duration;

@@ -1,6 +1,7 @@
 //! Sentences that state what happened in a run, with references to the step log as evidence.
 
-use locksim_model::{Amount, Proof, Property, Trace};
+use locksim_model::property::{Amount, Proof};
+use locksim_model::{Property, Trace};
 
 use super::log::LogLine;
 use super::names::{format_exact, join_with_and};

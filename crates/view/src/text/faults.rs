@@ -1,9 +1,10 @@
 //! Text for faults. A new fault kind needs a match arm in [`fault_names`], [`fault_clause`] and
 //! [`fault_option_label`].
 
+use locksim_model::event::MessageTopic;
 use locksim_model::{
-    Anchor, ClientId, Extent, Fault, FaultKind, MessageTopic, OutageMode, Route, ServerId, Setup,
-    Start, Target, Time,
+    Anchor, ClientId, Extent, Fault, FaultKind, OutageMode, Route, ServerId, Setup, Start, Target,
+    Time,
 };
 
 use super::names::{backend_name, format_exact, format_thousands, server_name, service_name};

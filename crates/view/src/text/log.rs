@@ -2,7 +2,8 @@
 
 use locksim_analysis::annotation::AnnotatedEvent;
 use locksim_analysis::{Run, annotate};
-use locksim_model::{Node, Time};
+use locksim_model::Time;
+use locksim_model::event::Node;
 
 use super::events::{NarrationStyle, describe_event};
 use super::names::{actor_name, format_instant};

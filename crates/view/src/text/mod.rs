@@ -43,11 +43,12 @@ pub use phrases::{
     never_acquires_clause, spell_number, storage_check_clause, token_or_version,
 };
 pub use services::service_text;
+pub use settings::granted_lease_suffix;
 pub use status::status_at;
 pub use summary::{
     describe_non_defaults, describe_non_defaults_beside_code, describe_options_except,
-    describe_storage_check, duration_preposition, duration_suffix, fencing_note,
-    granted_lease_suffix, premise, run_summary, scenario_clause, scenario_option_label,
-    scenario_suffix, short_scenario_suffix, workload_clause,
+    describe_storage_check, duration_preposition, duration_suffix, fencing_note, premise,
+    run_summary, scenario_clause, scenario_option_label, scenario_suffix, short_scenario_suffix,
+    workload_clause,
 };
 pub use verdict::{Verdict, client_view_verdict, loss_threshold_verdict, verdict};

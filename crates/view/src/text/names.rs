@@ -1,8 +1,10 @@
 //! Display names for services, scenarios and other model types, and basic text formatting.
 
+use locksim_model::event::Node;
+use locksim_model::fault::Ppm;
 use locksim_model::{
-    ClientId, Duration, Node, OutcomeClass, Ppm, ServerId, ServiceKind, Setup, StorageCheckKind,
-    Time, WorkloadKind,
+    ClientId, Duration, OutcomeClass, ServerId, ServiceKind, Setup, StorageCheckKind, Time,
+    WorkloadKind,
 };
 use locksim_params::{Params, RenewalChoice, Resolved, Scenario, humanize_duration};
 

@@ -1,7 +1,8 @@
 //! Formatting helpers and phrases that diagram labels, captions and verdicts share.
 
 use locksim_analysis::Run;
-use locksim_model::{ClientId, Duration, Setup, StorageCheckKind, Write};
+use locksim_model::event::Write;
+use locksim_model::{ClientId, Duration, Setup, StorageCheckKind};
 use locksim_params::MINUTES_THRESHOLD;
 
 use super::names::{format_exact, join_clients, join_with_and, nowrap_duration};

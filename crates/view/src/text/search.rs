@@ -1,11 +1,10 @@
 //! Text that describes the result of a fault search and what the search covered.
 
+use locksim_model::fault::{SearchExtent, TargetKind};
 use locksim_model::search::{
     Bounds, FaultKinds, SearchAnswer, SearchObstacle, SearchResult, SearchSpace,
 };
-use locksim_model::{
-    Anchor, Duration, Extent, Fault, FaultKind, SearchExtent, Setup, Start, TargetKind, Time,
-};
+use locksim_model::{Anchor, Duration, Extent, Fault, FaultKind, Setup, Start, Time};
 use locksim_params::Resolved;
 
 use super::facts::property_clause;
@@ -310,7 +309,7 @@ mod tests {
             "{}",
             counterexample.print()
         );
-        assert_eq!(Outcome::of(*counterexample.setup()).class(), OutcomeClass::Corrupted);
+        assert_eq!(Outcome::of(counterexample.setup()).class(), OutcomeClass::Corrupted);
     }
 
     #[test]
@@ -321,7 +320,7 @@ mod tests {
             .expect("a pause should outlast the lease");
         let query = Query::parse(&counterexample.print()).0;
         assert_eq!(query.run().setup(), counterexample.setup());
-        assert_eq!(Outcome::of(*counterexample.setup()).class(), OutcomeClass::AtRisk);
+        assert_eq!(Outcome::of(counterexample.setup()).class(), OutcomeClass::AtRisk);
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! Labels and descriptions for a run's settings and their values. The page's controls use them, and
 //! so does the text about a run.
 
+use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::{
-    JobTrigger, OutageMode, ReleaseMode, ReleaseTiming, RenewMode, ServiceKind, StorageCheckKind,
-    WorkloadKind,
+    JobTrigger, OutageMode, ReleaseTiming, ServiceKind, Setup, StorageCheckKind, WorkloadKind,
 };
 use locksim_params::schema::name;
 use locksim_params::{
@@ -20,7 +20,9 @@ use super::names::{
 pub fn format_value(key: &Key, run: &Resolved) -> String {
     let printed = key.kind.print(run.params().get(key));
     match (key.name, run.params().get(key)) {
-        (name::LEASE, Value::Duration(_)) => format_lease(run),
+        (name::LEASE, Value::Duration(_)) => {
+            format_exact(run.params().lease) + &granted_lease_suffix(run.setup())
+        }
         (name::LATENCY | name::JITTER | name::RETRY | name::LAG, _) => printed + " ms",
         (name::SLEW, _) => printed + " ppm",
         (_, Value::Duration(duration)) => format_exact(duration),
@@ -191,17 +193,16 @@ fn find_choice_label(key: &str, keyword: &str) -> Option<&'static str> {
     })
 }
 
-/// Formats the requested lease, followed by the granted lease if it differs.
-fn format_lease(run: &Resolved) -> String {
-    let (requested, granted) =
-        (format_exact(run.params().lease), format_exact(run.setup().granted_lease()));
-    let service = run.params().service;
-    if granted == requested {
-        requested
+/// Returns a note such as " (etcd grants 2 s)" if the run has a different lease than the client
+/// requested. Otherwise, returns an empty string.
+pub fn granted_lease_suffix(setup: &Setup) -> String {
+    let (service, granted) = (setup.service.kind(), setup.granted_lease());
+    if setup.service.requested_lease().is_none_or(|lease| lease == granted) {
+        String::new()
     } else if service == ServiceKind::Consul {
-        format!("{requested} (Consul rejects this TTL, so the run uses {granted})")
+        format!(" (Consul rejects this TTL, so the run uses {})", format_exact(granted))
     } else {
-        format!("{requested} ({} grants {granted})", service_name(service))
+        format!(" ({} grants {})", service_name(service), format_exact(granted))
     }
 }
 

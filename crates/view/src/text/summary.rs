@@ -19,7 +19,7 @@ use super::names::{
     storage_check_predicate, unsupported_reason,
 };
 use super::phrases::{format_duration, spell_number, storage_check_clause};
-use super::settings::describe_setting;
+use super::settings::{describe_setting, granted_lease_suffix};
 
 /// Returns the sentence that introduces the workload and the kind of lock to a first-time user.
 pub fn premise(setup: &Setup) -> String {
@@ -230,16 +230,6 @@ pub fn workload_clause(workload: WorkloadKind) -> Option<&'static str> {
         WorkloadKind::Update => None,
         WorkloadKind::Cron => Some("a job is due every "),
         WorkloadKind::Leader => Some("one client leads"),
-    }
-}
-
-/// Returns a note such as " (etcd grants 2 s)" if the service grants a different lease than the
-/// client requested. Otherwise, returns an empty string.
-pub fn granted_lease_suffix(setup: &Setup) -> String {
-    let (profile, service) = (setup.profile(), service_name(setup.service.kind()));
-    match setup.service.requested_lease().is_none_or(|lease| lease == profile.granted_lease) {
-        true => String::new(),
-        false => format!(" ({service} grants {})", format_duration(profile.granted_lease)),
     }
 }
 

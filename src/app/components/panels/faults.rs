@@ -8,8 +8,9 @@ use locksim_analysis::editor::{
     FaultEdit, FaultFields, FaultTimes, apply_edit, fault_fields, fault_targets,
     next_default_fault, start_options,
 };
+use locksim_model::event::Node;
 use locksim_model::search::Bounds;
-use locksim_model::{Duration, Extent, Fault, Node, Time};
+use locksim_model::{Duration, Extent, Fault, Time};
 use locksim_params::{Resolved, Value, ValueKind, faults, ranges};
 use locksim_view::text::editor::{anchor_label, fault_option_labels, target_name};
 use overlay::Overlay;

@@ -7,7 +7,7 @@ use crate::limits::worst_case::{
     A, B, MICROSECOND, align_to_tick, with_max_latency, with_shared_connection, with_single_job,
 };
 use crate::protocol::{Protocol, ReleaseMode};
-use crate::random::WORST_BACKOFF_SEED;
+use crate::random::Backoff;
 use crate::setup::{AbortPolicy, ClientSetup, RenewalPolicy, Setup};
 use crate::time::Time;
 use crate::world::{FastForward, World};
@@ -20,7 +20,8 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     // Pauses and outages do not affect storage, so simulating a leader's many writes would only add
     // steps.
     if is_leader {
-        run = run.with_work(profile.finite_lease());
+        let cycle = profile.lease().or(run.renewal_interval().finite());
+        run = cycle.map_or(run, |work| run.with_work(work));
     }
     // Assume that a lease check catches every local lease expiry. A leader checks often, and jitter
     // can move a single check to any time.
@@ -30,7 +31,7 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
     // A holder's only random backoff is the one before it reconnects its session.
     if profile.is_random && has_queue {
-        run.seed = WORST_BACKOFF_SEED;
+        run.backoff = Backoff::Longest;
     }
     let behaviors = [run].into_iter().chain(with_a_behaving_like_b(&run));
     let tenures = behaviors.flat_map(|run| with_min_hold_as_work(&run).into_iter().chain([run]));
@@ -94,19 +95,20 @@ fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
     let matters = has_queue
         && !workload.is_scheduled()
         && (is_short || run.clients[A].checks_lease && !workload.is_leader());
-    let behind = (2..=run.clients.count()).filter(move |_| matters).map(move |count| {
-        run.with_first_clients(count)
+    let behind = run.client_ids().skip(1).filter(move |_| matters).map(move |last| {
+        run.with_clients_up_to(last)
             .map_clients(|_, it| ClientSetup { start: Time::ZERO, ..it })
             .with_start(A, Time::ZERO + MICROSECOND)
     });
-    [run.with_first_clients(2)].into_iter().chain(behind)
+    [run.with_clients_up_to(B)].into_iter().chain(behind)
 }
 
 /// Returns two copies of `run` with shifted start times. In one, A's first lease expires just
 /// before the service's expiry scan. In the other, A's last lease does.
 fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
     let profile = run.profile();
-    let first = run.clients[A].start + profile.finite_lease();
+    let Some(lease) = profile.lease() else { return [run; 2] };
+    let first = run.clients[A].start + lease;
     // During an outage, it is the client library that detects the expiry, and it times the lease
     // from when the reply arrived.
     let transit = run.latency * if is_outage { 2 } else { 1 };
@@ -119,10 +121,14 @@ fn worst_offsets(run: Setup, is_outage: bool) -> [Setup; 2] {
 fn last_expiry(run: &Setup) -> Option<Time> {
     // Stop at A's first retry: A has lost its lock by then, and a leader may keep retrying for
     // hours.
-    let (mut world, mut events) = (World::new(with_single_job(without_waiter(run))), Vec::new());
+    let (mut world, mut events) = (World::new(&with_single_job(without_waiter(run))), Vec::new());
     let retries = |it: &Event| it.client() == Some(A) && it.kind == EventKind::Retrying;
     let (mut driver, mut seen) = (FastForward::until(Time::NEVER), 0);
-    while driver.step(&mut world, &mut events).is_continue() && !events[seen..].iter().any(retries)
+    // A leader has no last renewal, and faults are injected only into its first steps.
+    let max_events = if run.workload.kind().is_leader() { 1_000 } else { usize::MAX };
+    while seen < max_events
+        && driver.step(&mut world, &mut events).is_continue()
+        && !events[seen..].iter().any(retries)
     {
         seen = events.len();
     }

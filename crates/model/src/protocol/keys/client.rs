@@ -15,7 +15,7 @@ use crate::protocol::client_rules::{CleanupPolicy, RenewalRetry, RequestErrorPol
 use crate::protocol::options::{
     LockEvent, LockOptions, RenewalDeadline, reply_timeout, timeout_covering_round_trip,
 };
-use crate::protocol::rules::{KeyRules, PollingPolicy};
+use crate::protocol::rules::KeyRules;
 use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -116,7 +116,7 @@ impl KeyLock {
 
     /// Requests the lock from all servers.
     pub fn acquire(&mut self, context: &mut Context) {
-        // Timers cannot be canceled, so one from a sleep that a notification interrupted may still
+        // The timer of a sleep that a notification interrupted is not canceled, so it may still
         // fire during a later round or sleep.
         if self.round.is_some() || self.sleeps_until.is_some_and(|at| at > context.now) {
             return;
@@ -257,7 +257,7 @@ impl KeyLock {
                 }
                 if replies == 0 && round.sent_at >= self.reconnect_at {
                     self.reconnect_at =
-                        context.now + context.random.duration_up_to(library.reconnect_delay);
+                        context.now + context.random.backoff_up_to(library.reconnect_delay);
                 }
                 self.attempts_left = self.attempts_left.map(|left| left.saturating_sub(1));
                 let retry_in = self.next_attempt_delay(round, context);
@@ -343,8 +343,7 @@ impl KeyLock {
         match self.options.client_rules.keys().on_error {
             RequestErrorPolicy::Throws { min_retry_time, max_retry_time } if round.replied == 0 => {
                 let spread = max_retry_time.saturating_sub(min_retry_time);
-                let draw =
-                    || round.sent_at + min_retry_time + context.random.duration_up_to(spread);
+                let draw = || round.sent_at + min_retry_time + context.random.backoff_up_to(spread);
                 Some(*self.error_deadline.get_or_insert_with(draw))
             }
             RequestErrorPolicy::Throws { .. } | RequestErrorPolicy::LikeDenial => None,
@@ -357,12 +356,12 @@ impl KeyLock {
 
     /// Returns the delay before the next attempt, including jitter.
     fn next_backoff(&self, context: &mut Context) -> Duration {
-        let PollingPolicy { retry_delay, worst_case_backoff, .. } = self.rules.polling;
+        let retry_delay = self.rules.polling.retry_delay;
         let (min_delay, spread) = match self.options.client_rules.keys().retry_jitter {
             Some(jitter) => (retry_delay.saturating_sub(jitter), retry_delay.min(jitter) + jitter),
             None => (retry_delay, retry_delay / 4),
         };
-        min_delay + if worst_case_backoff { spread } else { context.random.duration_up_to(spread) }
+        min_delay + context.random.backoff_up_to(spread)
     }
 
     /// Schedules the next renewal after the request sent at `sent_at` has acquired or renewed the

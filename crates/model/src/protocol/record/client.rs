@@ -12,6 +12,7 @@ use crate::protocol::options::{
     LockEvent, LockOptions, REPLY_TIMEOUT, RenewalDeadline, timeout_covering_round_trip,
 };
 use crate::protocol::rules::RecordRules;
+use crate::random::Backoff;
 use crate::time::{Duration, Time};
 
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -262,14 +263,11 @@ impl RecordLock {
     ) -> Option<LockEvent> {
         match self.role {
             Role::Candidate => {
-                let retry_in = match self.rules.worst_case_backoff {
-                    true => self.worst_case_backoff(expiry.unwrap_or_default(), context.now),
-                    false => {
-                        self.options.renewal_interval
-                            + context.random.duration_up_to(RecordRules::max_jitter(
-                                self.options.renewal_interval,
-                            ))
-                    }
+                let interval = self.options.renewal_interval;
+                let retry_in = if context.random.backoff == Backoff::Longest {
+                    self.worst_case_backoff(expiry.unwrap_or_default(), context.now)
+                } else {
+                    interval + context.random.backoff_up_to(RecordRules::max_jitter(interval))
                 };
                 let retry_in =
                     self.options.is_blocking.then_some(retry_in / self.rules.polls_per_interval);
@@ -301,7 +299,7 @@ impl RecordLock {
         );
         let remaining = (expiry - Duration::from_micros(1)).since(self.attempt_started_at);
         let attempts = remaining.as_micros().div_ceil((max_backoff + round_trip).as_micros());
-        let even_backoff = (remaining / attempts).saturating_sub(round_trip);
+        let even_backoff = (remaining / attempts.max(1)).saturating_sub(round_trip);
         if even_backoff < self.options.renewal_interval { max_backoff } else { even_backoff }
     }
 

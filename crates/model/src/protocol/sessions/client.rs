@@ -74,6 +74,8 @@ counters!(SessionLock {
     last_ack_received_at,
     renewal_sent_at,
     renew_at,
+    connected_at,
+    reconnect_at,
 });
 
 impl SessionLock {
@@ -485,7 +487,7 @@ impl SessionLock {
     /// Returns the backoff before the next reconnection.
     pub fn reconnect_delay(&self, context: &mut Context) -> Duration {
         self.options.client_rules.sessions().reconnect_delay
-            + context.random.duration_up_to(self.rules.on_leader_loss.max_reconnect_backoff())
+            + context.random.backoff_up_to(self.rules.on_leader_loss.max_reconnect_backoff())
     }
 
     /// Reconnects, and sends the request that the current state requires.

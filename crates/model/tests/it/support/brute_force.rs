@@ -2,10 +2,13 @@
 //! is a list of faults with their times, and simulates each schedule from the beginning. It neither
 //! shares state between runs nor prunes any.
 
+use locksim_model::engine::World;
+use locksim_model::event::{AbortReason, Observer};
+use locksim_model::fault::SearchExtent;
 use locksim_model::search::{Bounds, FaultKinds, SearchSpace};
 use locksim_model::{
-    AbortReason, Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList,
-    Observer, Outcome, Property, SearchExtent, Service, Setup, Start, Time, World,
+    Anchor, ClientId, Duration, Event, EventKind, Extent, Fault, FaultKind, FaultList, Outcome,
+    Property, Service, Setup, Start, Time,
 };
 use locksim_params::{Params, Resolved, ranges};
 
@@ -41,7 +44,7 @@ impl Enumeration {
 /// Returns the size of the first `added` faults of a run, or `None` if one of them never starts.
 pub fn schedule_size(setup: Setup, added: usize) -> Option<ScheduleSize> {
     let mut record = RunRecord::default();
-    let mut world = World::new(setup);
+    let mut world = World::new(&setup);
     while world.step(&mut record).is_continue() {}
     let mut starts: Vec<Time> = record
         .fault_starts
@@ -138,7 +141,7 @@ impl Enumerator {
 
     fn record(&self, added: &[AddedFault]) -> RunRecord {
         let mut record = RunRecord::default();
-        let mut world = World::new(self.setup(added));
+        let mut world = World::new(&self.setup(added));
         while world.step(&mut record).is_continue() {
             if record.times.last() != Some(&world.now()) {
                 record.times.push(world.now());
@@ -263,7 +266,7 @@ impl Enumerator {
             return;
         };
         self.results.last_starts.push(size.1.last().copied().unwrap_or_default());
-        let outcome = Outcome::of(setup);
+        let outcome = Outcome::of(&setup);
         for property in
             Property::SEARCHABLE.iter().copied().filter(|property| property.occurred_in(&outcome))
         {

@@ -3,10 +3,11 @@
 pub mod brute_force;
 pub mod model_checker;
 
+use locksim_model::engine::World;
 use locksim_model::search::Bounds;
 use locksim_model::{
     Anchor, ClientId, EventKind, Fault, ServiceKind, Setup, Start, StorageCheckKind, Time, Trace,
-    WorkloadKind, World,
+    WorkloadKind,
 };
 use locksim_params::{Key, Params, Resolved};
 use locksim_test_support::{
@@ -33,14 +34,9 @@ pub fn search_bases() -> impl Iterator<Item = Resolved> {
             || setup.jitter.is_zero() && max_duration <= seconds(10)
     };
     bases.filter(is_brief).filter(|run| {
-        let trace = Trace::of(*run.setup());
+        let trace = Trace::of(run.setup());
         trace.events.len() < 50 && trace.end < at_millis(600_000)
     })
-}
-
-/// Returns the ID of the third client.
-pub fn client_c() -> ClientId {
-    ClientId::first(3).last().expect("there should be three clients")
 }
 
 /// Returns every supported combination of service and storage policy.
@@ -86,7 +82,7 @@ pub fn max_steps(resolved: &Resolved) -> usize {
     let setup = *resolved.setup();
     let paused = setup.with_faults(setup.faults.with(pause).expect("fault list should have room"));
     let steps = |setup: Setup| {
-        let mut world = World::new(setup);
+        let mut world = World::new(&setup);
         (0..).take_while(|_| world.step(&mut ()).is_continue()).count()
     };
     steps(setup).max(steps(paused))

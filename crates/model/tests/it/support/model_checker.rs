@@ -5,10 +5,9 @@
 //! running simulation, and the outcome tracker. A bug in that shared code would go unnoticed here,
 //! so `brute_force.rs` simulates each list of faults from the beginning instead.
 
+use locksim_model::engine::{OutcomeTracker, World};
 use locksim_model::search::Bounds;
-use locksim_model::{
-    ClientId, Duration, Fault, FaultKind, Outcome, OutcomeTracker, Property, Setup, Time, World,
-};
+use locksim_model::{ClientId, Duration, Fault, FaultKind, Outcome, Property, Setup, Time};
 use locksim_params::Resolved;
 use stateright::{Checker, HasDiscoveries, Model};
 
@@ -120,7 +119,7 @@ impl Model for ScheduleModel {
     type Action = Action;
 
     fn init_states(&self) -> Vec<State> {
-        let world = World::new(self.base);
+        let world = World::new(&self.base);
         let point = world.next_event_time().map(InjectionPoint::Step);
         let tracker = OutcomeTracker::default();
         let (started, open, at_write, next_action) = (0, Vec::new(), Vec::new(), 0);

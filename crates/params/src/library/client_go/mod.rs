@@ -5,7 +5,8 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup, Transport};
+use locksim_model::protocol::Transport;
+use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{

@@ -10,10 +10,8 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    AbortPolicy, ClientRules, ClientSetup, Duration, Service, ServiceKind, SessionClientRules,
-    Setup, Transport,
-};
+use locksim_model::protocol::{ClientRules, SessionClientRules, Transport};
+use locksim_model::{AbortPolicy, ClientSetup, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{

@@ -11,10 +11,9 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    AbortPolicy, ClientRules, Duration, Etcd, Service, ServiceKind, SessionClientRules, Setup,
-    Transport,
-};
+use locksim_model::protocol::{ClientRules, SessionClientRules, Transport};
+use locksim_model::service::Etcd;
+use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{

@@ -7,9 +7,8 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    CleanupPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup, Transport,
-};
+use locksim_model::protocol::{CleanupPolicy, ClientRules, KeyClientRules, Transport};
+use locksim_model::{Duration, Service, ServiceKind, Setup};
 
 use super::{Field, LibraryId, LibrarySpec, Note, NoteTopic, Remedy, Unit};
 use crate::Params;

@@ -8,10 +8,8 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, Service, ServiceKind, Setup,
-    Transport,
-};
+use locksim_model::protocol::{CleanupPolicy, ClientRules, KeyClientRules, Transport};
+use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{

@@ -12,9 +12,8 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    AbortPolicy, ClientRules, Duration, ServiceKind, SessionClientRules, Setup, Transport,
-};
+use locksim_model::protocol::{ClientRules, SessionClientRules, Transport};
+use locksim_model::{AbortPolicy, Duration, ServiceKind, Setup};
 
 use super::settings::{Relation, Rule, abort_on};
 use super::{

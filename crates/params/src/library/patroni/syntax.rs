@@ -32,6 +32,11 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ..OptionSyntax::adding("failsafe_mode", Unmodeled::Failsafe, &[Named("failsafe_mode")])
         },
         OptionSyntax::adding(
+            "zookeeper",
+            Unmodeled::SessionStore,
+            &[Entry { name: "hosts", parents: &["zookeeper", "exhibitor"] }],
+        ),
+        OptionSyntax::adding(
             "watchdog",
             Unmodeled::Watchdog,
             &[Pair { name: "mode", value: "required" }],

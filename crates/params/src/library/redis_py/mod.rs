@@ -6,10 +6,10 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, RequestErrorPolicy, Service,
-    ServiceKind, Setup, Transport,
+use locksim_model::protocol::{
+    CleanupPolicy, ClientRules, KeyClientRules, RequestErrorPolicy, Transport,
 };
+use locksim_model::{AbortPolicy, ClientId, Duration, RenewalPolicy, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{
@@ -47,7 +47,8 @@ impl Settings {
             renewal_delay: Duration::from_millis(100),
             retry_jitter: Some(Duration::ZERO),
             cleanup: CleanupPolicy::LeaveToExpire,
-            checks_validity: setup.has_renewals(),
+            // The renewing variant checks its lease. A scenario can make client A an exception.
+            checks_validity: setup.clients[ClientId::B].renewal != RenewalPolicy::Never,
             on_error: RequestErrorPolicy::Throws {
                 min_retry_time: Duration::ZERO,
                 max_retry_time: Duration::ZERO,

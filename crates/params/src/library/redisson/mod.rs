@@ -11,10 +11,10 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    CleanupPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, RequestErrorPolicy,
-    ServiceKind, Setup, Transport,
+use locksim_model::protocol::{
+    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, RequestErrorPolicy, Transport,
 };
+use locksim_model::{Duration, ServiceKind, Setup};
 
 use super::{
     ExampleClient, Field, FieldCondition, Language, LibraryId, LibrarySpec, LogMessage, Note,

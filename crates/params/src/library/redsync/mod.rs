@@ -6,10 +6,10 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    AbortPolicy, CleanupPolicy, ClientRules, Duration, KeyClientRules, RenewalRetry, Service,
-    ServiceKind, Setup, Transport,
+use locksim_model::protocol::{
+    CleanupPolicy, ClientRules, KeyClientRules, RenewalRetry, Transport,
 };
+use locksim_model::{AbortPolicy, Duration, Service, ServiceKind, Setup};
 
 use super::settings::abort_on;
 use super::{

@@ -8,10 +8,8 @@
 
 pub(super) mod syntax;
 
-use locksim_model::{
-    ClientRules, Duration, KeyClientRules, RenewalRetry, Service, ServiceKind, Setup, Transport,
-    Workload,
-};
+use locksim_model::protocol::{ClientRules, KeyClientRules, RenewalRetry, Transport};
+use locksim_model::{Duration, Service, ServiceKind, Setup, Workload};
 
 use super::settings::{Relation, Rule};
 use super::{

@@ -8,9 +8,8 @@ use locksim_analysis::annotation::{
 };
 use locksim_analysis::run::DelayedMessage;
 use locksim_analysis::{Run, annotate};
-use locksim_model::{
-    ClientId, Duration, LockEndReason, Route, Setup, StorageCheckKind, Time, Write,
-};
+use locksim_model::event::{LockEndReason, Write};
+use locksim_model::{ClientId, Duration, Route, Setup, StorageCheckKind, Time};
 
 use super::{Importance, InFlightMessage, Keyframe, KeyframeKind};
 use crate::text::{

@@ -2,7 +2,8 @@
 //! takes over.
 
 use locksim_analysis::run::{Failover, FailoverEffect, Interval, NEVER, Tenure};
-use locksim_model::{LockEndReason, Time};
+use locksim_model::Time;
+use locksim_model::event::LockEndReason;
 
 use super::lanes::Lane;
 use super::lock::SERVER_DOWN_STYLE;

@@ -2,7 +2,8 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
-use locksim_model::{ClientId, Duration, LockEndReason, Time};
+use locksim_model::event::LockEndReason;
+use locksim_model::{ClientId, Duration, Time};
 use locksim_params::{Key, PauseMeaning, Scenario, schema};
 
 use super::{DiagramBuilder, Layer};

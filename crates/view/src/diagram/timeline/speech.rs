@@ -1,7 +1,8 @@
 //! Draws the clients' speech bubbles.
 
 use locksim_analysis::run::ClientAttempt;
-use locksim_model::{AbortReason, ClientId, Duration, Time};
+use locksim_model::event::AbortReason;
+use locksim_model::{ClientId, Duration, Time};
 
 use super::lanes::Lane;
 use super::{DiagramBuilder, Layer, Layout, PlacementRequest, Priority};

@@ -2,9 +2,10 @@
 
 use locksim_analysis::annotation::{FaultAnnotation, PausePhase, Reachability, ResumeState};
 use locksim_analysis::run::DelayedMessage;
-use locksim_model::{
-    ClientId, ClockDirection, Duration, LeaseClock, Ppm, Route, ServerId, Time, Transport,
-};
+use locksim_model::fault::{ClockDirection, Ppm};
+use locksim_model::protocol::Transport;
+use locksim_model::service::LeaseClock;
+use locksim_model::{ClientId, Duration, Route, ServerId, Time};
 use locksim_params::Keyword;
 
 use super::Narrator;

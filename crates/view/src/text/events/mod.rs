@@ -10,7 +10,8 @@ mod work;
 
 use locksim_analysis::annotation::{AnnotatedEvent, Annotation, Repetition};
 use locksim_analysis::run::Overlap;
-use locksim_model::{ClientId, Duration, Setup, Time, Token, WorkloadKind};
+use locksim_model::event::Token;
+use locksim_model::{ClientId, Duration, Setup, Time, WorkloadKind};
 
 use super::names::{format_exact, join_clients};
 use super::phrases::format_approx;

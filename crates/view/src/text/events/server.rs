@@ -2,7 +2,8 @@
 
 use locksim_analysis::annotation::ServerAnnotation;
 use locksim_analysis::run::DisplacedHolder;
-use locksim_model::{OutageMode, Protocol, ServerId};
+use locksim_model::protocol::Protocol;
+use locksim_model::{OutageMode, ServerId};
 
 use super::{Narrator, duration_suffix};
 use crate::text::names::{
@@ -38,14 +39,16 @@ impl Narrator<'_> {
                 "The server’s clock gradually gains {}, but the lock does not depend on it.",
                 format_exact(by)
             ),
-            ServerAnnotation::ClockSlewed { by, rate } => format!(
-                "The clock on {name} gradually gains {} by running {} ppm fast, so each {} lease expires \
-                 up to {} early.",
-                format_exact(by),
-                format_thousands(rate.get().into()),
-                format_exact(profile.finite_lease()),
-                format_early_expiry(profile.finite_lease(), rate, by)
-            ),
+            ServerAnnotation::ClockSlewed { by, rate } => {
+                let effect = profile.lease().map_or_else(String::new, |lease| {
+                    let early = format_early_expiry(lease, rate, by);
+                    format!(", so each {} lease expires up to {early} early", format_exact(lease))
+                });
+                let (gain, rate) = (format_exact(by), format_thousands(rate.get().into()));
+                format!(
+                    "The clock on {name} gradually gains {gain} by running {rate} ppm fast{effect}."
+                )
+            }
             ServerAnnotation::LeaderLost => election
                 .map_or_else(|| format!("{service} loses its leader."), |it| it.leader_lost.into()),
             ServerAnnotation::LeaderElected { .. } | ServerAnnotation::OutageEnded => election

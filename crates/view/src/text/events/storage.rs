@@ -1,7 +1,8 @@
 //! Describes storage events.
 
 use locksim_analysis::annotation::{StorageAnnotation, WriteAcceptance, WriteRejection};
-use locksim_model::{RejectReason, StorageCheckKind, Write};
+use locksim_model::StorageCheckKind;
+use locksim_model::event::{RejectReason, Write};
 
 use super::Narrator;
 use crate::text::names::quoted_value;

@@ -4,7 +4,9 @@ use locksim_analysis::annotation::{
     Grant, GrantEffect, GrantKind, Handover, StateAtExpiry, TenureAnnotation, TenureEnd,
     TenureEndKind,
 };
-use locksim_model::{ClientId, LockEndReason, Node, Protocol, StorageCheckKind};
+use locksim_model::event::{LockEndReason, Node};
+use locksim_model::protocol::Protocol;
+use locksim_model::{ClientId, StorageCheckKind};
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{actor_name, format_instant, join_with_and};

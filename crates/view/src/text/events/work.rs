@@ -1,9 +1,8 @@
 //! Describes the work that a client does while it holds the lock.
 
 use locksim_analysis::annotation::{ReadRole, WorkAnnotation};
-use locksim_model::{
-    AbortReason, ClientId, RenewalPolicy, SkipReason, StorageCheckKind, WorkloadKind,
-};
+use locksim_model::event::{AbortReason, SkipReason};
+use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, WorkloadKind};
 
 use super::{Narrator, token_suffix};
 use crate::text::names::quoted_value;

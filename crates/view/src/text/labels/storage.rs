@@ -1,9 +1,8 @@
 //! Labels for the storage lane.
 
 use locksim_analysis::run::{RejectedWrite, ScheduledJob, StorageRead};
-use locksim_model::{
-    ClientId, Duration, Period, RejectReason, Setup, StorageCheckKind, Version, WorkloadKind, Write,
-};
+use locksim_model::event::{Period, RejectReason, Version, Write};
+use locksim_model::{ClientId, Duration, Setup, StorageCheckKind, WorkloadKind};
 use locksim_params::{PauseMeaning, Resolved};
 
 use super::{LabelVariants, label_variants};

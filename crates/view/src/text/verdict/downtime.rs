@@ -3,7 +3,9 @@
 
 use locksim_analysis::diagnosis::Cause;
 use locksim_analysis::explanation::{Downtime, DowntimeCause};
-use locksim_model::{Fault, LockEndReason, Protocol, RecordRules, Setup};
+use locksim_model::event::LockEndReason;
+use locksim_model::protocol::{Protocol, RecordRules};
+use locksim_model::{Fault, Setup};
 use locksim_params::schema;
 
 use super::causes::{begins_with_service, sentence_case};

@@ -6,9 +6,8 @@ use locksim_analysis::explanation::{
     Termination,
 };
 use locksim_analysis::run::RejectedWrite;
-use locksim_model::{
-    AbortReason, ClientId, Duration, LockEndReason, RejectReason, ServiceKind, Setup,
-};
+use locksim_model::event::{AbortReason, LockEndReason, RejectReason};
+use locksim_model::{ClientId, Duration, ServiceKind, Setup};
 
 use super::downtime::{describe_faults, describe_protocol_delays, explain_downtime};
 use super::violations::describe_lease_age;

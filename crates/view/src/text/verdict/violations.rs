@@ -7,7 +7,8 @@ use locksim_analysis::explanation::{
     StepdownEffect, StuckReason, ViolationReport,
 };
 use locksim_analysis::run::{ClientAttempt, StaleHolder, Tenure};
-use locksim_model::{LockEndReason, OutcomeClass, Setup, StorageCheckKind, WorkloadKind};
+use locksim_model::event::LockEndReason;
+use locksim_model::{OutcomeClass, Setup, StorageCheckKind, WorkloadKind};
 
 use super::causes::{describe_causes_capitalized, sentence_case, unchecked_renewal_clause};
 use super::{clients_subject, writes_subject};
@@ -79,10 +80,19 @@ pub fn title(run: &Run, ViolationReport { finding, evidence, .. }: &ViolationRep
 /// Describes the causes of a violation and how they led to it.
 pub fn reason(run: &Run, report: &ViolationReport) -> String {
     let service = service_name(run.setup().service.kind());
-    let affects_client = |it: &ObservedCause| !matches!(it, ObservedCause::Fault(fault, _) if fault.target.client().is_none());
-    let has_expiry = run.tenures.iter().any(|it| it.end_reason == Some(LockEndReason::Expired));
+    let expired = run
+        .tenures
+        .iter()
+        .find(|tenure| tenure.end_reason == Some(LockEndReason::Expired))
+        .map(|tenure| tenure.client);
+    let affects_holder = |cause: &ObservedCause| match cause {
+        ObservedCause::Fault(fault, _) => fault.target.client() == expired,
+        _ => true,
+    };
     let lease = match (report.outlasts_lease, format_duration(run.setup().granted_lease())) {
-        (true, lease) if has_expiry && report.attribution.observed.iter().all(affects_client) => {
+        (true, lease)
+            if expired.is_some() && report.attribution.observed.iter().all(affects_holder) =>
+        {
             format!(", so the {lease} lease expired")
         }
         (true, lease) => format!(". The lease was {lease}"),

@@ -4,7 +4,8 @@ mod client_view;
 mod homework;
 mod lesson;
 
-use locksim_model::{EventKind, LockEndReason, Outcome};
+use locksim_model::event::LockEndReason;
+use locksim_model::{EventKind, Outcome};
 use locksim_params::{Query, ResolvedQuery};
 use locksim_test_support::{A, SimulatedRun, has_event};
 use locksim_view::course::{EXERCISES, Exercise, Goal, Grade, Grading};
@@ -130,7 +131,7 @@ fn changing_only_pause_start_does_not_beat_lease_check() {
 #[test]
 fn failed_defense_includes_counterexample() {
     let attack = grade("exercise=6").counterexample.expect("the defense has a counterexample");
-    assert!(Outcome::of(*attack.setup()).lost_updates > 0);
+    assert!(Outcome::of(attack.setup()).lost_updates > 0);
     for lease in 2..=25 {
         let grade = grade(&format!("exercise=4&scenario=normal&work=40&pause=12&lease={lease}"));
         let trace =

@@ -3,7 +3,7 @@
 use locksim_analysis::Run;
 use locksim_model::{Duration, ServiceKind};
 use locksim_params::{Query, ThemeChoice, ViewOptions};
-use locksim_test_support::{custom_setups, parse_query, update_setups};
+use locksim_test_support::{custom_setups, parse_query, seeded, update_setups};
 use locksim_view::diagram;
 use locksim_view::diagram::export::{MAX_FILE_SIZE, file_name, import_json};
 use locksim_view::diagram::{Placement, Scene, Theme, export};
@@ -103,7 +103,7 @@ fn rejects_deeply_nested_json() {
 }
 
 proptest! {
-    #![proptest_config(ProptestConfig::with_cases(100))]
+    #![proptest_config(seeded(100))]
 
     #[test]
     fn every_exported_run_round_trips(

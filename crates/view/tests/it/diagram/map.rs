@@ -34,7 +34,7 @@ fn layouts(map: &FailureMap) -> impl Iterator<Item = StripLayout> {
 
 fn runs_with_maps() -> impl Iterator<Item = Resolved> {
     let random = sample(custom_setups(ServiceKind::ALL)).map(|params| params.resolve());
-    let short = random.filter(|run| Trace::of(run.setup().with_faults([])).events.len() < 200);
+    let short = random.filter(|run| Trace::of(&run.setup().with_faults([])).events.len() < 200);
     AWKWARD_QUERIES.map(resolve_query).into_iter().chain(short.take(sweep::input_count(60)))
 }
 
@@ -115,7 +115,7 @@ fn color_at_every_pixel_is_outcome_of_run_that_it_opens() {
             points.dedup();
             for (color, stop) in points {
                 let opened = run.with_only_fault(stop.expect("every band has a stop"));
-                let outcome = DataOutcome::of(&Outcome::of(*opened.setup()));
+                let outcome = DataOutcome::of(&Outcome::of(opened.setup()));
                 assert_eq!(outcome, color, "{}", opened.print());
             }
         }
@@ -201,7 +201,7 @@ fn strip_and_map_are_described_in_words() {
 fn run_without_marker_says_why() {
     let selection = |query| {
         let run = resolve_query(query);
-        Selection::of(&Trace::of(*run.setup()), &FailureMap::of(run.setup()))
+        Selection::of(&Trace::of(run.setup()), &FailureMap::of(run.setup()))
     };
     assert_eq!(selection("scenario=normal"), Selection::NoFault);
     assert_eq!(selection("pause=0"), Selection::NoFault);

@@ -4,7 +4,7 @@ use locksim_analysis::Run;
 use locksim_analysis::comparison::{Difference, first_difference};
 use locksim_model::ServiceKind;
 use locksim_params::{Params, Query};
-use locksim_test_support::{custom_setups, update_setups};
+use locksim_test_support::{custom_setups, seeded, update_setups};
 use locksim_view::text::comparison::describe_divergence;
 use locksim_view::text::{elapsed_rounded, step_log};
 use proptest::prelude::*;
@@ -15,7 +15,7 @@ fn any_setup() -> impl Strategy<Value = Params> {
 
 proptest! {
     // Some runs are long, so this uses fewer cases than the default.
-    #![proptest_config(ProptestConfig::with_cases(48))]
+    #![proptest_config(seeded(48))]
 
     #[test]
     fn run_does_not_differ_from_itself(run in any_setup()) {

@@ -1,6 +1,7 @@
 //! Tests that the simulator handles and describes corner cases correctly.
 
-use locksim_model::{EventKind, LockEndReason, OutcomeClass, ServiceKind};
+use locksim_model::event::LockEndReason;
+use locksim_model::{EventKind, OutcomeClass, ServiceKind};
 use locksim_params::{Keyword, Query};
 use locksim_test_support::{
     A, B, FAST_EXPIRY_SESSION_SERVICES, SimulatedRun, at_millis, final_outcome, first_acquisition,

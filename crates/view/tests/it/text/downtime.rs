@@ -2,7 +2,8 @@
 
 use locksim_analysis::explain;
 use locksim_analysis::explanation::DowntimeCause;
-use locksim_model::{Duration, StepBudget, WhatIf, WorkloadKind};
+use locksim_model::engine::{StepBudget, WhatIf};
+use locksim_model::{Duration, WorkloadKind};
 use locksim_test_support::{query_string, run, run_query, sample, sweep, workload_setups};
 
 use crate::support::{Analyze as _, verdict_text};

@@ -4,7 +4,8 @@
 use locksim_analysis::editor::{
     FaultEdit, FaultTimes, apply_edit, fault_fields, fault_for_click, fault_targets,
 };
-use locksim_model::{ClientId, Duration, Node, ServerId, Time};
+use locksim_model::event::Node;
+use locksim_model::{ClientId, Duration, ServerId, Time};
 use locksim_params::{Query, faults};
 use locksim_view::text::editor::{click_hint, fault_option_labels};
 

@@ -2,7 +2,8 @@
 //! same runs.
 
 use locksim_analysis::Run;
-use locksim_model::{OutcomeClass, ServiceKind, SpanKind};
+use locksim_model::trace::SpanKind;
+use locksim_model::{OutcomeClass, ServiceKind};
 use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::{
     FAST_EXPIRY_SERVICES, FAST_EXPIRY_SESSION_SERVICES, OVERRUN_QUERY, SPLIT_BRAIN_QUERY,

@@ -5,7 +5,7 @@ use locksim_analysis::{Run, annotate};
 use locksim_model::{EventKind, ServiceKind};
 use locksim_params::Query;
 use locksim_test_support::{
-    any_setups, custom_setups, run, run_query, sample, sweep, update_setups,
+    any_setups, custom_setups, run, run_query, sample, seeded, sweep, update_setups,
 };
 use locksim_view::text::{NarrationStyle, describe_event, step_log};
 use proptest::prelude::*;
@@ -77,7 +77,7 @@ fn log_omits_key_deletions_for_failed_redlock_requests_after_retry() {
 
 proptest! {
     // The verdict reruns the simulation to find causes, so each case is expensive.
-    #![proptest_config(ProptestConfig { cases: 30, ..ProptestConfig::default() })]
+    #![proptest_config(seeded(30))]
 
     #[test]
     fn log_is_bounded_and_well_formed(params in prop_oneof![update_setups(), custom_setups(ServiceKind::ALL)]) {

@@ -1,9 +1,9 @@
 //! Tests that the verdict claims only what happened in the run.
 
 use locksim_analysis::Run;
-use locksim_model::{
-    Event, EventKind, LockEndReason, OutageMode, Outcome, OutcomeClass, RunEndReason, SpanKind,
-};
+use locksim_model::event::LockEndReason;
+use locksim_model::trace::SpanKind;
+use locksim_model::{Event, EventKind, OutageMode, Outcome, OutcomeClass, RunEndReason};
 use locksim_params::Keyword;
 use locksim_params::schema::WORK;
 use locksim_test_support::{
@@ -367,7 +367,7 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
         serde_json::from_str(&export::json(&Run::of(&run), "")).expect("JSON");
     // The table classifies runs without recording a trace.
     let (class, page) =
-        (Outcome::of(*run.setup()).class(), crate::support::verdict_of(&Run::of(&run)));
+        (Outcome::of(run.setup()).class(), crate::support::verdict_of(&Run::of(&run)));
     assert_eq!(json["outcome"]["headline"], class.keyword());
     assert_eq!(
         json["verdict"],

@@ -23,7 +23,10 @@ fn summary_states_scenario_then_lease() {
 
 #[test]
 fn summary_reports_granted_lease() {
-    assert!(summary("service=consul&lease=2").contains("The lease is 2 s (Consul grants 10 s)."));
+    assert!(
+        summary("service=consul&lease=2")
+            .contains("The lease is 2 s (Consul rejects this TTL, so the run uses 10 s).")
+    );
 }
 
 #[test]
@@ -101,4 +104,10 @@ fn log_columns_align_for_every_service() {
             text.lines().zip(&steps).map(|(line, it)| line.len() - it.text.len()).collect();
         assert!(starts.iter().all(|start| *start == starts[0]), "{text}");
     }
+}
+
+#[test]
+fn pause_of_another_client_is_not_why_the_lease_expired() {
+    let query = "library=laravel&every=1h&once=on&work=70m&lease=65m&scenario=custom&faults=pause:B:3599:360";
+    assert!(!verdict_text(&run_query(query)).contains(", so the"));
 }

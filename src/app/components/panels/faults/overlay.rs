@@ -3,7 +3,8 @@
 use leptos::portal::Portal;
 use leptos::prelude::*;
 use locksim_analysis::editor::{FaultEdit, FaultFields, fault_for_click};
-use locksim_model::{Duration, Extent, Node, ServerId, Time};
+use locksim_model::event::Node;
+use locksim_model::{Duration, Extent, ServerId, Time};
 use locksim_params::{ranges, schema};
 use locksim_view::diagram::{Diagram, Lane, snap_to_step, value_after_key_press};
 use locksim_view::text::editor::{click_hint, fault_option_labels, target_name};
