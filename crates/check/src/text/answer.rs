@@ -23,13 +23,13 @@ pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
         [exclusion_limit(diagnosis), failover_limit(diagnosis)].into_iter().flatten().collect();
     let lease =
         query.run().setup().granted_lease().finite().filter(|_| !query.lacks(&schema::LEASE));
-    let may_end_sooner = [Unmodeled::QueuedJob, Unmodeled::SessionStore]
-        .into_iter()
-        .any(|feature| query.unmodeled.contains(feature));
-    match lease.filter(|_| sentences.is_empty() && !may_end_sooner) {
+    match lease.filter(|_| sentences.is_empty() && !query.unmodeled.contains(Unmodeled::QueuedJob))
+    {
         Some(lease) => {
+            let bound =
+                if query.unmodeled.contains(Unmodeled::SessionStore) { "at most " } else { "" };
             let text = format!(
-                "Unless it is renewed, the lock expires after {}.",
+                "Unless it is renewed, the lock expires after {bound}{}.",
                 format_exact_nowrap(lease)
             );
             vec![LinkedText { text, query: None }]
@@ -242,7 +242,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
         SkipReason::UnknownSetting(key) if key == &schema::WORKLOAD => "it is unknown what the lock is used for",
         SkipReason::UnknownSetting(key) => return format!("{} is unknown", setting_name(&Setting::of(key, &query.lock))),
         SkipReason::UnknownWork => "the result depends on how long the work takes",
-        SkipReason::TimerAlignment => "the job recovers in time only if the timers of all instances fire together",
+        SkipReason::TimerAlignment => "the job recovers in time if the timers of all instances stay close together, but not if they drift apart",
         SkipReason::PeriodKeyExpiry => "the lock of onOneServer() expires after an hour, which is not modeled",
         SkipReason::UnknownLimit => "the model cannot determine the limit for these settings",
         SkipReason::NotApplicable => match query.lock.workload {

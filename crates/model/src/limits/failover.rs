@@ -24,9 +24,7 @@ pub fn failover_time(setup: &Setup) -> Limit {
     let lock = &baseline(setup);
     let (margin, profile) = (Margins::of(lock).failover, lock.profile());
     let waits = lock.workload.period().is_none();
-    if waits && reconnects_at_random(lock) {
-        return Limit { duration: LimitValue::Unknown, witness: *lock };
-    }
+    let depends_on_chance = waits && reconnects_at_random(lock);
     let mut lock = with_max_latency(lock).with_clients_up_to(B);
     lock.service = lock.service.with_unlimited_attempts();
     let polls = matches!(profile.protocol, Protocol::Keys(_) | Protocol::Record(_));
@@ -36,6 +34,9 @@ pub fn failover_time(setup: &Setup) -> Limit {
     }
     let crash = worst_crash_time(&lock);
     let witness = Setup { seed: 0, ..with_crash(&lock, crash) };
+    if depends_on_chance {
+        return Limit { duration: LimitValue::Unknown, witness };
+    }
     if profile.is_pooled() {
         // The pool keeps the lock, so the next client acquires it only by chance. Any seed with
         // which it does not will do as the example.

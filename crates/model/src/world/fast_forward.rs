@@ -42,6 +42,9 @@ pub struct FastForward {
     /// An earlier state to compare with. It is replaced whenever `steps` has doubled, so cycles of
     /// any length are found (Brent's algorithm).
     snapshot: Option<World>,
+    /// What a period must be a multiple of. A cycle that does not last may be part of a longer one
+    /// that includes the service's scans, so each snapshot gets one more try with their period.
+    period_unit: Option<Duration>,
     /// The number of steps since the last skip.
     steps: u32,
 }
@@ -49,7 +52,7 @@ pub struct FastForward {
 impl FastForward {
     /// Creates a driver that skips only cycles that lie before `end`.
     pub fn until(end: Time) -> FastForward {
-        FastForward { end, snapshot: None, steps: 0 }
+        FastForward { end, snapshot: None, period_unit: None, steps: 0 }
     }
 
     /// Takes one step like [`World::step`], and then skips ahead if that step completed a cycle.
@@ -60,19 +63,24 @@ impl FastForward {
     ) -> ControlFlow<StopReason> {
         world.step(observer)?;
         self.steps += 1;
-        if let Some(cycle) =
-            self.snapshot.as_ref().and_then(|earlier| Cycle::between(earlier, world))
-        {
-            let most = cycle.max_skips(world.now, self.end);
-            // A cycle that does not last may be part of a longer one, so its snapshot is kept.
-            if !cycle.is_worth_skipping(most) {
-                self.snapshot = None;
-            } else if let Some(later) = cycle.skip(world, most) {
+        let now = world.now;
+        let snapshot = self.snapshot.as_ref().filter(|earlier| {
+            let period = now.since(earlier.now);
+            self.period_unit.is_none_or(|unit| period.round_up(unit) == period)
+        });
+        if let Some(cycle) = snapshot.and_then(|earlier| Cycle::between(earlier, world)) {
+            let scan_period = world.profile().scan_period;
+            if let Some(later) = cycle.skip(world, self.end) {
                 (*world, self.steps, self.snapshot) = (later, 0, None);
+                return ControlFlow::Continue(());
+            } else if cycle.period.round_up(scan_period) == cycle.period {
+                self.snapshot = None;
+            } else {
+                self.period_unit = Some(scan_period);
             }
-        } else if self.steps.is_multiple_of(MIN_STEPS) && (self.steps / MIN_STEPS).is_power_of_two()
-        {
-            self.snapshot = Some(world.clone());
+        }
+        if self.steps.is_multiple_of(MIN_STEPS) && (self.steps / MIN_STEPS).is_power_of_two() {
+            (self.snapshot, self.period_unit) = (Some(world.clone()), None);
         }
         ControlFlow::Continue(())
     }
@@ -116,21 +124,13 @@ impl Cycle {
         Some(Cycle { steps: later.steps.checked_sub(earlier.steps)?, period, increments, end })
     }
 
-    /// Returns how many cycles can be skipped so that one more fits in before `end`.
-    fn max_skips(&self, now: Time, end: Time) -> u64 {
-        let remaining = self.end.min(end).since(now).as_micros().saturating_sub(1);
-        (remaining / self.period.as_micros()).saturating_sub(1)
-    }
-
-    fn is_worth_skipping(&self, count: u64) -> bool {
-        count.saturating_mul(self.steps.into()) >= MIN_STEPS.into()
-    }
-
-    /// Returns the state after up to `most` cycles, or `None` if few steps can be saved.
-    fn skip(&self, world: &World, most: u64) -> Option<World> {
+    /// Returns the state before a late repetition of the cycle, or `None` if few steps can be saved.
+    fn skip(&self, world: &World, end: Time) -> Option<World> {
+        let remaining = self.end.min(end).since(world.now).as_micros().checked_sub(1)?;
+        let most = (remaining / self.period.as_micros()).checked_sub(1)?;
         // Not every deadline has a timer, so the cycle can end sooner than the queue shows.
         std::iter::successors(Some(most), |count| Some(count / 2))
-            .take_while(|count| self.is_worth_skipping(*count))
+            .take_while(|count| count.saturating_mul(self.steps.into()) >= MIN_STEPS.into())
             .find_map(|count| {
                 let predicted = self.repeat(world, count);
                 let mut next = predicted.clone();

@@ -1,6 +1,6 @@
 //! How Patroni is configured in code.
 
-use crate::library::syntax::Site::{Entry, Named, Pair};
+use crate::library::syntax::Site::{Entry, Mention, Named, Pair};
 use crate::library::syntax::{
     ConfigSyntax, Dialect, OptionSyntax, Place, Template, Unmodeled, ValueSyntax,
 };
@@ -34,7 +34,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         OptionSyntax::adding(
             "zookeeper",
             Unmodeled::SessionStore,
-            &[Entry { name: "hosts", parents: &["zookeeper", "exhibitor"] }],
+            &[Mention("zookeeper"), Mention("exhibitor")],
         ),
         OptionSyntax::adding(
             "watchdog",
