@@ -29,7 +29,7 @@ use super::node::{Attempt, ClientId, Node, Period, ServerId};
 use super::protocol::{LockClient, LockOptions, LockService};
 use super::random::Random;
 use super::service::ServiceProfile;
-use super::setup::{Setup, SetupError};
+use super::setup::Setup;
 use super::storage::Storage;
 use super::time::{Duration, Time};
 use super::workload::{Workload, WorkloadProgress};
@@ -42,8 +42,8 @@ struct RunConfig {
     profile: ServiceProfile,
     /// The cached result of [`Setup::can_expire_without_fault`].
     can_expire_without_fault: bool,
-    /// The cached result of [`Setup::validate`].
-    error: Option<SetupError>,
+    /// Whether [`Setup::validate`] fails.
+    is_invalid: bool,
 }
 
 /// The state of a run: its actors, the network between them, and the pending events.
@@ -98,7 +98,7 @@ impl World {
                 setup,
                 profile,
                 can_expire_without_fault: setup.can_expire_without_fault(),
-                error: setup.validate().err(),
+                is_invalid: setup.validate().is_err(),
             }),
             now: Time::ZERO,
             event_queue: EventQueue::default(),
@@ -154,11 +154,13 @@ impl World {
     /// Processes the next event, or returns the reason that the run has stopped.
     pub fn step(&mut self, observer: &mut dyn Observer) -> ControlFlow<StopReason> {
         if self.is_finished() {
-            let reason =
-                if self.is_cut_short() { StopReason::StepLimit } else { StopReason::Finished };
-            return ControlFlow::Break(
-                self.config.error.map_or(reason, |_| StopReason::InvalidSetup),
-            );
+            return ControlFlow::Break(if self.config.is_invalid {
+                StopReason::InvalidSetup
+            } else if self.is_cut_short() {
+                StopReason::StepLimit
+            } else {
+                StopReason::Finished
+            });
         }
         if self.event_queue.next_time() > Some(self.horizon()) {
             self.now = self.horizon();

@@ -26,7 +26,7 @@ impl Run {
     /// after the previous confirmation.
     pub fn failed_renewal(&self, client: &ClientAttempt) -> Option<(Time, RenewalFailure)> {
         let setup = self.setup();
-        setup.granted_lease().finite()?;
+        setup.profile().lease()?;
         let write_sent_at = match setup.clients[client.id].renewal {
             RenewalPolicy::Never => return None,
             RenewalPolicy::UntilWrite => client.write_sent_at,

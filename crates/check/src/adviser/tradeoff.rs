@@ -24,7 +24,7 @@ pub struct LeaseTradeoff {
 pub fn lease_tradeoffs(query: &CheckQuery) -> Vec<LeaseTradeoff> {
     const POINT_COUNT: u64 = 8;
     let (lock, required) = (query.run(), RequiredValues::of(query));
-    let Some(current) = lock.setup().granted_lease().finite() else { return Vec::new() };
+    let Some(current) = lock.setup().profile().lease() else { return Vec::new() };
     let with = |point| {
         let scaled = |duration: Duration| duration * 2 * point / POINT_COUNT;
         let lock = lock.edit(|it| it.deadline = lock.setup().renewal_deadline().map(scaled));

@@ -21,8 +21,7 @@ pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
     let query = &diagnosis.query;
     let sentences: Vec<LinkedText> =
         [exclusion_limit(diagnosis), failover_limit(diagnosis)].into_iter().flatten().collect();
-    let lease =
-        query.run().setup().granted_lease().finite().filter(|_| !query.lacks(&schema::LEASE));
+    let lease = query.run().setup().profile().lease().filter(|_| !query.lacks(&schema::LEASE));
     match lease.filter(|_| sentences.is_empty() && !query.unmodeled.contains(Unmodeled::QueuedJob))
     {
         Some(lease) => {

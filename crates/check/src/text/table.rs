@@ -144,7 +144,7 @@ fn note(assessment: &Assessment, requirement: Requirement, current: &Measurement
                 "This excludes restarts and failovers in which the service loses the lock.",
             );
             let is_unlimited = |it: &Diagnosis| {
-                let lease = it.query.run().setup().profile().granted_lease.finite();
+                let lease = it.query.run().setup().profile().lease();
                 let work = it.query.required_value(RequirementKey::Work);
                 work.zip(lease).is_some_and(|(work, lease)| work < lease)
                     && it

@@ -85,8 +85,7 @@ impl Setup {
                 return Err(SetupError::WrongProtocol(service));
             }
         }
-        let unsupported =
-            self.faults.iter().find(|fault| !fault.is_possible(&profile, self.clients.count()));
+        let unsupported = self.faults.iter().find(|fault| !self.supports_fault(fault));
         unsupported.map_or(Ok(()), |fault| Err(SetupError::UnsupportedFault(*fault)))
     }
 }

@@ -40,10 +40,11 @@ pub enum StopReason {
 impl World {
     /// Returns the state to report if the run ends now.
     pub fn run_end(&self) -> RunEnd {
-        let ending = self
-            .config
-            .error
-            .map_or_else(|| self.progress.ending(self), |_| RunEndReason::Truncated);
+        let ending = if self.config.is_invalid {
+            RunEndReason::Truncated
+        } else {
+            self.progress.ending(self)
+        };
         let last = self.progress.schedule().and_then(|schedule| schedule.period);
         RunEnd {
             at: self.now,
@@ -60,12 +61,12 @@ impl World {
     }
 
     pub(super) fn is_finished(&self) -> bool {
-        self.steps >= MAX_STEPS || self.config.error.is_some() || self.progress.is_finished(self)
+        self.steps >= MAX_STEPS || self.config.is_invalid || self.progress.is_finished(self)
     }
 
     pub(crate) fn is_cut_short(&self) -> bool {
         self.steps >= MAX_STEPS
-            || self.config.error.is_some()
+            || self.config.is_invalid
             || self.progress.schedule().is_some_and(|schedule| schedule.is_truncated())
     }
 

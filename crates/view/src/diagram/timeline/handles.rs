@@ -73,7 +73,7 @@ pub fn handles(run: &Run) -> Vec<Handle> {
 
 /// Returns the handle at the time when the first lease expired, or would have expired.
 fn lease_handle(run: &Run) -> Option<Handle> {
-    let (tenure, lease) = (run.tenures.first()?, run.setup().granted_lease().finite()?);
+    let (tenure, lease) = (run.tenures.first()?, run.setup().profile().lease()?);
     let at = match tenure.end_reason? {
         // A clock jump ends a lease at a time that does not depend on its duration.
         LockEndReason::Expired if run.params().scenario != Scenario::ClockJump => {

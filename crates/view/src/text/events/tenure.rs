@@ -190,7 +190,7 @@ impl Narrator<'_> {
                 format!("Client {id} acquires the lock on {quorum}, a majority.")
             }
             (Handover::FirstGrant, None) => {
-                match (token, self.setup.granted_lease().finite().map(format_duration)) {
+                match (token, self.setup.profile().lease().map(format_duration)) {
                     _ if !self.setup.profile().has_lease() => {
                         format!("Client {id} acquires the lock for the life of its connection.")
                     }

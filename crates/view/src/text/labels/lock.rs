@@ -185,7 +185,7 @@ pub fn expiry_lag() -> LabelVariants {
 /// Returns the lease part of a holder's label, such as "5 s lease". Returns `None` if the diagram
 /// does not draw the full lease, because that text would be misleading on a shorter bar.
 fn lease_text(run: &Run, tenure: &Tenure) -> Option<String> {
-    let Some(lease) = run.setup().granted_lease().finite() else { return Some("no expiry".into()) };
+    let Some(lease) = run.setup().profile().lease() else { return Some("no expiry".into()) };
     let shows_full_lease = tenure.span.duration() >= lease * 9 / 10
         || run.unused_lease().is_some_and(|(first, _)| first == tenure);
     shows_full_lease.then(|| format!("{} lease", format_duration(lease)))
