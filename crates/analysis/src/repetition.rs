@@ -1,10 +1,10 @@
 //! Detects repeated events so that the step log and the animation describe them only once.
 
 use std::collections::BTreeMap;
-use std::mem::discriminant;
+use std::mem::{Discriminant, discriminant};
 
 use locksim_model::engine::OutcomeTracker;
-use locksim_model::event::{AbortReason, Observer as _};
+use locksim_model::event::{AbortReason, Node, Observer as _};
 use locksim_model::{ClientId, Event, EventKind, Trace};
 
 /// The number of earlier, distinct job periods that each job period is compared with. Comparing
@@ -39,6 +39,32 @@ pub enum Repetition {
         /// The number of repeated campaigns.
         count: usize,
     },
+    /// Consecutive tenures of leaders that repeat the events of earlier tenures.
+    Tenures {
+        /// The number of repeated tenures.
+        count: usize,
+    },
+}
+
+/// The kinds of event in a job period or a tenure, regardless of their order and number.
+struct EventKinds(Vec<(Node, Discriminant<EventKind>)>);
+
+impl EventKinds {
+    fn of(events: &[Event]) -> EventKinds {
+        let mut kinds = Vec::new();
+        for kind in events.iter().map(|event| (event.actor, discriminant(&event.kind))) {
+            if !kinds.contains(&kind) {
+                kinds.push(kind);
+            }
+        }
+        EventKinds(kinds)
+    }
+}
+
+impl PartialEq for EventKinds {
+    fn eq(&self, other: &EventKinds) -> bool {
+        self.0.len() == other.0.len() && other.0.iter().all(|kind| self.0.contains(kind))
+    }
 }
 
 /// An index of the repeated events in a trace.
@@ -48,7 +74,8 @@ pub struct RepetitionIndex {
 }
 
 impl RepetitionIndex {
-    /// Finds the job periods, or the updates and campaigns of a leader, that repeat earlier events in `trace`.
+    /// Finds the job periods, or the updates, campaigns and tenures of leaders, that repeat earlier
+    /// events in `trace`.
     pub fn of(trace: &Trace) -> RepetitionIndex {
         let mut index = RepetitionIndex {
             is_repeat: vec![false; trace.events.len()],
@@ -62,6 +89,7 @@ impl RepetitionIndex {
                 index.find_repeated_updates(&trace.events, id);
                 index.find_repeated_campaigns(&trace.events, id);
             }
+            index.find_repeated_tenures(&trace.events);
         }
         index
     }
@@ -79,21 +107,14 @@ impl RepetitionIndex {
     fn find_repeated_periods(&mut self, events: &[Event]) {
         let starts_period = |event: &Event| matches!(event.kind, EventKind::PeriodBegan { .. });
         let mut start = events.iter().position(starts_period).unwrap_or_default();
-        let mut distinct: Vec<(usize, Vec<_>)> = Vec::new();
+        let mut distinct: Vec<(usize, EventKinds)> = Vec::new();
         // The repetition in progress, as (index of its first event, its first job period, the
         // earlier job period that it repeats).
         let mut current: Option<(usize, usize, Option<usize>)> = None;
         for (number, period) in (1..).zip(events[start..].chunk_by(|_, next| !starts_period(next)))
         {
-            let mut kinds = Vec::new();
-            for kind in period.iter().map(|event| (event.actor, discriminant(&event.kind))) {
-                if !kinds.contains(&kind) {
-                    kinds.push(kind);
-                }
-            }
-            let is_same = |(_, other): &&(usize, Vec<_>)| {
-                other.len() == kinds.len() && other.iter().all(|kind| kinds.contains(kind))
-            };
+            let kinds = EventKinds::of(period);
+            let is_same = |(_, other): &&(usize, EventKinds)| *other == kinds;
             let recent = distinct.iter().rev().take(COMPARED_PERIODS).find(is_same);
             // A cycle can have any length, so no kind of period is described more than twice.
             let matched = recent.or_else(|| distinct.iter().filter(is_same).nth(1));
@@ -110,6 +131,25 @@ impl RepetitionIndex {
                 distinct.push((number, kinds));
             }
             start += period.len();
+        }
+    }
+
+    /// Marks each tenure whose kind has been described twice. That replaces the repetitions within it.
+    fn find_repeated_tenures(&mut self, events: &[Event]) {
+        let (mut described, mut current, mut start) = (Vec::new(), None, 0);
+        for tenure in events.chunk_by(|_, next| !matches!(next.kind, EventKind::Granted { .. })) {
+            let (kinds, range) = (EventKinds::of(tenure), start..start + tenure.len());
+            if described.iter().filter(|other| **other == kinds).count() < 2 {
+                current = None;
+                described.push(kinds);
+            } else {
+                let (first, count) = current.get_or_insert((start, 0));
+                *count += 1;
+                self.repetitions.retain(|event, _| !range.contains(event));
+                self.repetitions.insert(*first, Repetition::Tenures { count: *count });
+                self.is_repeat[range].fill(true);
+            }
+            start += tenure.len();
         }
     }
 

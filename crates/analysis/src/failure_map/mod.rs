@@ -1,8 +1,9 @@
 //! The failure map: for each place in client A's code, the outcome of every pause at that place.
 //!
 //! A [`Strip`] divides the durations of a fault into [`Band`]s of equal outcome, whose boundaries
-//! are found to the millisecond. Jitter, several waiters that race for the lock, or a release
-//! that deletes another holder's key can make outcomes alternate faster than the map samples them.
+//! are found to the millisecond. Jitter, several waiters that race for the lock, a release that
+//! deletes another holder's key, or work that just outlasts a long lease can make outcomes alternate
+//! faster than the map samples them.
 //! Each [stop](Band::stops) is therefore simulated as well, so that it always has the outcome of
 //! its band.
 

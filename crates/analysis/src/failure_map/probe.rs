@@ -3,7 +3,7 @@
 use std::hash::{DefaultHasher, Hash, Hasher};
 
 use locksim_model::engine::{OutcomeTracker, World};
-use locksim_model::event::{Observer, Version, Write};
+use locksim_model::event::{LockEndReason, Observer, Version, Write};
 use locksim_model::{ClientId, Event, EventKind, Outcome, RunEndReason, Setup};
 
 /// What became of the data in a run, from best to worst.
@@ -39,7 +39,7 @@ impl DataOutcome {
 /// As a fault grows, an outcome can recur: a short pause is safe because A writes before B reads,
 /// and a long one because A reads after B writes. A history differs between those two, so
 /// bisecting histories finds the band between them. It recurs only if the outcome depends on the
-/// phase of something periodic, such as another client's polling.
+/// phase of something periodic, such as a long stretch of polling.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub struct Probe {
     pub outcome: DataOutcome,
@@ -50,6 +50,9 @@ pub struct Probe {
 /// The number of milestones in a history. It covers client A and the next two holders. Later ones
 /// depend mostly on which waiter happens to poll first, which would only slow down the bisection.
 const MAX_MILESTONES: usize = 8;
+
+/// The number of failed attempts that a history tells apart. Each can add two bands to a strip.
+const MAX_ATTEMPTS: usize = 16;
 
 /// An event whose order can decide the outcome. Waiters are interchangeable, so it only records
 /// whether its client is A.
@@ -86,12 +89,33 @@ struct HistoryObserver {
     tracker: OutcomeTracker,
     history: DefaultHasher,
     milestones: usize,
+    /// The failed attempts to acquire the lock since the last grant.
+    attempts: usize,
+    /// Whether the last holder lost the lock instead of releasing it.
+    is_lock_lost: bool,
 }
 
 impl Observer for HistoryObserver {
     fn observe(&mut self, event: Event) {
         self.tracker.observe(event);
-        if let Some(milestone) = Milestone::of(event).filter(|_| self.milestones < MAX_MILESTONES) {
+        if self.milestones == MAX_MILESTONES {
+            return;
+        }
+        match event.kind {
+            EventKind::AcquireFailed { .. } => self.attempts += 1,
+            EventKind::LockEnded { reason, .. } => {
+                self.is_lock_lost = reason != LockEndReason::Released
+            }
+            // A stale holder races with the waiter's next attempt, and each attempt is another race.
+            EventKind::Granted { .. } => {
+                self.is_lock_lost
+                    .then_some(self.attempts.min(MAX_ATTEMPTS))
+                    .hash(&mut self.history);
+                self.attempts = 0;
+            }
+            _ => {}
+        }
+        if let Some(milestone) = Milestone::of(event) {
             milestone.hash(&mut self.history);
             self.milestones += 1;
         }

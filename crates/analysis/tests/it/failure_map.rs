@@ -102,6 +102,16 @@ fn without_recurring_races_every_millisecond_has_outcome_of_its_band() {
 }
 
 #[test]
+fn loss_that_recurs_with_each_attempt_of_the_waiter_has_a_band_each_time() {
+    let map =
+        map_of("service=redlock&scenario=late&lease=0.5&pause=1.5&retry-work=on&hold=0.5&tries=3");
+    let strip = strip_at(&map, FaultSite::PauseAfter(Statement::Acquire));
+    let outcomes =
+        [720, 800, 960].map(|pause| strip.bands[strip.band_index(millis(pause))].outcome);
+    assert_eq!(outcomes, [DataOutcome::Lost, DataOutcome::Safe, DataOutcome::Lost]);
+}
+
+#[test]
 fn map_has_no_loss_exactly_if_search_finds_none() {
     let bounds = Bounds {
         kinds: FaultKinds::of(&[FaultKind::Pause, FaultKind::Delay]),

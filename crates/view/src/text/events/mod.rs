@@ -85,7 +85,9 @@ impl Narrator<'_> {
             Annotation::Server(server, it) => self.caption_server(*server, *it),
             Annotation::Storage(it) => self.caption_storage(*it),
             Annotation::WorkOverlap(it) => Some(self.describe_overlap(it)),
-            Annotation::Repetition(it @ Repetition::Jobs { .. }) => Some(describe_repeat(*it)),
+            Annotation::Repetition(it @ (Repetition::Jobs { .. } | Repetition::Tenures { .. })) => {
+                Some(describe_repeat(*it))
+            }
             Annotation::Repetition(Repetition::Updates { .. } | Repetition::Campaigns { .. })
             | Annotation::StepsOmitted
             | Annotation::Truncated => None,
@@ -101,6 +103,12 @@ fn describe_repeat(repeat: Repetition) -> String {
                 true => format!("Job {last} runs the same way as {model}."),
                 false => format!("Jobs {first} to {last} run the same way as {model}."),
             }
+        }
+        Repetition::Tenures { count: 1 } => {
+            "A leader is elected again, and the same steps follow.".into()
+        }
+        Repetition::Tenures { count } => {
+            format!("A leader is elected {count} more times, and the same steps follow.")
         }
         Repetition::Campaigns { client, count } => {
             let campaigns = if count == 1 { "campaign" } else { "campaigns" };

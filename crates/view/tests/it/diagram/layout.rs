@@ -128,9 +128,17 @@ fn diagram_and_log_stay_small_for_long_runs() {
     let cyclic = resolve_query(
         "service=chubby&workload=cron&scenario=delay&lease=37h&pause=9h&every=1&hold=2&unlock=early&starts=1.75",
     );
+    // These leaders depose each other every second.
+    let flapping = resolve_query(
+        "service=shedlock&workload=leader&scenario=clock-jump&lease=1&retry-work=on&release=naive",
+    );
+    let irregular = resolve_query(
+        "service=redlock&workload=cron&scenario=partition&lease=0.5&pause=0&abort=on&every=2.725071\
+         &schedule=fixed-delay&jitter=270.804&max-wait=3",
+    );
     for params in sample(long_setups())
         .take(sweep::input_count(60))
-        .chain([*restless.params(), *cyclic.params()])
+        .chain([restless, cyclic, flapping, irregular].map(|run| *run.params()))
     {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         let story = Story::new(&run);
@@ -141,6 +149,10 @@ fn diagram_and_log_stay_small_for_long_runs() {
         );
         let shapes = diagram::draw(&run, &DrawOptions::new(1_080.0, Layout::Wide)).shapes.len();
         let lines = step_log(&run).len();
-        assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {query}");
+        // With jitter, no two periods need be alike, so only the log's limit of 500 steps applies. It
+        // is followed by a notice, and at most by a violation, an overlap and the truncation.
+        let max_lines =
+            if params.workload.repeats() && !params.jitter.is_zero() { 505 } else { 300 };
+        assert!(shapes < 4_000 && lines < max_lines, "{shapes} shapes, {lines} lines: {query}");
     }
 }
