@@ -19,7 +19,8 @@ pub struct Trace {
     pub events: Vec<Event>,
     /// The time at which the run ended.
     pub end: Time,
-    /// The last time at which a fault began, took effect or ended.
+    /// The last time at which a fault began, took effect or ended. The end of
+    /// [`Setup::min_duration`] counts too, because a run is observed after it as after a fault.
     pub last_fault_at: Option<Time>,
     /// The results of the run.
     pub outcome: Outcome,

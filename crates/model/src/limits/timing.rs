@@ -30,7 +30,11 @@ pub fn max_work(setup: &Setup) -> Limit {
         ProbeResult::Unknown => return Limit { duration: LimitValue::Unknown, witness: *lock },
         ProbeResult::Lost => bisect(cutoff, |work| result(work) == ProbeResult::Kept),
     };
-    Limit { duration: LimitValue::Finite(work), witness: lock.with_work(work) }
+    let duration = match result(work + Duration::from_millis(1)) {
+        ProbeResult::Unknown => LimitValue::Unknown,
+        ProbeResult::Kept | ProbeResult::Lost => LimitValue::Finite(work),
+    };
+    Limit { duration, witness: lock.with_work(work) }
 }
 
 /// Returns a run of a scheduled job in which B's timer fires `skew` after A's. The work takes no

@@ -169,8 +169,8 @@ impl ToleranceSearch {
 
     /// Returns whether a disruption of this duration is known to cost the holder its lock, which is
     /// possible even if the [`limit`](Self::limit) is unknown.
-    pub fn loses_lock(&self, duration: Duration) -> bool {
-        self.probe_all(duration.saturating_sub(self.margin)) == ProbeResult::Lost
+    pub fn loses_lock(self, duration: Duration) -> bool {
+        ToleranceSearch { margin: Duration::ZERO, ..self }.probe_all(duration) == ProbeResult::Lost
     }
 
     pub(super) fn probe_all(&self, duration: Duration) -> ProbeResult {

@@ -50,11 +50,11 @@ pub(super) fn loses_lock_in(setup: &Setup, events: &[Event]) -> bool {
     // A grant that the library discards after a pause never becomes a tenure.
     let has_timed_out = |kind| {
         setup.client_rules.keys().ignores_late_replies
-            && matches!(
-                kind,
-                EventKind::AcquireFailed { replies: 0, .. }
-                    | EventKind::JobSkipped { reason: SkipReason::ServiceUnavailable, .. }
-            )
+            && match kind {
+                EventKind::AcquireFailed { replies, .. } => replies <= setup.servers() / 2,
+                EventKind::JobSkipped { reason, .. } => reason == SkipReason::ServiceUnavailable,
+                _ => false,
+            }
     };
     let is_done = |it: &&Event| {
         it.client() == Some(A)
@@ -154,7 +154,7 @@ fn assert_fails_over_within(lock: &Resolved, limit: Duration, runs: usize) {
 #[test]
 fn holder_survives_pause_within_limit_at_random_times() {
     for lock in locks() {
-        let LimitValue::Finite(limit) = Limits::of(lock.setup()).pause.duration else { continue };
+        let Some(limit) = tolerated_duration(pause_tolerance(lock.setup())) else { continue };
         for duration in [limit, limit * 9 / 10] {
             assert_survives_pause(&lock, duration, 25);
         }
@@ -167,6 +167,11 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
     let regressions = [
         "library=node-redlock&scenario=custom&lease=2&renew=work&work=1&hold=2.25&renew-threshold=3.1\
          &latency=250&worst-backoff=on&tries=unlimited",
+        "service=shedlock&scenario=custom&lease=1.5&renew=on&work=2.5&hold=2&unlock=early&jitter=250\
+         &seed=633393185&client-a=renews&worst-backoff=on&release=naive&extend=blind",
+        "library=node-redlock&scenario=custom&storage=value&pause=2.5&renew=off&abort=on&work=0.564499\
+         &hold=1.015&deadline=2.85&renew-threshold=1.85&latency=136.532&jitter=250&client-a=renews\
+         &worst-backoff=on&nodes=3&tries=unlimited",
     ];
     for lock in search_bases().take(sweep::input_count(150)).chain(regressions.map(resolve_query)) {
         let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {
@@ -195,7 +200,13 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
                     )
                 };
                 let first = trace.events.iter().find(|it| it.kind == EventKind::LockRequested);
-                let waits = first.and_then(Event::client) == Some(B);
+                // With jitter, a later request can overtake A's.
+                let is_overtaken = trace
+                    .events
+                    .iter()
+                    .take_while(|event| !matches!(event.kind, EventKind::Granted { client: A, .. }))
+                    .any(|event| event.client() == Some(A) && is_denial(event.kind));
+                let waits = is_overtaken || first.and_then(Event::client) == Some(B);
                 trace.trace.events.retain(|event| !waits || !is_denial(event.kind));
                 failures.extend(loses_lock(&trace).then(|| trace.resolved.print()));
                 tried += 1;
@@ -211,13 +222,27 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
 fn failover_time_never_exceeds_limit() {
     for lock in locks() {
         let limits = Limits::of(lock.setup());
-        let (LimitValue::Finite(limit), LimitValue::Finite(_)) =
-            (limits.failover.duration, limits.pause.duration)
+        let (LimitValue::Finite(limit), Some(_)) =
+            (limits.failover.duration, tolerated_duration(limits.pause))
         else {
             continue;
         };
         assert_fails_over_within(&lock, limit, 25);
     }
+}
+
+#[test]
+fn outage_tolerance_counts_the_wait_in_the_queue_exactly_once() {
+    let tolerance =
+        |query: &str| Limits::of(resolve_query(query).setup()).worst_outage().limit.duration;
+    // A waiter has at least 39.5 s of its 60 s lease left when it acquires the lock.
+    for work in 1..60 {
+        let expected =
+            if work < 40 { LimitValue::Unbounded } else { LimitValue::Finite(millis(39_500)) };
+        assert_eq!(tolerance(&format!("library=etcd&work={work}")), expected, "{work}");
+    }
+    // A waiter's last renewal can be refused, even if holders do not renew.
+    assert!(tolerance("service=consul&lease=10&renew=off&work=13").is_within(seconds(4)));
 }
 
 #[test]

@@ -65,6 +65,7 @@ fn search_agrees_with_brute_force_for_one_fault() {
         "service=redis&lease=2&storage=value&retry=500&jitter=100",
         "service=redlock&nodes=3&lease=1&retry=500",
         "library=node-redlock&lease=1&retry=500&tries=3",
+        "service=redis&workload=cron&lease=1&every=2&once=on",
         "service=zookeeper&lease=2&tick=0.5&max-session=1",
         "service=kubernetes&lease=2&interval=1&storage=fencing",
         "service=postgres&keepalive=2",

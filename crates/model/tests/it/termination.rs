@@ -11,16 +11,17 @@ use locksim_test_support::{
     sample, seconds, sweep,
 };
 
-/// Returns random runs that end without being truncated. Runs with jitter, a connection pool or a
-/// fixed delay are excluded, because their timing never repeats, so every further scheduled run can
-/// produce a new outcome. A job that reconnects or polls even without a fault gets fixed backoffs
+/// Returns random runs that end without being truncated. Jobs and leaders with jitter, a connection
+/// pool or a fixed delay are excluded, because their timing never repeats, so every further period
+/// can produce a new outcome. A job that reconnects or polls even without a fault gets fixed backoffs
 /// for the same reason.
 fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
     let is_steady = |it: &Params| {
         let setup = *it.resolve().setup();
-        it.jitter.is_zero()
-            && !setup.profile().is_pooled()
-            && setup.workload.trigger() != Some(JobTrigger::FixedDelay)
+        !it.workload.repeats()
+            || it.jitter.is_zero()
+                && !setup.profile().is_pooled()
+                && setup.workload.trigger() != Some(JobTrigger::FixedDelay)
     };
     let regressions = [
         "service=redis&workload=cron&scenario=normal&lease=3.5&renew=on&work=1.25&every=2.25&hold=2.25\

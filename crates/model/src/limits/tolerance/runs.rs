@@ -36,10 +36,9 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     let behaviors = [run].into_iter().chain(with_a_behaving_like_b(&run));
     let tenures = behaviors.flat_map(|run| with_min_hold_as_work(&run).into_iter().chain([run]));
     let may_wait = has_queue && is_outage;
-    let tenures = tenures.flat_map(|run| {
-        [run].into_iter().chain(with_queue_wait_as_work(&run).filter(|_| may_wait))
+    let positions = tenures.flat_map(|run| {
+        queue_positions(run, has_queue).chain(with_queue_wait_as_work(&run).filter(|_| may_wait))
     });
-    let positions = tenures.flat_map(|run| queue_positions(run, has_queue));
     let mut runs: Vec<Setup> = positions.flat_map(|run| worst_offsets(run, is_outage)).collect();
     runs.dedup();
     runs
@@ -82,19 +81,21 @@ fn with_queue_wait_as_work(run: &Setup) -> Option<Setup> {
     let work = run.clients[B].work;
     let longer = |it: ClientSetup| ClientSetup { work: work + run.renewal_interval(), ..it };
     (all_renew_until_release(run) && !run.workload.kind().repeats() && work < run.granted_lease())
-        .then(|| run.map_clients(|_, it| if it.work == work { longer(it) } else { it }))
+        .then(|| {
+            run.with_clients_up_to(B)
+                .map_clients(|_, it| if it.work == work { longer(it) } else { it })
+        })
 }
 
 /// Returns one run in which A acquires the lock first, and runs in which A waits behind one or more
 /// other clients.
 fn queue_positions(run: Setup, has_queue: bool) -> impl Iterator<Item = Setup> {
-    // Waiting uses up part of the session's lease, but no more than long work does. It also shifts
-    // a lease check relative to the renewals.
+    // A waiter always renews its session, so waiting adds nothing only for a holder that renews
+    // for a whole lease anyway. It also shifts a lease check relative to the renewals.
     let workload = run.workload.kind();
-    let is_short = run.clients[B].work < run.granted_lease();
-    let matters = has_queue
-        && !workload.is_scheduled()
-        && (is_short || run.clients[A].checks_lease && !workload.is_leader());
+    let renews_anyway = all_renew_until_release(&run) && run.clients[B].work >= run.granted_lease();
+    let matters =
+        has_queue && !workload.repeats() && (!renews_anyway || run.clients[A].checks_lease);
     let behind = run.client_ids().skip(1).filter(move |_| matters).map(move |last| {
         run.with_clients_up_to(last)
             .map_clients(|_, it| ClientSetup { start: Time::ZERO, ..it })

@@ -45,7 +45,7 @@ impl Enumeration {
 pub fn schedule_size(setup: Setup, added: usize) -> Option<ScheduleSize> {
     let mut record = RunRecord::default();
     let mut world = World::new(&setup);
-    while world.step(&mut record).is_continue() {}
+    while record.fault_starts.len() < setup.faults.len() && world.step(&mut record).is_continue() {}
     let mut starts: Vec<Time> = record
         .fault_starts
         .iter()
