@@ -7,6 +7,7 @@ use locksim_params::{Key, Params, PoolMode, RenewalChoice, ShutdownMode, schema}
 use locksim_view::Resource;
 
 use super::requirement::RequiredValues;
+use super::tuning::lease_limits_hold;
 use super::waiting::with_skew_protection;
 use crate::finding_id::FindingId;
 use crate::query::{CheckQuery, Setting, default_lock, is_configurable};
@@ -72,19 +73,31 @@ impl Advice {
 
     fn against_repetition(query: &CheckQuery) -> Option<Advice> {
         let lock = query.lock;
+        let (required, has_option) =
+            (RequiredValues::of(query), lock.library_field(&schema::HOLD).is_some());
         let hold = match lock.schedule {
             JobTrigger::Cron => {
                 let once = Advice::of(query, &schema::ONCE, Params { once: true, ..lock });
-                if once.is_some() || lock.library_field(&schema::HOLD).is_some() {
+                if once.is_some() || has_option {
                     return once;
                 }
-                with_skew_protection(&query.run(), RequiredValues::of(query)).params().hold
+                return Advice::of(
+                    query,
+                    &schema::HOLD,
+                    *with_skew_protection(&query.run(), required).params(),
+                );
             }
             // A fixed delay starts only after the run, so the lock is free when it ends.
-            JobTrigger::FixedDelay if lock.library_field(&schema::HOLD).is_some() => lock.every,
+            JobTrigger::FixedDelay if has_option => lock.every,
             JobTrigger::FixedDelay | JobTrigger::FixedRate => rate_limiting_hold(lock.every),
         };
-        Advice::of(query, &schema::HOLD, Params { hold, ..lock })
+        let lease = if lease_limits_hold(&query.run()) { lock.lease.max(hold) } else { lock.lease };
+        Advice::of(
+            &query.with_settings(Params { lease, ..lock }),
+            &schema::HOLD,
+            Params { hold, ..lock },
+        )
+        .filter(|advice| required.meets_failover_time(&advice.query.run()))
     }
 
     /// Returns the other ways to keep the lock, which may meet requirements that no durations do.

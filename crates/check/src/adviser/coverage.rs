@@ -47,9 +47,11 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
     match feature {
         Unmodeled::ReadLock | Unmodeled::QueuedJob => Requirement::ALL,
         Unmodeled::ErrorPolicy => &[Pause, Outage, Partition],
-        Unmodeled::Provider | Unmodeled::OwnClient | Unmodeled::Timeouts | Unmodeled::Failsafe => {
-            &[Outage]
-        }
+        Unmodeled::Provider
+        | Unmodeled::OwnClient
+        | Unmodeled::Timeouts
+        | Unmodeled::Extension
+        | Unmodeled::Failsafe => &[Outage],
         Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         Unmodeled::Backoff => &[Attempts],
         Unmodeled::Succession => &[FailoverTime],

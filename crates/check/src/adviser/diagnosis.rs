@@ -147,6 +147,16 @@ impl Diagnosis {
         failing_run(requirement, &lock, required)?.resolved().copied()
     }
 
+    /// Returns whether the report admits that a job can repeat if it starts as late as in `run`.
+    pub(super) fn allows_repetition_in(&self, run: &Setup) -> bool {
+        let skew = run.last_start().since(run.first_start());
+        let late = run.faults.iter().fold(skew, |late, fault| late + fault.duration());
+        self.finding(FindingId::JobCanRepeat).is_some()
+            || self
+                .measurement(Requirement::Skew)
+                .is_some_and(|skew| !skew.limit.duration.covers(late))
+    }
+
     /// Returns whether the model knows how a holder keeps and loses this lock.
     pub(super) fn can_simulate(&self) -> bool {
         skip_reason(&self.query, Requirement::Pause).is_none()

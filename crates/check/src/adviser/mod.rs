@@ -165,7 +165,6 @@ impl Assessment {
         }
         let is_decidable = |all: &RequiredValues| {
             *all != current.required
-                && current.problems().next().is_some()
                 && propose(&query.run(), all.waiving(Requirement::FailoverTime)).is_some()
         };
         let required =
@@ -239,8 +238,8 @@ impl Assessment {
             let current = *finding.evidence?.resolved()?;
             let fix = self.proposed.as_ref().filter(|fix| fix.finding(finding.id).is_none());
             let proposed = fix.map(|fix| replay_with_settings(&current, &fix.query));
-            // A repeated job is a finding of its own, and would look like a failure of the fix.
-            let can_repeat = self.after_fix().finding(FindingId::JobCanRepeat).is_some();
+            // A repeated job is a matter of its own, and would look like a failure of the fix.
+            let can_repeat = self.after_fix().allows_repetition_in(current.setup());
             let repeats = |run: &Resolved| can_repeat && Outcome::of(run.setup()).duplicates > 0;
             Some(Example { finding, current, proposed: proposed.filter(|run| !repeats(run)) })
         })

@@ -10,7 +10,7 @@ use locksim_model::{
     WorkloadKind,
 };
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{Key, Params, Resolved, Scenario, ranges, schema};
+use locksim_params::{Key, Params, Resolved, Scenario, StartTimes, ranges, schema};
 use locksim_view::text::library::child_process_caveat;
 
 use super::advice::rate_limiting_hold;
@@ -132,6 +132,7 @@ impl Scenarios<'_> {
             workload: WorkloadKind::Update,
             renew: params.renewal(),
             work: self.lease().map_or(SECOND, |lease| lease / 2),
+            starts: StartTimes::default(),
             hold: Duration::ZERO,
             tries: None,
             max_wait: None,

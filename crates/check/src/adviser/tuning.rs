@@ -97,11 +97,8 @@ impl Tuning {
         let third =
             DurationGrid::coarse(SECOND).longest_passing(|it| it <= lease / 3).unwrap_or(lease / 3);
         let interval = params.interval.or(self.max_interval.finite());
-        // An application that waits before it releases the lock keeps renewing it meanwhile.
-        let limits_hold =
-            !lock.setup().has_renewals() || params.library_field(&schema::HOLD).is_some();
         lock.edit(|it| {
-            if limits_hold {
+            if lease_limits_hold(&lock) {
                 it.hold = it.hold.min(it.lease);
             }
             if is_configurable(params, &schema::INTERVAL) {
@@ -150,6 +147,12 @@ impl Tuning {
     pub fn keeps_drift_tolerance(&self, lock: &Resolved) -> bool {
         outlasts_release(lock) && drift_tolerance(lock).is_none_or(|percent| percent >= self.drift)
     }
+}
+
+/// Returns whether the minimum hold must end within the lease. It need not if the application waits
+/// before it releases the lock, and keeps renewing it meanwhile.
+pub fn lease_limits_hold(lock: &Resolved) -> bool {
+    !lock.setup().has_renewals() || lock.params().library_field(&schema::HOLD).is_some()
 }
 
 /// Returns by how many percent a waiter's clock may run faster than the leader's, if waiters time

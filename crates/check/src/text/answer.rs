@@ -6,12 +6,13 @@ use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Keyword, ranges, schema};
 use locksim_view::Resource;
-use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
+use locksim_view::text::limits::format_exact_nowrap;
 use locksim_view::text::{format_approx, join_with_and};
 
 use super::changes::setting_name;
 use super::findings::describe_requirement;
 use super::form::format_setting_for_prose;
+use super::table::rounded_limit;
 use super::{LinkedText, Unchecked};
 use crate::adviser::{Diagnosis, FindingId, Requirement, SkipReason};
 use crate::query::{CheckQuery, RequirementKey, Setting};
@@ -39,9 +40,10 @@ pub fn limits(diagnosis: &Diagnosis) -> Vec<LinkedText> {
 
 fn exclusion_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
     let mut limits = [Requirement::Work, Requirement::Pause].into_iter();
-    let (requirement, limit) =
-        limits.find_map(|requirement| Some((requirement, diagnosis.limit(requirement)?)))?;
-    let limit = format_exact_nowrap(round_down(limit));
+    let (requirement, limit) = limits.find_map(|requirement| {
+        Some((requirement, rounded_limit(requirement, diagnosis.measurement(requirement)?)?))
+    })?;
+    let limit = format_exact_nowrap(limit);
     let text = match (requirement, diagnosis.query.lock.workload) {
         (Requirement::Work, WorkloadKind::Cron) => {
             format!("Two runs can overlap if work and pauses exceed {limit}.")
@@ -69,7 +71,10 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
         return None;
     }
     let time = match failover.limit.duration {
-        LimitValue::Finite(time) => format!("for up to {}", format_exact_nowrap(round_up(time))),
+        LimitValue::Finite(_) => format!(
+            "for up to {}",
+            format_exact_nowrap(rounded_limit(Requirement::FailoverTime, failover)?)
+        ),
         LimitValue::Unbounded => "until someone releases the lock".into(),
         LimitValue::Impossible | LimitValue::Unknown => return None,
     };
@@ -149,6 +154,9 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
                 }
                 Requirement::Work => format!("outlasts {goal}"),
                 Requirement::FailoverTime | Requirement::Attempts => format!("allows {goal}"),
+                Requirement::Pause if diagnosis.query.lock.workload.is_scheduled() => {
+                    format!("tolerates {goal} during a run")
+                }
                 _ => format!("tolerates {goal}"),
             });
         } else if diagnosis.problems().all(|finding| finding.requirement != Some(*requirement)) {
@@ -162,10 +170,25 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
     };
     let protection =
         is_protected.then(|| "Your storage check rejects a stale or repeated request.".into());
-    [sentence("The lock", &met), sentence("Missed:", &missed), protection]
-        .into_iter()
-        .flatten()
-        .collect()
+    [
+        sentence("The lock", &met),
+        sentence("Missed:", &missed),
+        repetition_by_pause(diagnosis),
+        protection,
+    ]
+    .into_iter()
+    .flatten()
+    .collect()
+}
+
+/// Says that the stated pause repeats a job if it delays the start, unless the user has required
+/// otherwise by stating a skew, which makes that an error.
+fn repetition_by_pause(diagnosis: &Diagnosis) -> Option<String> {
+    let pause = diagnosis.query.required_value(RequirementKey::Pause)?;
+    let skew = diagnosis.measurement(Requirement::Skew).filter(|skew| skew.required.is_none())?;
+    (!skew.limit.duration.covers(pause)).then(|| {
+        "A pause just before a run can make the job run twice. If it must not, state the scheduler skew (skew).".into()
+    })
 }
 
 /// Returns what was not checked, with one entry for each reason.
@@ -258,6 +281,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::OwnClient => "the request timeout of the lock’s own client is unknown",
             Unmodeled::Timeouts => "the client’s own timeouts and retries are not modeled",
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
+            Unmodeled::Extension => "options that change when an extension succeeds are not modeled",
             Unmodeled::Succession => "a fair or coordinated choice of the next holder is not modeled",
             Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",

@@ -119,11 +119,7 @@ fn failover_sum(run: &Resolved, total: Duration) -> String {
     add(1, profile.lock_delay(), "lock-delay");
     let period = run.setup().workload.period();
     add(1, period.unwrap_or_default(), "until the next run is due");
-    add(
-        1,
-        Duration::FOREVER,
-        period.map_or("until a waiter notices, rounded up", |_| "latency and rounding"),
-    );
+    add(1, Duration::FOREVER, period.map_or("detection and rounding", |_| "latency and rounding"));
     terms.join(" + ")
 }
 

@@ -167,7 +167,10 @@ impl AdviceText {
             }
             _ => remedy_title(key, lock) + ".",
         };
-        let explanation = notes_on_change(key, lock).collect::<Vec<&str>>().join(" ");
+        let rest = Diagnosis::of(&advice.query)
+            .has_errors()
+            .then_some("This change alone is not enough; see its check.");
+        let explanation = notes_on_change(key, lock).chain(rest).collect::<Vec<&str>>().join(" ");
         AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
     }
 

@@ -1,8 +1,8 @@
 //! The table of limits, which compares each required value with what the current and the proposed
 //! settings achieve.
 
-use locksim_model::StorageCheckKind;
 use locksim_model::limits::LimitValue;
+use locksim_model::{Duration, StorageCheckKind};
 use locksim_params::library::NoteTopic;
 use locksim_params::{Resolved, ranges};
 use locksim_view::Resource;
@@ -107,25 +107,30 @@ fn requirement_row(
     }
 }
 
-fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
-    // Rounding must not make a met requirement look unmet.
+/// Returns the limit of `measurement` for display, if it is a duration. It is rounded conservatively,
+/// but never so far that a met requirement looks unmet.
+pub fn rounded_limit(requirement: Requirement, measurement: &Measurement) -> Option<Duration> {
+    let limit = measurement.limit.duration.finite()?;
     let required = measurement.required.filter(|_| !measurement.fails());
+    Some(if requirement.is_upper_bound() {
+        round_up(limit).min(required.unwrap_or(Duration::FOREVER))
+    } else {
+        round_down(limit).max(required.unwrap_or_default())
+    })
+}
+
+fn format_limit(requirement: Requirement, measurement: &Measurement) -> String {
     match (requirement, measurement.limit.duration) {
         (_, LimitValue::Unknown) => "unknown".into(),
         (Requirement::Partition, LimitValue::Finite(duration)) if duration.is_zero() => {
             "never".into()
-        }
-        (Requirement::FailoverTime | Requirement::Partition, LimitValue::Finite(duration)) => {
-            format_exact_nowrap(
-                required.map_or(round_up(duration), |it| it.min(round_up(duration))),
-            )
         }
         (
             Requirement::FailoverTime | Requirement::Partition | Requirement::Attempts,
             LimitValue::Impossible | LimitValue::Unbounded,
         ) => "forever".into(),
         (_, LimitValue::Finite(duration)) => {
-            format_exact_nowrap(round_down(duration).max(required.unwrap_or_default()))
+            format_exact_nowrap(rounded_limit(requirement, measurement).unwrap_or(duration))
         }
         (_, LimitValue::Unbounded) => "unlimited".into(),
         (Requirement::Work | Requirement::Outage, LimitValue::Impossible) => "none".into(),

@@ -6,6 +6,7 @@ use locksim_params::schema::{self, name};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
 
 use super::findings::FindingText;
+use super::table::rounded_limit;
 use crate::adviser::{Diagnosis, Finding, FindingId, Requirement, Severity, drift_tolerance};
 use crate::query::{Setting, changed_settings};
 
@@ -38,8 +39,8 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
 }
 
 fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
-    let time = |it: &Diagnosis| {
-        it.measurement(Requirement::FailoverTime)?.limit.duration.finite().map(round_up)
+    let time = |diagnosis: &Diagnosis| {
+        rounded_limit(Requirement::FailoverTime, diagnosis.measurement(Requirement::FailoverTime)?)
     };
     let (before, after) =
         time(current).zip(time(proposed)).filter(|(before, after)| before < after)?;

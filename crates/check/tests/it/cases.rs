@@ -321,6 +321,46 @@ fn skew_beyond_the_lifetime_of_laravels_key_is_not_checked() {
 }
 
 #[test]
+fn pause_that_can_repeat_a_job_is_named_even_without_a_skew() {
+    let input = "library=shedlock&lease=10m&every=1h&work=5&pause=30";
+    assert_report_contains(input, &["a pause of 30 s during a run", "A pause just before a run"]);
+    assert!(!report_text(&format!("{input}&hold=45")).contains("A pause just before a run"));
+}
+
+#[test]
+fn rate_limiting_hold_is_advised_with_its_lease_and_only_if_failover_stays_in_time() {
+    let input = "library=shedlock&lease=10&every=1h&schedule=fixed-rate&work=60&db-time=on";
+    let design = assessment(input).advice[0].query.lock;
+    assert_eq!([design.hold, design.lease], [seconds(54 * 60); 2]);
+    assert_eq!(assessment(&format!("{input}&wait=80m")).advice, []);
+}
+
+#[test]
+fn rounded_limit_does_not_contradict_a_requirement_that_is_met() {
+    assert_report_contains(
+        "library=shedlock&lease=10m&every=1h&work=599.5&wait=4201",
+        &["exceed 9 min 59.5 s", "for up to 1 h 10 min 1 s"],
+    );
+}
+
+#[test]
+fn client_clocks_are_a_risk_with_every_schedule() {
+    for schedule in ["cron", "fixed-rate", "fixed-delay"] {
+        let input = format!("library=shedlock&lease=10m&every=1h&work=5m&schedule={schedule}");
+        assert!(assessment(&input).current.finding(FindingId::ClientClocks).is_some(), "{input}");
+    }
+}
+
+#[test]
+fn advice_says_if_it_leaves_an_error() {
+    let leaves_error = |lease| {
+        report_text(&format!("library=shedlock&lease={lease}&every=1m&work=10m&wait=2m&db-time=on"))
+            .contains("alone is not enough")
+    };
+    assert_eq!([20, 30].map(leaves_error), [true, false]);
+}
+
+#[test]
 fn wait_beyond_the_range_of_the_model_is_not_called_impossible() {
     assert!(
         !report_text("library=redis-py&lease=60&work=20&max-wait=10&acquire=15m")

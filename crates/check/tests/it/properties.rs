@@ -39,6 +39,8 @@ const REGRESSIONS: &[&str] = &[
     "service=kubernetes&workload=update&lease=20&renew=off&shutdown=release&work=200&wait=8",
     "service=zookeeper&lease=10&interval=8&work=30&pause=20&wait=2",
     "service=zookeeper&lease=10&interval=8&work=30&pause=0.5&wait=2",
+    "service=consul&storage=fencing&lease=15&renew=off&work=13&outage=7",
+    "service=redis&workload=cron&lease=5&renew=on&every=10&hold=3&interval=8&deadline=25&work=4&pause=30&outage=20",
 ];
 
 /// The advice for 20 random queries per library and per service, or for a sample of those queries,

@@ -27,6 +27,11 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             Unmodeled::Timeouts,
             &[Call("WithTimeoutFactor")],
         ),
+        OptionSyntax::adding(
+            "the extension",
+            Unmodeled::Extension,
+            &[Call("WithDriftFactor"), Call("WithSetNXOnExtend")],
+        ),
         OptionSyntax::new("WithExpiry", &LEASE, ValueSyntax::NANOS, &[Argument("WithExpiry")]),
         OptionSyntax::new("WithTries", &TRIES, ValueSyntax::Attempts, &[Argument("WithTries")]),
         OptionSyntax::new(
