@@ -92,7 +92,8 @@ impl Tuning {
     /// Adjusts the renewal schedule and the minimum hold of `lock` to its lease.
     fn with_schedule(&self, lock: Resolved) -> Resolved {
         let (params, Some(lease)) = (lock.params(), lock.setup().profile().lease()) else {
-            return lock;
+            return lock
+                .edit(|params| params.interval = self.max_interval.finite().or(params.interval));
         };
         let third =
             DurationGrid::coarse(SECOND).longest_passing(|it| it <= lease / 3).unwrap_or(lease / 3);

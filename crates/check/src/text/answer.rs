@@ -154,7 +154,9 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
                 }
                 Requirement::Work => format!("outlasts {goal}"),
                 Requirement::FailoverTime | Requirement::Attempts => format!("allows {goal}"),
-                Requirement::Pause if diagnosis.query.lock.workload.is_scheduled() => {
+                Requirement::Pause | Requirement::Outage
+                    if diagnosis.query.lock.workload.is_scheduled() =>
+                {
                     format!("tolerates {goal} during a run")
                 }
                 _ => format!("tolerates {goal}"),

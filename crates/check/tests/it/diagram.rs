@@ -28,7 +28,7 @@ fn timelines_label_payments_and_have_no_overlapping_labels() {
                 diagram
                     .shapes
                     .iter()
-                    .any(|it| matches!(it, Shape::Text(text) if text.content.contains(label)))
+                    .any(|it| matches!(it, Shape::Text(text) if text.content.replace("database", "").contains(label)))
             };
             let is_file =
                 ["line", "data", "mail", "Done!", "write is lost"].into_iter().any(has_label);

@@ -40,6 +40,9 @@ const REGRESSIONS: &[&str] = &[
     "service=zookeeper&lease=10&interval=8&work=30&pause=20&wait=2",
     "service=zookeeper&lease=10&interval=8&work=30&pause=0.5&wait=2",
     "service=consul&storage=fencing&lease=15&renew=off&work=13&outage=7",
+    "service=shedlock&workload=update&lease=5&renew=on&work=40&outage=7&wait=200&protects=effect",
+    "library=redisson&workload=cron&lease=30&renew=off&every=300&work=0.1&skew=0",
+    "service=postgres&workload=leader&interval=8&pause=0&outage=20&wait=25",
     "service=redis&workload=cron&lease=5&renew=on&every=10&hold=3&interval=8&deadline=25&work=4&pause=30&outage=20",
 ];
 
@@ -677,9 +680,9 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 let late =
                     duration + proposed.required_value(RequirementKey::Skew).unwrap_or_default();
                 let is_too_late = skew.is_some_and(|it| !it.limit.duration.covers(late));
-                // Jobs that retry at random after an outage can run one after the other. That is the
-                // note `job-can-repeat`, and says nothing about how long a holder keeps its lock.
-                let is_sequential = assessment.after_fix().finding(FindingId::JobCanRepeat).is_some()
+                // Jobs that retry at random after an outage can run one after the other. That says
+                // nothing about how long a holder keeps its lock.
+                let is_sequential = requirement == Requirement::Outage && lock.workload.is_scheduled()
                     && Trace::of(&it).events.iter().all(|event| {
                         !matches!(event.kind, EventKind::LockEnded { reason, .. } if reason != LockEndReason::Released)
                     });
