@@ -12,7 +12,9 @@ use monitor::LeaseMonitor;
 
 use super::limit::{Limit, LimitValue, bisect};
 use super::margin::Margins;
-use super::worst_case::{A, MICROSECOND, baseline, reconnects_at_random, with_single_job};
+use super::worst_case::{
+    A, MICROSECOND, baseline, reconnects_at_random, recovers_at_random, with_single_job,
+};
 use crate::budget::StepBudget;
 use crate::fault::{Anchor, Fault, OutageMode, Start};
 use crate::node::Node;
@@ -150,7 +152,8 @@ impl ToleranceSearch {
             margin: if disruption.is_outage() { margins.outage } else { margins.pause },
             disruption,
             backoff: lock.backoff,
-            is_exhaustive: !reconnects_at_random(lock),
+            is_exhaustive: !(reconnects_at_random(lock)
+                || disruption.is_outage() && recovers_at_random(lock)),
         }
     }
 
@@ -303,6 +306,7 @@ impl ToleranceSearch {
         };
         let mut phase_end = phase_end_after(Time::ZERO);
         let mut driver = FastForward::until(phase_end);
+        let (notice, mut work_end) = (run.client_rules.sessions().notification_delay, None);
         while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
             if at >= phase_end {
                 phase_end = phase_end_after(at);
@@ -320,7 +324,12 @@ impl ToleranceSearch {
                 .then(|| at - MICROSECOND)
                 .filter(|it| *it > world.now() && is_pause);
             let starts = [at].into_iter().chain(earlier).filter(|_| is_point);
-            let result = all_kept(starts.map(|at| visit(&world, at)));
+            // If the library reports a loss late, so much work has to be left after the pause.
+            work_end = work_end.or(world.is_working(A).then(|| world.now() + holder.work));
+            let last_noticed = work_end.map(|end| end - (notice + MICROSECOND)).filter(|start| {
+                is_pause && !notice.is_zero() && world.now() < *start && *start <= at
+            });
+            let result = all_kept(starts.chain(last_noticed).map(|at| visit(&world, at)));
             if result != ProbeResult::Kept {
                 return result;
             }

@@ -34,6 +34,19 @@ pub(super) fn reconnects_at_random(lock: &Setup) -> bool {
         })
 }
 
+/// Returns whether chance decides if a holder recovers from an outage, whatever its duration, so that
+/// no safety margin covers it. Either a reconnection can take a whole lease, or jitter can change how
+/// many renewals are sent.
+pub(super) fn recovers_at_random(lock: &Setup) -> bool {
+    let Protocol::Sessions(rules) = lock.profile().protocol else { return false };
+    let (backoff, round_trip) =
+        (rules.on_leader_loss.max_reconnect_backoff(), lock.max_latency() * 2);
+    let reconnection = backoff + lock.client_rules.sessions().reconnect_delay + round_trip;
+    lock.has_renewals()
+        && (!backoff.is_zero() && reconnection >= lock.granted_lease()
+            || !lock.jitter.is_zero() && round_trip >= lock.renewal_interval())
+}
+
 /// Returns the setup with every message taking the maximum latency.
 pub(super) fn with_max_latency(lock: &Setup) -> Setup {
     // With zero latency, steps would happen at the same time, and no fault could begin between

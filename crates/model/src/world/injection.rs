@@ -200,9 +200,9 @@ impl World {
             {
                 InjectionEffect::Distinct
             }
-            (FaultMechanism::Pause, Target::Client(id)) => {
-                next_unless(involves(Node::Client(id)) || self.is_working(id))
-            }
+            (FaultMechanism::Pause, Target::Client(id)) => next_unless(
+                involves(Node::Client(id)) || self.is_working(id) || self.pause_delays_notices(),
+            ),
             (FaultMechanism::Crash, Target::Client(id)) => {
                 previous_unless(previous.clients.contains(id))
             }
@@ -233,12 +233,19 @@ impl World {
         }
     }
 
+    /// Returns whether even a pause that blocks nothing makes the library report a loss later.
+    fn pause_delays_notices(&self) -> bool {
+        !self.setup().client_rules.sessions().notification_delay.is_zero()
+    }
+
     /// Returns whether an active fault has blocked anything yet. Until it has, its end time makes
     /// no difference.
     pub fn is_affected_by(&self, fault: &Fault) -> bool {
         match (fault.kind.rules().mechanism, fault.target) {
             (FaultMechanism::Pause, Target::Client(id)) => {
-                self.workload_repeats() || self.clients[id.index()].is_delayed_by_pause()
+                self.workload_repeats()
+                    || self.pause_delays_notices()
+                    || self.clients[id.index()].is_delayed_by_pause()
             }
             _ => true,
         }

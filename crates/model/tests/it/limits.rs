@@ -10,12 +10,12 @@ use locksim_model::protocol::Protocol;
 use locksim_model::search::Bounds;
 use locksim_model::{
     Clients, Duration, Event, EventKind, Fault, FaultList, OutageMode, Outcome, OutcomeClass,
-    Property, Service, ServiceKind, Setup, Start, Time, Trace, WorkloadKind,
+    Property, ReleaseTiming, Service, ServiceKind, Setup, Start, Time, Trace, WorkloadKind,
 };
 use locksim_params::{AnalysisOptions, Keyword, Params, Resolved, StartTimes};
 use locksim_test_support::{
-    A, B, SimulatedRun, any_setups, first_acquisition, millis, resolve_query, run, sample, seconds,
-    start_search, sweep,
+    A, B, SimulatedRun, any_setups, at_millis, first_acquisition, millis, resolve_query, run,
+    sample, seconds, start_search, sweep,
 };
 use proptest::prelude::any;
 
@@ -172,6 +172,8 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
         "library=node-redlock&scenario=custom&storage=value&pause=2.5&renew=off&abort=on&work=0.564499\
          &hold=1.015&deadline=2.85&renew-threshold=1.85&latency=136.532&jitter=250&client-a=renews\
          &worst-backoff=on&nodes=3&tries=unlimited",
+        "library=patroni&workload=update&scenario=custom&lease=2.306&renew=work&abort=on&work=0.75\
+         &hold=1&interval=auto&deadline=1.6&unlock=early&latency=236.967",
     ];
     for lock in search_bases().take(sweep::input_count(150)).chain(regressions.map(resolve_query)) {
         let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {
@@ -246,6 +248,31 @@ fn outage_tolerance_counts_the_wait_in_the_queue_exactly_once() {
 }
 
 #[test]
+fn pause_tolerance_holds_if_the_work_ends_just_before_the_library_reports_a_loss() {
+    for work in (300..2_500).step_by(103) {
+        let lock = resolve_query("library=curator&scenario=custom&lease=6")
+            .setup()
+            .with_work(millis(work));
+        let limit = pause_tolerance(&lock).duration.finite().expect("limit should be finite");
+        for start in (0..work + 100).step_by(11).map(at_millis) {
+            let pause = Fault::pause(A, limit).with_start(Start::At(start));
+            assert!(!loses_lock(&Trace::of(&lock.with_faults([pause]))), "{work} ms, {pause:?}");
+        }
+    }
+}
+
+#[test]
+fn outage_tolerance_is_unknown_if_recovery_depends_on_chance() {
+    for query in [
+        "service=consul&renew=work&jitter=3319.345",
+        "service=zookeeper&workload=leader&lease=2.75&deadline=2.85&tick=0.177&max-session=0.827",
+    ] {
+        let limit = Limits::of(resolve_query(query).setup()).outage(OutageMode::Refuse);
+        assert_eq!(limit.duration, LimitValue::Unknown, "{query}");
+    }
+}
+
+#[test]
 fn each_limit_is_demonstrated_by_its_example_run() {
     for params in sample(any_setups()).take(sweep::input_count(600)) {
         let lock = params.resolve();
@@ -287,6 +314,8 @@ fn search_finds_no_lost_update_within_pause_tolerance() {
         "lease=9&clients=5",
         "work=2&pause=20&lease=23&clients=4",
         "service=redis&scenario=overrun&pause=2&work=6",
+        "service=postgres&scenario=custom&pause=2.463&work=1.25&hold=2&unlock=early&jitter=250\
+         &seed=3374651033&client-a=works&keepalive=1",
     ];
     let random =
         search_bases().filter(|it| it.setup().faults.is_empty()).take(sweep::input_count(150));
@@ -294,8 +323,14 @@ fn search_finds_no_lost_update_within_pause_tolerance() {
         let bounds = Bounds::parse("lost-update:1:pause").expect("bounds should be valid");
         if let Some(found) = start_search(&lock, bounds).finish().counterexample {
             let duration = found.faults.iter().next().map(|fault| fault.duration());
+            // A release that overtakes its write loses data, although no holder loses the lock.
+            let is_released_early = lock.params().unlock != ReleaseTiming::AfterWriteConfirmed
+                && Trace::of(&found).events.iter().all(|event| {
+                    !matches!(event.kind, EventKind::LockEnded { reason, .. } if reason != LockEndReason::Released)
+                });
             assert!(
-                !Limits::of(lock.setup()).tolerates_pause(duration.unwrap_or_default()),
+                is_released_early
+                    || !Limits::of(lock.setup()).tolerates_pause(duration.unwrap_or_default()),
                 "{:?}",
                 lock.query_for(&found)
             );

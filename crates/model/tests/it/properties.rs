@@ -1,7 +1,7 @@
 //! Invariants of every run, checked on random setups.
 
 use locksim_model::engine::{OutcomeTracker, World};
-use locksim_model::event::{AbortReason, Observer as _, Version};
+use locksim_model::event::{AbortReason, LockEndReason, Observer as _, Version};
 use locksim_model::fault::ClockDirection;
 use locksim_model::service::LeaseClock;
 use locksim_model::trace::SpanKind;
@@ -80,7 +80,12 @@ proptest! {
             EventKind::Read { .. } | EventKind::Resumed => Some(event.at + trace.setup.clients[event.client()?].work),
             _ => None,
         });
-        prop_assert!(trace.end <= work_ends.fold(end_of_faults(&trace), Time::max) + seconds(600));
+        // A partition has its last effect when TCP keepalive closes the holder's connection.
+        let disconnections = trace.events.iter().filter(|event| {
+            matches!(event.kind, EventKind::LockEnded { reason: LockEndReason::Disconnected, .. })
+        });
+        let effects = work_ends.chain(disconnections.map(|event| event.at));
+        prop_assert!(trace.end <= effects.fold(end_of_faults(&trace), Time::max) + seconds(600));
     }
 
     #[test]

@@ -146,6 +146,12 @@ fn search_agrees_with_brute_force_for_random_parameters() {
 }
 
 #[test]
+fn search_tries_a_pause_that_only_delays_the_report_of_a_loss() {
+    let query = "library=patroni&workload=update&lease=0.5&renew=on&abort=on&work=0&hold=0.783154&interval=2.85&deadline=auto";
+    assert_agree(query, parse_kinds("pause", '.').expect("fault kind should be valid"), 1);
+}
+
+#[test]
 fn search_can_delay_write_of_second_attempt() {
     let query = "lease=2&renew=off&abort=on&retry-work=on&faults=pause:A:work:3,crash:B:0";
     assert_agree(query, parse_kinds("delay", '.').expect("fault kind should be valid"), 1);

@@ -14,9 +14,13 @@ fn runs(count: usize) -> impl Iterator<Item = Resolved> {
     libraries
         .chain(sample(any_setups()).take(sweep::input_count(count)))
         .map(|params| params.resolve())
-        .chain([resolve_query(
-            "library=redis-py&scenario=custom&lease=3&pause=1.25&work=1.5&client-a=renews",
-        )])
+        .chain(
+            [
+                "library=redis-py&scenario=custom&lease=3&pause=1.25&work=1.5&client-a=renews",
+                "library=curator&workload=leader&scenario=check-pause&lease=6",
+            ]
+            .map(resolve_query),
+        )
 }
 
 /// Returns whether `witness` has a value that is out of range for its URL parameter.
