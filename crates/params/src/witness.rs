@@ -105,6 +105,7 @@ fn with_values_of(base: Params, witness: &Setup) -> Params {
         starts,
         work: b.work,
         pause: a.work,
+        check: b.checks_lease,
         abort_on_lease_loss: a.abort.max(b.abort) == AbortPolicy::OnLocalExpiry,
         hold: witness.workload.min_hold(),
         interval: witness.interval,

@@ -18,6 +18,7 @@ fn runs(count: usize) -> impl Iterator<Item = Resolved> {
             [
                 "library=redis-py&scenario=custom&lease=3&pause=1.25&work=1.5&client-a=renews",
                 "library=curator&workload=leader&scenario=check-pause&lease=6",
+                "library=patroni&scenario=check-pause",
             ]
             .map(resolve_query),
         )

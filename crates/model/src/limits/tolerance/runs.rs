@@ -26,14 +26,10 @@ pub fn holder_runs(lock: &Setup, is_outage: bool) -> Vec<Setup> {
     // Assume that a lease check catches every local lease expiry. A leader checks often, and jitter
     // can move a single check to any time.
     if (is_leader || !lock.jitter.is_zero()) && run.clients[A].checks_lease {
-        // A latch has no such policy, except through its own lease check.
-        let is_latch = is_leader && run.client_rules.sessions().suspends_leadership;
-        run = run.map_clients(|_, client| {
-            if is_latch && !client.checks_lease {
-                client
-            } else {
-                ClientSetup { abort: AbortPolicy::OnLocalExpiry, ..client }
-            }
+        run = run.map_clients(|_, client| ClientSetup {
+            checks_lease: true,
+            abort: AbortPolicy::OnLocalExpiry,
+            ..client
         });
     }
     let has_queue = matches!(profile.protocol, Protocol::Sessions(_));
