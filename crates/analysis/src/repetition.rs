@@ -11,6 +11,10 @@ use locksim_model::{ClientId, Event, EventKind, Trace};
 /// with only the previous period is not enough, because long jobs produce alternating patterns.
 const COMPARED_PERIODS: usize = 3;
 
+/// With jitter, no two job periods need be alike. After this many have been described, a period is
+/// described only if it has a new kind of event or a new number of accepted writes.
+const IRREGULAR_PERIODS: usize = 5;
+
 /// A sequence of events that repeats earlier events.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Repetition {
@@ -83,7 +87,7 @@ impl RepetitionIndex {
         };
         let workload = trace.setup.workload.kind();
         if workload.is_scheduled() {
-            index.find_repeated_periods(&trace.events);
+            index.find_repeated_periods(trace);
         } else if workload.is_leader() {
             for id in trace.setup.client_ids() {
                 index.find_repeated_updates(&trace.events, id);
@@ -104,7 +108,10 @@ impl RepetitionIndex {
         self.repetitions.get(&event).copied()
     }
 
-    fn find_repeated_periods(&mut self, events: &[Event]) {
+    fn find_repeated_periods(&mut self, trace: &Trace) {
+        let events = &trace.events;
+        let is_write = |event: &&Event| matches!(event.kind, EventKind::WriteAccepted { .. });
+        let mut write_counts = Vec::new();
         let starts_period = |event: &Event| matches!(event.kind, EventKind::PeriodBegan { .. });
         let mut start = events.iter().position(starts_period).unwrap_or_default();
         let mut distinct: Vec<(usize, EventKinds)> = Vec::new();
@@ -118,9 +125,16 @@ impl RepetitionIndex {
             let recent = distinct.iter().rev().take(COMPARED_PERIODS).find(is_same);
             // A cycle can have any length, so no kind of period is described more than twice.
             let matched = recent.or_else(|| distinct.iter().filter(is_same).nth(1));
-            if let Some(&(matched, _)) = matched {
-                let (event, first, same_as) = current.get_or_insert((start, number, Some(matched)));
-                *same_as = same_as.filter(|same_as| *same_as == matched);
+            let matched = matched.map(|(number, _)| *number);
+            let writes = period.iter().filter(is_write).count();
+            let is_described = |kind| distinct.iter().any(|(_, other)| other.0.contains(kind));
+            let is_variation = !trace.setup.jitter.is_zero()
+                && distinct.len() >= IRREGULAR_PERIODS
+                && write_counts.contains(&writes)
+                && kinds.0.iter().all(is_described);
+            if matched.is_some() || is_variation {
+                let (event, first, same_as) = current.get_or_insert((start, number, matched));
+                *same_as = same_as.filter(|same_as| Some(*same_as) == matched);
                 self.repetitions.insert(
                     *event,
                     Repetition::Jobs { first: *first, last: number, same_as: *same_as },
@@ -129,6 +143,7 @@ impl RepetitionIndex {
             } else {
                 current = None;
                 distinct.push((number, kinds));
+                write_counts.push(writes);
             }
             start += period.len();
         }
@@ -145,7 +160,9 @@ impl RepetitionIndex {
             } else {
                 let (first, count) = current.get_or_insert((start, 0));
                 *count += 1;
-                self.repetitions.retain(|event, _| !range.contains(event));
+                for event in range.clone() {
+                    self.repetitions.remove(&event);
+                }
                 self.repetitions.insert(*first, Repetition::Tenures { count: *count });
                 self.is_repeat[range].fill(true);
             }

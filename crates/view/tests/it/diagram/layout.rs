@@ -149,10 +149,6 @@ fn diagram_and_log_stay_small_for_long_runs() {
         );
         let shapes = diagram::draw(&run, &DrawOptions::new(1_080.0, Layout::Wide)).shapes.len();
         let lines = step_log(&run).len();
-        // With jitter, no two periods need be alike, so only the log's limit of 500 steps applies. It
-        // is followed by a notice, and at most by a violation, an overlap and the truncation.
-        let max_lines =
-            if params.workload.repeats() && !params.jitter.is_zero() { 505 } else { 300 };
-        assert!(shapes < 4_000 && lines < max_lines, "{shapes} shapes, {lines} lines: {query}");
+        assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {query}");
     }
 }
