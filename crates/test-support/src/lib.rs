@@ -242,3 +242,11 @@ pub fn pooled_run(class: OutcomeClass) -> SimulatedRun {
         .find(|it| it.outcome.class() == class)
         .expect("one of the seeds should produce the class")
 }
+
+/// Returns whether every lock that ended in `trace` was released by its holder.
+pub fn no_lock_is_lost(trace: &Trace) -> bool {
+    trace.events.iter().all(|event| match event.kind {
+        EventKind::LockEnded { reason, .. } => reason == LockEndReason::Released,
+        _ => true,
+    })
+}

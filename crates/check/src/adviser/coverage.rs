@@ -50,7 +50,7 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         Unmodeled::Provider
         | Unmodeled::OwnClient
         | Unmodeled::Timeouts
-        | Unmodeled::Extension
+        | Unmodeled::RenewalOptions
         | Unmodeled::Failsafe => &[Outage],
         Unmodeled::SessionStore => &[Pause, Outage, FailoverTime, Partition],
         Unmodeled::Backoff => &[Attempts],

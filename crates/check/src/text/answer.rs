@@ -189,7 +189,7 @@ fn repetition_by_pause(diagnosis: &Diagnosis) -> Option<String> {
     let pause = diagnosis.query.required_value(RequirementKey::Pause)?;
     let skew = diagnosis.measurement(Requirement::Skew).filter(|skew| skew.required.is_none())?;
     (!skew.limit.duration.covers(pause)).then(|| {
-        "A pause just before a run can make the job run twice. If it must not, state the scheduler skew (skew).".into()
+        "A pause just before a run can make the job run twice. If it must not, state the scheduler skew.".into()
     })
 }
 
@@ -283,7 +283,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::OwnClient => "the request timeout of the lock’s own client is unknown",
             Unmodeled::Timeouts => "the client’s own timeouts and retries are not modeled",
             Unmodeled::Backoff => "the waiter’s own backoff or time limit is not modeled",
-            Unmodeled::Extension => "options that change when an extension succeeds are not modeled",
+            Unmodeled::RenewalOptions => "options that change when a renewal succeeds are not modeled",
             Unmodeled::Succession => "a fair or coordinated choice of the next holder is not modeled",
             Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",

@@ -167,9 +167,8 @@ impl AdviceText {
             }
             _ => remedy_title(key, lock) + ".",
         };
-        let rest = Diagnosis::of(&advice.query)
-            .has_errors()
-            .then_some("This change alone is not enough; see its check.");
+        let rest =
+            Diagnosis::of(&advice.query).has_errors().then_some("This change alone is not enough.");
         let explanation = notes_on_change(key, lock).chain(rest).collect::<Vec<&str>>().join(" ");
         AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
     }

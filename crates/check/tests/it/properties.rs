@@ -9,7 +9,6 @@ use locksim_check::query::{CheckQuery, RequirementKey, default_lock, is_configur
 use locksim_check::text::Report;
 use locksim_check::text::form::{FormField, format_setting_for_prose};
 use locksim_model::OutcomeClass;
-use locksim_model::event::LockEndReason;
 use locksim_model::limits::{
     LimitValue, Limits, acquire_timeout, failover_time, min_hold_ends_before_next_run,
     skew_tolerance, steps_down_in_time,
@@ -22,7 +21,8 @@ use locksim_model::{
 use locksim_params::library::LibrarySpec;
 use locksim_params::{KEYS, Params, PoolMode, parse_duration, ranges, schema};
 use locksim_test_support::{
-    B, logarithmic, millis, run, run_query, sample, seconds, seeded, start_search, sweep,
+    B, logarithmic, millis, no_lock_is_lost, run, run_query, sample, seconds, seeded, start_search,
+    sweep,
 };
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
@@ -682,10 +682,9 @@ fn search_finds_no_violation_within_reported_tolerances() {
                 let is_too_late = skew.is_some_and(|it| !it.limit.duration.covers(late));
                 // Jobs that retry at random after an outage can run one after the other. That says
                 // nothing about how long a holder keeps its lock.
-                let is_sequential = requirement == Requirement::Outage && lock.workload.is_scheduled()
-                    && Trace::of(&it).events.iter().all(|event| {
-                        !matches!(event.kind, EventKind::LockEnded { reason, .. } if reason != LockEndReason::Released)
-                    });
+                let is_sequential = requirement == Requirement::Outage
+                    && lock.workload.is_scheduled()
+                    && no_lock_is_lost(&Trace::of(&it));
                 !limit.covers(duration) || is_too_late || is_sequential
             })
         })

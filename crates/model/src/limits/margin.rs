@@ -4,7 +4,7 @@
 //! delays can be worse. One function per protocol bounds the difference, and the tests check these
 //! bounds against runs with random seeds.
 
-use super::worst_case::{A, with_max_latency};
+use super::worst_case::{A, max_reconnect_delay, with_max_latency};
 use crate::protocol::{Protocol, SessionRules};
 use crate::setup::{RenewalPolicy, Setup};
 use crate::time::Duration;
@@ -46,15 +46,9 @@ impl Margins {
 ///   expiry up to one check interval late. It also times the lease from when the reply arrives.
 fn session_margins(lock: &Setup, rules: SessionRules) -> Margins {
     let (renewal, slowest) = (renewal_margins(lock), with_max_latency(lock));
-    let reconnect = match lock.client_rules.sessions().suspends_leadership
-        && lock.workload.kind().is_leader()
-    {
-        true => Duration::ZERO,
-        false => {
-            rules.on_leader_loss.max_reconnect_backoff()
-                + lock.client_rules.sessions().reconnect_delay
-        }
-    };
+    let steps_down =
+        lock.client_rules.sessions().suspends_leadership && lock.workload.kind().is_leader();
+    let reconnect = margin_if(!steps_down, max_reconnect_delay(lock, rules));
     let confirms_session = rules.token_comes_with_grant
         && lock.workload.period().is_none()
         && slowest.max_renewal_gap() >= lock.granted_lease();

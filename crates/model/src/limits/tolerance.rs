@@ -306,7 +306,8 @@ impl ToleranceSearch {
         };
         let mut phase_end = phase_end_after(Time::ZERO);
         let mut driver = FastForward::until(phase_end);
-        let (notice, mut work_end) = (run.client_rules.sessions().notification_delay, None);
+        let (notification_delay, mut work_end) =
+            (run.client_rules.sessions().notification_delay, None);
         while let Some(at) = world.next_event_time().filter(|_| monitor.kept_lock.is_none()) {
             if at >= phase_end {
                 phase_end = phase_end_after(at);
@@ -326,10 +327,14 @@ impl ToleranceSearch {
             let starts = [at].into_iter().chain(earlier).filter(|_| is_point);
             // If the library reports a loss late, so much work has to be left after the pause.
             work_end = work_end.or(world.is_working(A).then(|| world.now() + holder.work));
-            let last_noticed = work_end.map(|end| end - (notice + MICROSECOND)).filter(|start| {
-                is_pause && !notice.is_zero() && world.now() < *start && *start <= at
-            });
-            let result = all_kept(starts.chain(last_noticed).map(|at| visit(&world, at)));
+            let last_notified =
+                work_end.map(|end| end - (notification_delay + MICROSECOND)).filter(|start| {
+                    is_pause
+                        && !notification_delay.is_zero()
+                        && world.now() < *start
+                        && *start <= at
+                });
+            let result = all_kept(starts.chain(last_notified).map(|at| visit(&world, at)));
             if result != ProbeResult::Kept {
                 return result;
             }

@@ -2,7 +2,7 @@
 
 use crate::event::EventKind;
 use crate::node::ClientId;
-use crate::protocol::Protocol;
+use crate::protocol::{Protocol, SessionRules};
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
 use crate::workload::Workload;
@@ -34,6 +34,11 @@ pub(super) fn reconnects_at_random(lock: &Setup) -> bool {
         })
 }
 
+/// Returns the longest wait between two attempts to reconnect.
+pub(super) fn max_reconnect_delay(lock: &Setup, rules: SessionRules) -> Duration {
+    rules.on_leader_loss.max_reconnect_backoff() + lock.client_rules.sessions().reconnect_delay
+}
+
 /// Returns whether chance decides if a holder recovers from an outage, whatever its duration, so that
 /// no safety margin covers it. Either a reconnection can take a whole lease, or jitter can change how
 /// many renewals are sent.
@@ -41,7 +46,7 @@ pub(super) fn recovers_at_random(lock: &Setup) -> bool {
     let Protocol::Sessions(rules) = lock.profile().protocol else { return false };
     let (backoff, round_trip) =
         (rules.on_leader_loss.max_reconnect_backoff(), lock.max_latency() * 2);
-    let reconnection = backoff + lock.client_rules.sessions().reconnect_delay + round_trip;
+    let reconnection = max_reconnect_delay(lock, rules) + round_trip;
     lock.has_renewals()
         && (!backoff.is_zero() && reconnection >= lock.granted_lease()
             || !lock.jitter.is_zero() && round_trip >= lock.renewal_interval())

@@ -201,7 +201,9 @@ impl World {
                 InjectionEffect::Distinct
             }
             (FaultMechanism::Pause, Target::Client(id)) => next_unless(
-                involves(Node::Client(id)) || self.is_working(id) || self.pause_delays_notices(),
+                involves(Node::Client(id))
+                    || self.is_working(id)
+                    || self.pause_delays_notifications(),
             ),
             (FaultMechanism::Crash, Target::Client(id)) => {
                 previous_unless(previous.clients.contains(id))
@@ -234,7 +236,7 @@ impl World {
     }
 
     /// Returns whether even a pause that blocks nothing makes the library report a loss later.
-    fn pause_delays_notices(&self) -> bool {
+    fn pause_delays_notifications(&self) -> bool {
         !self.setup().client_rules.sessions().notification_delay.is_zero()
     }
 
@@ -244,7 +246,7 @@ impl World {
         match (fault.kind.rules().mechanism, fault.target) {
             (FaultMechanism::Pause, Target::Client(id)) => {
                 self.workload_repeats()
-                    || self.pause_delays_notices()
+                    || self.pause_delays_notifications()
                     || self.clients[id.index()].is_delayed_by_pause()
             }
             _ => true,

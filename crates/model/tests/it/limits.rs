@@ -14,8 +14,8 @@ use locksim_model::{
 };
 use locksim_params::{AnalysisOptions, Keyword, Params, Resolved, StartTimes};
 use locksim_test_support::{
-    A, B, SimulatedRun, any_setups, at_millis, first_acquisition, millis, resolve_query, run,
-    sample, seconds, start_search, sweep,
+    A, B, SimulatedRun, any_setups, at_millis, first_acquisition, millis, no_lock_is_lost,
+    resolve_query, run, sample, seconds, start_search, sweep,
 };
 use proptest::prelude::any;
 
@@ -51,7 +51,7 @@ pub(super) fn loses_lock_in(setup: &Setup, events: &[Event]) -> bool {
     let has_timed_out = |kind| {
         setup.client_rules.keys().ignores_late_replies
             && match kind {
-                EventKind::AcquireFailed { replies, .. } => replies <= setup.servers() / 2,
+                EventKind::AcquireFailed { replies, .. } => replies < setup.profile().majority(),
                 EventKind::JobSkipped { reason, .. } => reason == SkipReason::ServiceUnavailable,
                 _ => false,
             }
@@ -325,9 +325,7 @@ fn search_finds_no_lost_update_within_pause_tolerance() {
             let duration = found.faults.iter().next().map(|fault| fault.duration());
             // A release that overtakes its write loses data, although no holder loses the lock.
             let is_released_early = lock.params().unlock != ReleaseTiming::AfterWriteConfirmed
-                && Trace::of(&found).events.iter().all(|event| {
-                    !matches!(event.kind, EventKind::LockEnded { reason, .. } if reason != LockEndReason::Released)
-                });
+                && no_lock_is_lost(&Trace::of(&found));
             assert!(
                 is_released_early
                     || !Limits::of(lock.setup()).tolerates_pause(duration.unwrap_or_default()),

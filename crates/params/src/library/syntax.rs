@@ -22,8 +22,8 @@ keyword_enum! {
         OwnClient = "own-client",
         /// Request timeouts or retries other than those of the example client.
         Timeouts = "timeouts",
-        /// A redsync option that changes when an extension succeeds.
-        Extension = "extension",
+        /// A redsync option that changes when a renewal succeeds.
+        RenewalOptions = "renewal-options",
         /// A waiter's own backoff or time limit.
         Backoff = "backoff",
         /// Another way to choose the next holder, such as a fair lock's queue.

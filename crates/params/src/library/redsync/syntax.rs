@@ -29,7 +29,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ),
         OptionSyntax::adding(
             "the extension",
-            Unmodeled::Extension,
+            Unmodeled::RenewalOptions,
             &[Call("WithDriftFactor"), Call("WithSetNXOnExtend")],
         ),
         OptionSyntax::new("WithExpiry", &LEASE, ValueSyntax::NANOS, &[Argument("WithExpiry")]),
