@@ -102,6 +102,11 @@ impl Diagnosis {
         self.findings.iter().any(Finding::is_error)
     }
 
+    /// Returns whether any finding is an error, or would be one if the assumed settings were stated.
+    pub(crate) fn may_have_errors(&self) -> bool {
+        self.problems().any(|finding| finding.id.severity() == Severity::Error)
+    }
+
     /// Returns whether the user has stated a value for `requirement`.
     pub fn is_stated(&self, requirement: Requirement) -> bool {
         requirement.key().is_some_and(|key| self.query.requirements.get(key).is_some())

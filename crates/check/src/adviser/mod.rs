@@ -170,9 +170,7 @@ impl Assessment {
         let required =
             Some(current.required_with_unknown()).filter(is_decidable).unwrap_or(current.required);
         let Some(lock) = propose(&query.run(), required) else {
-            let is_missed =
-                current.problems().any(|finding| finding.id.severity() == Severity::Error);
-            self.conflict = is_missed.then(|| Conflict::of(&query.run(), required));
+            self.conflict = current.may_have_errors().then(|| Conflict::of(&query.run(), required));
             return;
         };
         let changes = changed_settings(query.run().params(), lock.params());

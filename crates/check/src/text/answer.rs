@@ -188,7 +188,8 @@ pub fn requirement_results(diagnosis: &Diagnosis) -> Vec<String> {
 fn repetition_by_pause(diagnosis: &Diagnosis) -> Option<String> {
     let pause = diagnosis.query.required_value(RequirementKey::Pause)?;
     let skew = diagnosis.measurement(Requirement::Skew).filter(|skew| skew.required.is_none())?;
-    (!skew.limit.duration.covers(pause)).then(|| {
+    let is_allowed = diagnosis.query.allowed.contains(FindingId::JobCanRepeat);
+    (!is_allowed && !skew.limit.duration.covers(pause)).then(|| {
         "A pause just before a run can make the job run twice. If it must not, state the scheduler skew.".into()
     })
 }

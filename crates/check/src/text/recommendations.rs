@@ -167,8 +167,9 @@ impl AdviceText {
             }
             _ => remedy_title(key, lock) + ".",
         };
-        let rest =
-            Diagnosis::of(&advice.query).has_errors().then_some("This change alone is not enough.");
+        let rest = Diagnosis::of(&advice.query)
+            .may_have_errors()
+            .then_some("This change alone is not enough.");
         let explanation = notes_on_change(key, lock).chain(rest).collect::<Vec<&str>>().join(" ");
         AdviceText { title, explanation, query: Some(advice.query.print()), example: None }
     }

@@ -3,7 +3,7 @@
 use locksim_model::Duration;
 use locksim_params::ranges;
 use locksim_params::schema::{self, name};
-use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
+use locksim_view::text::limits::{format_exact_nowrap, round_up};
 
 use super::findings::FindingText;
 use super::table::rounded_limit;
@@ -83,24 +83,24 @@ fn lost_tolerance(
     current: &Diagnosis,
     proposed: &Diagnosis,
 ) -> Option<String> {
-    let (before, after) =
-        (current.measurement(requirement)?.limit, proposed.measurement(requirement)?.limit);
+    let (before, after) = (current.measurement(requirement)?, proposed.measurement(requirement)?);
     let subject = match requirement {
         Requirement::Work => "Work",
         Requirement::Outage => "An outage",
         _ => "A pause",
     };
-    let remaining = round_down(after.duration.finite().unwrap_or_default());
+    let remaining = rounded_limit(requirement, after).unwrap_or_default();
     let limit = if remaining.is_zero() {
         "any duration".into()
     } else {
         format!("more than {}", format_exact_nowrap(remaining))
     };
-    let previous = before.duration.finite().map_or("there was no limit".into(), |it| {
-        format!("the limit was {}", format_exact_nowrap(round_down(it)))
+    let former = rounded_limit(requirement, before);
+    let previous = former.map_or("there was no limit".into(), |limit| {
+        format!("the limit was {}", format_exact_nowrap(limit))
     });
-    let is_visible = before.duration.finite().is_none_or(|limit| remaining < round_down(limit));
-    (after.duration < before.duration && is_visible)
+    let is_visible = former.is_none_or(|limit| remaining < limit);
+    (after.limit.duration < before.limit.duration && is_visible)
         .then(|| format!("{subject} of {limit} can now cost you the lock. Before, {previous}."))
 }
 

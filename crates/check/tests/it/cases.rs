@@ -324,7 +324,9 @@ fn skew_beyond_the_lifetime_of_laravels_key_is_not_checked() {
 fn pause_that_can_repeat_a_job_is_named_even_without_a_skew() {
     let input = "library=shedlock&lease=10m&every=1h&work=5&pause=30";
     assert_report_contains(input, &["a pause of 30 s during a run", "A pause just before a run"]);
-    assert!(!report_text(&format!("{input}&hold=45")).contains("A pause just before a run"));
+    for remedy in ["hold=45", "allow=job-can-repeat"] {
+        assert!(!report_text(&format!("{input}&{remedy}")).contains("A pause just before a run"));
+    }
 }
 
 #[test]
