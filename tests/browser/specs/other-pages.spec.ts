@@ -18,8 +18,8 @@ test("the conformance page's summary and folded parts fit on one screen", { tag:
   await expect(page.locator("main")).toBeInViewport({ ratio: 1 });
 });
 
-const unfold = (page: Page) =>
-  page.locator("details.part").evaluateAll((parts) => parts.map((part) => part.toggleAttribute("open", true)));
+const unfold = (page: Page, selector = "details.part") =>
+  page.locator(selector).evaluateAll((parts) => parts.map((part) => part.toggleAttribute("open", true)));
 
 for (const name of ["conformance.html", "incidents.html", "embedding.html", "404.html"]) {
   for (const colorScheme of ["light", "dark"] as const) {
@@ -43,7 +43,7 @@ for (const name of ["conformance.html", "incidents.html", "embedding.html", "404
 
   test(`${name} has no horizontal overflow`, async ({ page }) => {
     await page.goto(name);
-    await unfold(page);
+    await unfold(page, "details");
     for (const width of [320, 768, 1280]) {
       await page.setViewportSize({ width, height: 800 });
       expect(await scrollsHorizontally(page), `${width} px`).toBe(false);
