@@ -12,7 +12,9 @@ import { fileURLToPath } from "node:url";
 import { gzipSync } from "node:zlib";
 import { build, transformSync } from "esbuild";
 
-const [site = process.env.TRUNK_STAGING_DIR, prerendered, npm] = process.argv.slice(2);
+// On Windows, Trunk passes a verbatim path such as \\?\C:\site, which esbuild cannot resolve.
+const staging = process.env.TRUNK_STAGING_DIR?.replace(/^\\\\\?\\UNC\\/, "\\\\").replace(/^\\\\\?\\/, "");
+const [site = staging, prerendered, npm] = process.argv.slice(2);
 const { SITE_ADDRESS = "", NPM_PACKAGE, GITHUB_REPOSITORY } = process.env;
 
 const source = (path) => fileURLToPath(new URL(`../${path}`, import.meta.url));

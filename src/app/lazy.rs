@@ -1,7 +1,7 @@
 //! Code splitting. The main binary contains only the code for showing a run's timeline and verdict.
 //! The rest is split into chunks, which are fetched on first use.
 //!
-//! Only a build with the `split` feature separates the chunks (see `xtask/src/split.rs`).
+//! Only a build with the `split` feature separates the chunks (see `xtask/split`).
 
 use leptos::prelude::*;
 use wasm_bindgen::JsCast as _;

@@ -71,7 +71,7 @@ pub fn conformance_summary(cases: &[Case]) -> String {
 
 /// Formats a range of milliseconds as seconds. Returns a single number if both ends round to the
 /// same value.
-pub(super) fn format_range(min: u64, max: u64) -> String {
+pub fn format_range(min: u64, max: u64) -> String {
     match [min, max].map(format_seconds) {
         [min, max] if min == max => min,
         [min, max] => [min, max].join("–"),
@@ -79,22 +79,7 @@ pub(super) fn format_range(min: u64, max: u64) -> String {
 }
 
 /// Formats milliseconds as seconds, rounded to the nearest hundredth.
-pub(super) fn format_seconds(millis: u64) -> String {
+pub fn format_seconds(millis: u64) -> String {
     let hundredths = (millis + 5) / 10;
     format!("{}.{:02}", hundredths / 100, hundredths % 100)
-}
-
-#[cfg(test)]
-mod tests {
-    use crate::site::conformance::{format_range, format_seconds};
-
-    #[test]
-    fn rounds_seconds_to_two_decimal_places() {
-        assert_eq!(
-            [0, 4, 5, 994, 5_495, 10_000].map(format_seconds),
-            ["0.00", "0.00", "0.01", "0.99", "5.50", "10.00"]
-        );
-        assert_eq!(format_range(12, 14), "0.01");
-        assert_eq!(format_range(12, 140), "0.01–0.14");
-    }
 }

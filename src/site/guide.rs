@@ -35,19 +35,3 @@ fn quiz_snippet(site: &str) -> String {
         EmbedOptions { question: Some(QuizSubject::Stored), ..EmbedOptions::new(Host::Html) };
     snippet(site, &Query::default(), &options)
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn scripting_example_has_no_blank_lines() {
-        // In Markdown, a blank line would end the HTML block.
-        assert!(![SCRIPTING_EXAMPLE_HTML, SCRIPTING_EXAMPLE_JS].concat().contains("\n\n"));
-    }
-
-    #[test]
-    fn guide_has_no_empty_code_elements() {
-        assert!(!guide().contains("<code></code>"));
-    }
-}

@@ -13,25 +13,24 @@ mod layout;
 mod presets;
 mod reference;
 mod render;
+mod seeded_runs;
 mod social;
 mod symptoms;
 
 use std::path::Path;
 use std::{fs, io};
 
-pub use conformance::{conformance_page, conformance_summary};
+pub use conformance::{conformance_page, conformance_summary, format_range, format_seconds};
 pub use contract::{ATTRIBUTES, EVENTS};
 pub use documents::updated_documents;
 pub use guide::guide;
 pub use incidents::{INCIDENTS, Incident, Reference, ReportKind};
 use leptos::prelude::Owner;
-use locksim_analysis::Run;
 use locksim_params::Query;
 use locksim_view::diagram::{Placement, Scene, Theme, svg_file, titled_diagram};
-use locksim_view::text::{format_instant, nowrap_duration, step_log};
 pub use presets::{preset_files, presets};
+pub use reference::{KEY_GROUPS, Table};
 use render::render;
-use serde_json::json;
 pub use social::bitmaps;
 pub use symptoms::{Fix, SYMPTOMS, Symptom};
 
@@ -78,7 +77,7 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .chain([("colors.css".into(), locksim_view::diagram::palette::style_sheet())])
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets
-        .chain([("tests/browser/generated/random-runs.json".into(), seeded_runs_json())])
+        .chain([("tests/browser/generated/random-runs.json".into(), seeded_runs::json())])
         .collect())
 }
 
@@ -87,23 +86,4 @@ fn readme_map() -> String {
     let (query, _) =
         Query::parse("storage=fencing&pause=4.5&pause-at=write&renew=off&check=on&work=2&map=on");
     svg_file(&titled_diagram(&Scene::of(&query, Placement::Page), &query), Theme::Light)
-}
-
-/// Returns the step logs of a few runs with high random jitter, as JSON. A browser test compares
-/// them with the logs on the page, to verify that native and WebAssembly builds produce the same
-/// runs.
-fn seeded_runs_json() -> String {
-    let queries = [
-        "service=redlock&lease=2&work=1&clients=5&jitter=30&seed=7",
-        "service=redis&scenario=delay&clients=4&latency=3.5&jitter=60.25&seed=4294967295",
-        "service=zookeeper&scenario=overrun&clients=3&jitter=400&seed=1",
-    ];
-    let runs = queries.map(|query| {
-        let lines = step_log(&Run::of(Query::parse(query).0.run()));
-        let steps = lines
-            .iter()
-            .map(|line| format!("{}{}", nowrap_duration(&format_instant(line.at)), line.text));
-        json!({ "link": query, "steps": steps.collect::<Vec<String>>() })
-    });
-    format!("{:#}\n", json!(runs))
 }

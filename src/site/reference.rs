@@ -33,8 +33,8 @@ pub fn key_aliases_json() -> String {
 #[derive(Template)]
 #[template(path = "reference.html")]
 pub struct Table {
-    head: &'static [&'static str],
-    rows: Vec<Vec<String>>,
+    pub head: &'static [&'static str],
+    pub rows: Vec<Vec<String>>,
 }
 
 impl Table {
@@ -49,14 +49,14 @@ impl Table {
 }
 
 /// A group of related URL parameters, which forms one section of the reference.
-struct KeyGroup {
+pub struct KeyGroup {
     title: &'static str,
     /// The names of the URL parameters, separated by spaces.
-    keys: &'static str,
+    pub keys: &'static str,
 }
 
 /// All URL parameters, grouped by topic. The most commonly used group comes first.
-const KEY_GROUPS: [KeyGroup; 6] = [
+pub const KEY_GROUPS: [KeyGroup; 6] = [
     KeyGroup {
         title: "Common keys",
         keys: "service scenario storage lease pause work library workload",
@@ -134,38 +134,4 @@ pub fn events_table() -> Table {
         ]
     });
     Table { head: &["name", "sent as", "data", "meaning"], rows: rows.collect() }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn every_url_parameter_is_in_exactly_one_group() {
-        let mut grouped: Vec<&str> = KEY_GROUPS.iter().flat_map(|it| it.keys.split(' ')).collect();
-        let mut all: Vec<&str> = KEYS.iter().map(|key| key.name).chain([schema::COMPARE]).collect();
-        grouped.sort_unstable();
-        all.sort_unstable();
-        assert_eq!(grouped, all);
-    }
-
-    #[test]
-    fn table_has_same_cells_in_markdown_and_html() {
-        let rows = vec![vec!["`a`".into(), "1 < `2,3`".into()], vec!["`b`".into(), String::new()]];
-        let table = Table { head: &["key", "values"], rows };
-        assert_eq!(
-            table.markdown(),
-            "| key | values |\n| --- | --- |\n| `a` | 1 < `2,3` |\n| `b` |  |\n"
-        );
-        assert_eq!(
-            table.to_string(),
-            "<div class=\"wrap\" tabindex=\"0\" role=\"region\" aria-label=\"Reference by key\">\n\
-             <table class=\"reference\">\n\
-             <thead><tr><th scope=\"col\">key</th><th scope=\"col\">values</th></tr></thead>\n\
-             <tbody>\n\
-             <tr><th scope=\"row\"><code>a</code></th>\
-             <td data-column=\"values\">1 &#60; <code>2,<wbr>3</code></td></tr>\n\
-             <tr><th scope=\"row\"><code>b</code></th><td></td></tr>\n</tbody>\n</table>\n</div>"
-        );
-    }
 }

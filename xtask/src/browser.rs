@@ -1,6 +1,7 @@
 //! Runs the browser tests.
 
 use std::env;
+use std::ffi::OsString;
 use std::net::{Ipv4Addr, TcpListener};
 use std::path::PathBuf;
 
@@ -9,19 +10,23 @@ use which::which;
 use xshell::{Cmd, Shell, cmd};
 
 use crate::packages::{self, MissingPrerequisite, Package};
-use crate::step::{run_tests, step};
+use crate::step::test_step;
 use crate::{site, tools};
 
 const TEST_DIR: &str = "tests/browser";
 
-/// The usual names and install locations of Chrome and Chromium.
-const CHROMIUM_CANDIDATES: [&str; 6] = [
-    "google-chrome",
-    "chromium",
-    "chromium-browser",
-    "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
-    "/Applications/Chromium.app/Contents/MacOS/Chromium",
-    r"C:\Program Files\Google\Chrome\Application\chrome.exe",
+/// The usual names of Chrome, Chromium and Edge on the `PATH`.
+const CHROMIUM_NAMES: [&str; 5] =
+    ["google-chrome", "google-chrome-stable", "chromium", "chromium-browser", "microsoft-edge"];
+
+/// Their executables on macOS and Windows, relative to a directory of applications.
+const CHROMIUM_APPLICATIONS: [&str; 6] = [
+    "Google Chrome.app/Contents/MacOS/Google Chrome",
+    "Chromium.app/Contents/MacOS/Chromium",
+    "Microsoft Edge.app/Contents/MacOS/Microsoft Edge",
+    "Google/Chrome/Application/chrome.exe",
+    "Chromium/Application/chrome.exe",
+    "Microsoft/Edge/Application/msedge.exe",
 ];
 
 const ENGINE_PACKAGES: [Package; 4] = [
@@ -31,12 +36,20 @@ const ENGINE_PACKAGES: [Package; 4] = [
     ("xauth", "xauth"),
 ];
 
-/// Runs Playwright with the given arguments on `dist/`, and returns the number of tests.
-pub fn test(sh: &Shell, arguments: &[String]) -> Result<usize> {
+/// Runs all tests in Chromium on `dist/`, and returns their number.
+pub fn test(sh: &Shell) -> Result<usize> {
     require_site(sh)?;
     let playwright = playwright(sh)?;
     let _folder = sh.push_dir(TEST_DIR);
-    step("Browser tests", || run_tests(playwright.args(arguments)))
+    test_step("Browser tests in Chromium", playwright)
+}
+
+/// Runs Playwright with the given arguments on `dist/`, and shows its output.
+pub fn run_playwright(sh: &Shell, arguments: &[String]) -> Result<()> {
+    require_site(sh)?;
+    let playwright = playwright(sh)?;
+    let _folder = sh.push_dir(TEST_DIR);
+    Ok(playwright.args(arguments).run()?)
 }
 
 /// Builds the site as `serve` does, runs the tests tagged `@smoke`, and returns their number.
@@ -44,7 +57,7 @@ pub fn smoke_test(sh: &Shell) -> Result<usize> {
     let playwright = playwright(sh)?.args(["--grep=@smoke", "--project=wide font"]);
     let site = site::build_preview(sh)?;
     let _folder = sh.push_dir(TEST_DIR);
-    step("Smoke tests", || run_tests(playwright.env("LOCK_SIMULATOR_SITE", site)))
+    test_step("Smoke tests in Chromium", playwright.env("LOCK_SIMULATOR_SITE", site))
 }
 
 /// Installs what Playwright needs, and returns the command that runs it from [`TEST_DIR`].
@@ -64,8 +77,8 @@ pub fn test_hosts(sh: &Shell, arguments: &[String]) -> Result<()> {
     tools::require_npm_packages(sh, "tests/hosts")?;
     let _python =
         sh.push_env("PYTHONPATH", tools::python_packages(sh, "tests/hosts/requirements.txt")?);
-    let _path = sh.push_env("PATH", tools::prepend_to_path(&tools::MDBOOK.find_or_install(sh)?)?);
-    test(sh, &[&["--config=hosts".into()], arguments].concat()).map(drop)
+    let _path = sh.push_env("PATH", tools::prepend_to_path(&tools::mdbook().find_or_install(sh)?)?);
+    run_playwright(sh, &[&["--config=hosts".into()], arguments].concat())
 }
 
 /// Smoke-tests each feature of the page in Firefox and WebKit. Uses WebDriver because Playwright
@@ -75,12 +88,9 @@ pub fn test_engines(sh: &Shell) -> Result<usize> {
     require_site(sh)?;
     tools::require_npm_packages(sh, TEST_DIR)?;
     let _folder = sh.push_dir(TEST_DIR);
-    let path = tools::prepend_to_path(&tools::GECKODRIVER.find_or_install(sh)?)?;
-    step("Browser tests in Firefox and WebKit", || {
-        let node =
-            cmd!(sh, "xvfb-run --auto-servernum node --test --test-reporter=spec engines.mjs");
-        run_tests(node.env("PATH", &path))
-    })
+    let path = tools::prepend_to_path(&tools::geckodriver().find_or_install(sh)?)?;
+    let node = cmd!(sh, "xvfb-run --auto-servernum node --test --test-reporter=spec engines.mjs");
+    test_step("Browser tests in Firefox and WebKit", node.env("PATH", &path))
 }
 
 fn require_site(sh: &Shell) -> Result<()> {
@@ -94,21 +104,51 @@ fn require_site(sh: &Shell) -> Result<()> {
 /// Returns the path of Chromium, installing it if necessary and possible.
 fn find_chromium(sh: &Shell) -> Result<PathBuf> {
     let configured = env::var_os("CHROMIUM").filter(|value| !value.is_empty()).map(PathBuf::from);
+    let candidates = chromium_candidates(|variable| env::var_os(variable));
     if let Some(chromium) =
-        configured.or_else(|| CHROMIUM_CANDIDATES.iter().find_map(|name| which(name).ok()))
+        configured.or_else(|| candidates.iter().find_map(|name| which(name).ok()))
     {
         return Ok(chromium);
     }
     ensure!(
         cfg!(target_os = "linux"),
-        MissingPrerequisite("install Chrome or Chromium, or set CHROMIUM to its path.".into())
+        MissingPrerequisite(
+            "install Chrome, Chromium or Edge, or set CHROMIUM to its path.".into()
+        )
     );
     packages::require(sh, &[("chromium", "chromium")])?;
     Ok(which("chromium")?)
+}
+
+/// Returns the names and paths under which a browser is usually installed, for all users or for
+/// the current one.
+fn chromium_candidates(variable: impl Fn(&str) -> Option<OsString>) -> Vec<PathBuf> {
+    let path = |name| variable(name).map(PathBuf::from);
+    let macos = [Some("/Applications".into()), path("HOME").map(|home| home.join("Applications"))];
+    let windows = ["ProgramFiles", "ProgramFiles(x86)", "LOCALAPPDATA"].map(path);
+    let folders: Vec<PathBuf> = macos.into_iter().chain(windows).flatten().collect();
+    let applications = CHROMIUM_APPLICATIONS
+        .into_iter()
+        .flat_map(|application| folders.iter().map(move |folder| folder.join(application)));
+    CHROMIUM_NAMES.into_iter().map(PathBuf::from).chain(applications).collect()
 }
 
 /// Returns a free port for the test server, so that concurrent runs do not collide.
 fn free_port() -> Result<u16> {
     let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).context("no free port found")?;
     Ok(listener.local_addr()?.port())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn looks_for_a_per_user_chrome_and_then_for_edge() {
+        let candidates = chromium_candidates(|name| Some(name.into()));
+        let position = |path: &str| candidates.iter().position(|candidate| candidate == path);
+        let chrome = position("LOCALAPPDATA/Google/Chrome/Application/chrome.exe");
+        let edge = position("ProgramFiles(x86)/Microsoft/Edge/Application/msedge.exe");
+        assert!(chrome.is_some() && chrome < edge, "{candidates:?}");
+    }
 }

@@ -34,7 +34,7 @@ fn install_in(
     let lock = cache.join(format!("{name}.lock"));
     let lock = File::create(&lock).with_context(|| format!("cannot create {}", lock.display()))?;
     if lock.try_lock().is_err() {
-        println!("    waiting for another process to install {name}");
+        println!("Waiting for another process to install {name}");
         lock.lock().context("cannot lock the tool cache")?;
     }
     if installed.is_dir() {

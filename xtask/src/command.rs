@@ -1,86 +1,169 @@
 //! The command-line interface.
 
-use clap::{Args, Parser, ValueEnum};
+use std::ffi::OsString;
 
-/// Build, serve and test the simulator.
-#[derive(Debug, PartialEq, Eq, Parser)]
-#[command(
-    bin_name = "cargo xtask",
-    after_help = "Missing tools are installed into $LOCK_SIMULATOR_CACHE, or into your cache \
-                  directory if it is unset.\nSet $CHROMIUM to choose the browser for the tests."
-)]
-pub enum Command {
-    /// Serve the site locally and rebuild it on every change.
-    Serve {
-        /// The port to listen on. Defaults to the first free port, starting at 8080.
-        #[arg(long)]
-        port: Option<u16>,
-    },
-    /// Build the site into dist/.
-    Build,
-    /// Regenerate the generated files and the generated sections of the docs.
-    Codegen,
-    /// Run the native tests and the smoke tests. A suite that lacks a prerequisite is skipped, or
-    /// fails with CI=true.
-    Test(SuiteSelection),
-    /// Test the site in dist/ with Chromium.
-    Browser {
-        /// Arguments for Playwright.
-        #[arg(last = true)]
-        arguments: Vec<String>,
-    },
-    /// Test the embed snippets from dist/ in real static site generators.
-    Hosts {
-        /// Arguments for Playwright.
-        #[arg(last = true)]
-        arguments: Vec<String>,
-    },
-    /// Compare the model with real lock services.
-    #[command(disable_help_flag = true)]
-    Conformance {
-        /// Arguments for the harness. `--help` lists them.
-        #[arg(allow_hyphen_values = true)]
-        arguments: Vec<String>,
-    },
+use clap::builder::PossibleValue;
+use clap::{Arg, ArgAction, ArgMatches, ValueEnum, value_parser};
+
+/// A parsed command line.
+#[derive(Debug, PartialEq, Eq)]
+pub struct Invocation {
+    /// What to do.
+    pub command: Command,
+    /// Whether to print the output of every step.
+    pub is_verbose: bool,
 }
 
-/// A group of checks with the same prerequisites, in the order in which they run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
-pub enum Suite {
-    /// All tests that require only Rust.
-    Native,
-    /// A few tests in Chromium, on the build that `serve` makes.
-    Smoke,
-    /// rustfmt, Clippy, rustdoc, Biome and tsc.
-    Lints,
-    /// Dependency licenses and sources.
-    Dependencies,
-    /// The release build in dist/, which the next two suites test.
+/// A subcommand with its options. [`interface`] describes them.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Command {
+    Serve { port: Option<u16> },
     Build,
-    /// Browser tests in Chromium.
+    Codegen,
+    Test(SuiteSelection),
+    Browser { arguments: Vec<String> },
+    Hosts { arguments: Vec<String> },
+    Conformance { arguments: Vec<String> },
+}
+
+impl Invocation {
+    /// Parses a command line, whose first word is the name of the program.
+    pub fn parse(
+        words: impl IntoIterator<Item = impl Into<OsString> + Clone>,
+    ) -> clap::error::Result<Invocation> {
+        let matches = interface().try_get_matches_from(words)?;
+        let command = match matches.subcommand() {
+            Some(("serve", options)) => Command::Serve { port: options.get_one("port").copied() },
+            Some(("build", _)) => Command::Build,
+            Some(("codegen", _)) => Command::Codegen,
+            Some(("test", options)) => Command::Test(SuiteSelection {
+                all: options.get_flag("all"),
+                only: values(options, "only"),
+                skip: values(options, "skip"),
+                exhaustive: options.get_flag("exhaustive"),
+            }),
+            Some(("browser", rest)) => Command::Browser { arguments: values(rest, "ARGUMENTS") },
+            Some(("hosts", rest)) => Command::Hosts { arguments: values(rest, "ARGUMENTS") },
+            Some(("conformance", rest)) => {
+                Command::Conformance { arguments: values(rest, "ARGUMENTS") }
+            }
+            _ => unreachable!("clap requires one of the subcommands"),
+        };
+        Ok(Invocation { command, is_verbose: matches.get_flag("verbose") })
+    }
+}
+
+fn values<T: Clone + Send + Sync + 'static>(matches: &ArgMatches, name: &str) -> Vec<T> {
+    matches.get_many(name).into_iter().flatten().cloned().collect()
+}
+
+/// Describes the command line. It uses no derive macro, which would double the time to compile
+/// this program.
+fn interface() -> clap::Command {
+    let command = |name, about| clap::Command::new(name).about(about);
+    let option = |name, help| Arg::new(name).long(name).help(help);
+    let flag = |name, help| option(name, help).action(ArgAction::SetTrue);
+    let suites = |name, help| {
+        let list = option(name, help).value_name("SUITES").value_delimiter(',');
+        list.action(ArgAction::Append).value_parser(value_parser!(Suite))
+    };
+    let forwarded = |help| Arg::new("ARGUMENTS").help(help).num_args(1..);
+    let port = option("port", "The port to listen on. Defaults to the first free one from 8080");
+    let subcommands = [
+        command("serve", "Serve the site locally and rebuild it on every change")
+            .arg(port.value_name("PORT").value_parser(value_parser!(u16))),
+        command("build", "Build the site into dist/"),
+        command("codegen", "Regenerate the generated files and the generated sections of the docs"),
+        command("test", "Run the native tests and the smoke tests")
+            .after_help("A suite that lacks a prerequisite is skipped, or fails with CI=true.")
+            .args([
+                flag("all", "Also run the slow tests, lints, every browser test and real servers")
+                    .conflicts_with("only"),
+                suites("only", "Run only these suites"),
+                suites("skip", "Leave out these suites").hide_possible_values(true),
+                flag("exhaustive", "Run the native sweeps on all inputs instead of a sample"),
+            ]),
+        command("browser", "Test the site in dist/ with Chromium")
+            .arg(forwarded("Arguments for Playwright").last(true)),
+        command("hosts", "Test the embed snippets from dist/ in real static site generators")
+            .arg(forwarded("Arguments for Playwright").last(true)),
+        command("conformance", "Compare the model with real lock services")
+            .disable_help_flag(true)
+            .arg(
+                forwarded("Arguments for the harness; --help lists them").allow_hyphen_values(true),
+            ),
+    ];
+    command("xtask", "Build, serve and test the simulator")
+        .bin_name("cargo xtask")
+        .after_help(
+            "Missing tools are installed into $LOCK_SIMULATOR_CACHE, or into your cache directory \
+             if it is unset.\nSet $CHROMIUM to choose the browser for the tests.",
+        )
+        .arg(flag("verbose", "Print the output of every step").short('v').global(true))
+        .subcommands(subcommands)
+        .subcommand_required(true)
+        .arg_required_else_help(true)
+}
+
+/// A group of checks with the same prerequisites.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Suite {
+    Native,
+    Smoke,
+    Slow,
+    Lints,
+    Dependencies,
+    Build,
     Chromium,
-    /// Browser tests in Firefox and WebKit.
     Engines,
-    /// The recommended code snippets, run against real servers.
     Snippets,
-    /// Conformance of the model with real lock services.
     Conformance,
 }
 
+impl Suite {
+    /// Returns the name of the suite on the command line.
+    pub fn name(self) -> &'static str {
+        self.name_and_help().0
+    }
+
+    fn name_and_help(self) -> (&'static str, &'static str) {
+        match self {
+            Suite::Native => {
+                ("native", "The tests of the model, the text, the diagram and the tools")
+            }
+            Suite::Smoke => ("smoke", "A few tests in Chromium, on the build that `serve` makes"),
+            Suite::Slow => ("slow", "The generated files, the splitter and large inputs"),
+            Suite::Lints => ("lints", "rustfmt, Clippy, rustdoc, Biome and tsc"),
+            Suite::Dependencies => ("dependencies", "Dependency licenses and sources"),
+            Suite::Build => ("build", "The release build in dist/, which the next two suites test"),
+            Suite::Chromium => ("chromium", "Browser tests in Chromium"),
+            Suite::Engines => ("engines", "Browser tests in Firefox and WebKit"),
+            Suite::Snippets => ("snippets", "The recommended code, run against real servers"),
+            Suite::Conformance => ("conformance", "The model, compared with real lock services"),
+        }
+    }
+}
+
+impl ValueEnum for Suite {
+    /// Returns all suites, in the order in which they run.
+    fn value_variants<'a>() -> &'a [Suite] {
+        use Suite::*;
+        &[Native, Smoke, Slow, Lints, Dependencies, Build, Chromium, Engines, Snippets, Conformance]
+    }
+
+    fn to_possible_value(&self) -> Option<PossibleValue> {
+        let (name, help) = self.name_and_help();
+        Some(PossibleValue::new(name).help(help))
+    }
+}
+
 /// The flags that select which suites `test` runs.
-#[derive(Debug, PartialEq, Eq, Args)]
+#[derive(Debug, PartialEq, Eq)]
 pub struct SuiteSelection {
-    /// Also run the lints, every browser test on the release build, and the real servers.
-    #[arg(long, conflicts_with = "only")]
     all: bool,
-    /// Run only these suites.
-    #[arg(long, value_delimiter = ',', value_name = "SUITES")]
     only: Vec<Suite>,
-    /// Leave out these suites.
-    #[arg(long, value_delimiter = ',', value_name = "SUITES", hide_possible_values = true)]
     skip: Vec<Suite>,
-    /// Run the native sweeps on all of their inputs instead of a sample.
-    #[arg(long)]
+    /// Whether the native sweeps run on all of their inputs instead of a sample.
     pub exhaustive: bool,
 }
 
@@ -99,8 +182,21 @@ impl SuiteSelection {
 mod tests {
     use super::*;
 
+    fn invocation(line: &str) -> Option<Invocation> {
+        Invocation::parse(["xtask"].into_iter().chain(line.split_whitespace())).ok()
+    }
+
     fn parse(line: &str) -> Option<Command> {
-        Command::try_parse_from(["xtask"].into_iter().chain(line.split_whitespace())).ok()
+        invocation(line).map(|invocation| invocation.command)
+    }
+
+    #[test]
+    fn every_subcommand_parses_and_accepts_verbose() {
+        for name in interface().get_subcommands().map(clap::Command::get_name) {
+            let lines = [name.into(), format!("{name} --verbose"), format!("-v {name}")];
+            let is_verbose = lines.map(|line| invocation(&line).map(|parsed| parsed.is_verbose));
+            assert_eq!(is_verbose, [Some(false), Some(true), Some(true)], "{name}");
+        }
     }
 
     #[test]

@@ -4,11 +4,11 @@ use std::path::PathBuf;
 
 use anyhow::{Result, ensure};
 use which::which;
-use xshell::{Shell, cmd};
+use xshell::{Cmd, Shell, cmd};
 
 use crate::packages::{self, MissingPrerequisite, Package};
 use crate::step::step;
-use crate::{cache, tools};
+use crate::{cache, conda, tools};
 
 /// The requirements file for the snippet tests.
 const SNIPPET_REQUIREMENTS: &str = "tests/snippets/requirements.txt";
@@ -53,21 +53,27 @@ fn require_servers(sh: &Shell) -> Result<()> {
     packages::require(sh, HARNESS_PACKAGES)
 }
 
-/// Runs the harness in `crates/harness`.
+/// Runs the harness in `crates/harness`, and shows its output.
 pub fn run(sh: &Shell, arguments: &[String]) -> Result<()> {
+    Ok(harness(sh, arguments)?.run()?)
+}
+
+/// Installs what the harness needs for these arguments, and returns the command that runs it.
+fn harness<'a>(sh: &'a Shell, arguments: &[String]) -> Result<Cmd<'a>> {
     require_platform()?;
     let mut harness = cmd!(sh, "cargo run --locked --package locksim-harness -- {arguments...}");
     if let [command, rest @ ..] = arguments
         && ["clients", "fuzz", "replay"].contains(&command.as_str())
-        && !rest.iter().any(|it| it == "--help" || it == "-h")
+        && !rest.iter().any(|argument| argument == "--help" || argument == "-h")
     {
         require_servers(sh)?;
-        if needs_conda(rest) && ["kube-apiserver", "consul"].iter().any(|it| which(it).is_err()) {
+        if needs_conda(rest) && ["kube-apiserver", "consul"].iter().any(|name| which(name).is_err())
+        {
             harness = harness
                 .env("PATH", tools::prepend_to_path(&conda_packages(sh)?.join("bin/consul"))?);
         }
     }
-    step("Real lock services", || Ok(harness.run()?))
+    Ok(harness)
 }
 
 /// Returns whether a command that runs example clients may need Kubernetes or Consul, which are
@@ -85,8 +91,7 @@ fn needs_conda(arguments: &[String]) -> bool {
 fn conda_packages(sh: &Shell) -> Result<PathBuf> {
     let packages = ["kubernetes-server=1.34.3", "consul=1.7.3"];
     cache::get_or_install(&packages.join("-").replace('=', "-"), |root| {
-        ensure!(
-            which("micromamba").is_ok(),
+        let manager = conda::find_manager().ok_or_else(|| {
             MissingPrerequisite(format!(
                 "Kubernetes and Consul are missing. Install micromamba \
                  (https://mamba.readthedocs.io), which does not require root, or put kube-apiserver \
@@ -94,10 +99,9 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
                  `cargo xtask conformance clients {}`",
                 SAMPLE_CLIENTS.join(" ")
             ))
-        );
-        step("Installing Kubernetes and Consul from conda-forge", || {
-            let options = ["--yes", "--quiet", "--override-channels", "--channel", "conda-forge"];
-            Ok(cmd!(sh, "micromamba create {options...} --prefix {root} {packages...}").run()?)
+        })?;
+        step("Installing Kubernetes and Consul from conda-forge", |log| {
+            conda::install(sh, log, &manager, root, &packages)
         })
     })
 }
@@ -106,17 +110,20 @@ fn conda_packages(sh: &Shell) -> Result<PathBuf> {
 pub fn test(sh: &Shell) -> Result<()> {
     require_platform()?;
     require_servers(sh)?;
-    step("Harness tests", || Ok(cmd!(sh, "cargo test --locked --package locksim-harness").run()?))?;
+    step("Harness tests", |log| {
+        log.run(cmd!(sh, "cargo test --locked --package locksim-harness"))
+    })?;
     let arguments = ["clients", "--sample"].into_iter().chain(SAMPLE_CLIENTS);
-    run(sh, &arguments.map(String::from).collect::<Vec<_>>())
+    let sample = harness(sh, &arguments.map(String::from).collect::<Vec<_>>())?;
+    step("Real lock services", |log| log.run(sample))
 }
 
 /// Runs the recommended code snippets against real servers and emulators.
 pub fn test_snippets(sh: &Shell) -> Result<()> {
     packages::require(sh, SNIPPET_PACKAGES)?;
     let packages = tools::python_packages(sh, SNIPPET_REQUIREMENTS)?;
-    step("Snippet tests", || {
-        Ok(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages).run()?)
+    step("Snippet tests", |log| {
+        log.run(cmd!(sh, "python3 tests/snippets/run.py").env("PYTHONPATH", packages))
     })
 }
 

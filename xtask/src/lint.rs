@@ -3,22 +3,22 @@
 use anyhow::Result;
 use xshell::{Shell, cmd};
 
-use crate::step::step;
+use crate::step::{Log, step};
 use crate::tools::{self, WASM_TARGET};
 
 /// Checks the Rust code, the scripts and the styles.
 pub fn run(sh: &Shell) -> Result<()> {
     tools::require_linters(sh)?;
     tools::require_wasm_target(sh)?;
-    step("Rust lints", || lint_rust(sh))?;
+    step("Rust lints", |log| lint_rust(sh, log))?;
     let npm = tools::require_npm(sh)?;
     for folder in ["tests/browser", "tests/lint"] {
         tools::require_npm_packages(sh, folder)?;
     }
-    step("Script and style lints", || Ok(cmd!(sh, "{npm} --prefix tests/lint run check").run()?))
+    step("Script and style lints", |log| log.run(cmd!(sh, "{npm} --prefix tests/lint run check")))
 }
 
-fn lint_rust(sh: &Shell) -> Result<()> {
+fn lint_rust(sh: &Shell, log: &Log) -> Result<()> {
     // A later toolchain may have new lints, which should not fail an unchanged checkout.
     let pinned = concat!("rustc ", env!("CARGO_PKG_RUST_VERSION"), ".");
     let is_pinned = cmd!(sh, "rustc --version").quiet().read()?.starts_with(pinned);
@@ -26,24 +26,23 @@ fn lint_rust(sh: &Shell) -> Result<()> {
     // The harness compiles only on Linux.
     let workspace = cfg!(target_os = "linux").then_some("--workspace");
     let wasm = ["--target", WASM_TARGET, "--no-default-features"];
-    cmd!(sh, "cargo fmt --all --check").run()?;
-    cmd!(sh, "cargo clippy --locked {workspace...} --all-targets -- {level}").run()?;
+    log.run(cmd!(sh, "cargo fmt --all --check"))?;
+    log.run(cmd!(sh, "cargo clippy --locked {workspace...} --all-targets -- {level}"))?;
     // `serve` uses the first feature, and `build` the second.
     for feature in ["csr", "split"] {
-        cmd!(
+        log.run(cmd!(
             sh,
             "cargo clippy --locked --bin lock-simulator {wasm...} --features {feature} -- {level}"
-        )
-        .run()?;
+        ))?;
     }
-    Ok(cmd!(sh, "cargo doc --locked {workspace...} --no-deps").env("RUSTDOCFLAGS", level).run()?)
+    log.run(cmd!(sh, "cargo doc --locked {workspace...} --no-deps").env("RUSTDOCFLAGS", level))
 }
 
 /// Checks the licenses and sources of the dependencies. Advisories change without a commit and
 /// require access to GitHub, so only the workflow checks them.
 pub fn check_dependencies(sh: &Shell) -> Result<()> {
-    let deny = tools::CARGO_DENY.find_or_install(sh)?;
-    step("Dependencies", || {
-        Ok(cmd!(sh, "{deny} --workspace --locked check bans licenses sources").run()?)
+    let deny = tools::cargo_deny().find_or_install(sh)?;
+    step("Dependencies", |log| {
+        log.run(cmd!(sh, "{deny} --workspace --locked check bans licenses sources"))
     })
 }

@@ -8,14 +8,16 @@
 mod browser;
 mod cache;
 mod command;
+mod conda;
 mod conformance;
+mod download;
+mod install;
 mod lint;
-mod optimize;
+mod output;
 mod packages;
 mod release;
 mod site;
 mod site_url;
-mod split;
 mod stamp;
 mod step;
 mod suites;
@@ -27,12 +29,16 @@ use std::path::PathBuf;
 use std::process::ExitCode;
 
 use anyhow::{Context as _, Result};
-use clap::Parser as _;
-use command::Command;
+use command::{Command, Invocation};
 use xshell::Shell;
 
 fn main() -> ExitCode {
-    match run(&Command::parse()) {
+    let Invocation { command, is_verbose } =
+        Invocation::parse(env::args_os()).unwrap_or_else(|error| error.exit());
+    if is_verbose {
+        step::enable_verbose_output();
+    }
+    match run(&command) {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("error: {error:#}");
@@ -48,9 +54,9 @@ fn run(command: &Command) -> Result<()> {
     match command {
         Command::Serve { port } => site::serve(&sh, *port),
         Command::Build => site::build(&sh),
-        Command::Codegen => site::codegen(&sh, &[]),
+        Command::Codegen => site::codegen(&sh),
         Command::Test(selection) => suites::run(&sh, selection),
-        Command::Browser { arguments } => browser::test(&sh, arguments).map(drop),
+        Command::Browser { arguments } => browser::run_playwright(&sh, arguments),
         Command::Hosts { arguments } => browser::test_hosts(&sh, arguments),
         Command::Conformance { arguments } => conformance::run(&sh, arguments),
     }

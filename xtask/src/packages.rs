@@ -49,14 +49,18 @@ pub fn require(sh: &Shell, packages: &[Package]) -> Result<()> {
     };
     let is_root = || cmd!(sh, "id -u").quiet().read().is_ok_and(|id| id == "0");
     ensure!(which("apt-get").is_ok() && is_root(), missing());
-    step(&format!("Installing {list}"), || {
-        cmd!(sh, "apt-get update").run()?;
-        let dry_run = cmd!(sh, "apt-get install --simulate {names...}").quiet().ignore_stdout();
-        ensure!(dry_run.run().is_ok(), missing());
-        Ok(cmd!(sh, "apt-get install --yes --no-install-recommends {names...}")
-            .env("DEBIAN_FRONTEND", "noninteractive")
-            // Run level 1 keeps Debian from starting the services that it installs.
-            .env("RUNLEVEL", "1")
-            .run()?)
+    let name = match names[..] {
+        [name] => format!("Installing {name}"),
+        _ => format!("Installing {} Debian packages", names.len()),
+    };
+    step(&name, |log| {
+        log.run(cmd!(sh, "apt-get update"))?;
+        ensure!(log.run(cmd!(sh, "apt-get install --simulate {names...}")).is_ok(), missing());
+        log.run(
+            cmd!(sh, "apt-get install --yes --no-install-recommends {names...}")
+                .env("DEBIAN_FRONTEND", "noninteractive")
+                // Run level 1 keeps Debian from starting the services that it installs.
+                .env("RUNLEVEL", "1"),
+        )
     })
 }

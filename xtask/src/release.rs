@@ -33,8 +33,8 @@ const CONTENT_SECURITY_POLICY: &str = "default-src 'none'; script-src 'self' 'wa
 
 /// Turns the site in `dist/` into a release. `url` is where it will be published, if known.
 pub fn finalize(sh: &Shell, url: Option<&str>) -> Result<()> {
-    step("Finalizing the release", || {
-        let esbuild = tools::npm_program(sh, "esbuild")?;
+    let esbuild = tools::npm_program(sh, "esbuild")?;
+    step("Finalizing the release", |_| {
         // Minifying changes their hashes, so `index.html` links the styles without `integrity`.
         let styles = APP_FILES.into_iter().filter(|name| name.ends_with(".css"));
         for name in styles.chain(["lock-simulator.js", "start.js", "sw.js"]) {

@@ -10,11 +10,16 @@ use anyhow::{Context as _, Result, anyhow};
 use xshell::{Cmd, Shell, cmd};
 
 use crate::stamp::Stamp;
-use crate::step::step;
-use crate::{release, site_url, split, tools};
+use crate::step::{Log, step};
+use crate::tools::WASM_TARGET;
+use crate::{release, site_url, tools};
 
 /// The ports that `serve` tries if none is specified.
 const PORTS: std::ops::Range<u16> = 8080..8180;
+
+/// Limits Trunk’s messages to problems, the result of each build, and the address, which it prints
+/// once it listens.
+const SERVE_LOG_FILTER: &str = "error,trunk=warn,trunk::build=info,trunk::serve=info";
 
 /// The inputs of the Rust build.
 const SOURCES: [&str; 7] =
@@ -28,6 +33,12 @@ const SITE_SOURCES: [&str; 6] =
 /// `xtask/pack.mjs`.
 const BUILD_ENV_PREFIXES: [&str; 4] =
     ["CARGO_PROFILE_", "TRUNK_", "NPM_PACKAGE", "GITHUB_REPOSITORY"];
+
+/// The variable that overrides every other source of compiler flags.
+const RUSTFLAGS_VAR: &str = "CARGO_ENCODED_RUSTFLAGS";
+
+/// Compiler flags for a release. They keep the linker’s relocations, which the splitter needs.
+const RELEASE_RUSTFLAGS: &str = "-Clink-args=--emit-relocs";
 
 /// The staging directory for prerendered figures before they are packed.
 const PRERENDERED_DIR: &str = "target/prerendered";
@@ -46,18 +57,12 @@ pub fn build(sh: &Shell) -> Result<()> {
     let settings = format!("{url:?} {variables:?}");
     let was_rebuilt = stamp(sh, "dist", &[&SOURCES[..], &SITE_SOURCES].concat(), &settings)?
         .run_if_stale(|| {
-            // Compiling the app uses only one core most of the time, so prerender in parallel.
-            thread::scope(|scope| {
-                let figure_shell = sh.clone();
-                let figures = scope.spawn(move || prerender_figures(&figure_shell));
-                build_app(sh)
-                    .and(figures.join().map_err(|_| anyhow!("the prerendering thread panicked"))?)
-            })?;
+            build_app_and_figures(sh)?;
             pack(sh, url.as_deref())?;
             release::finalize(sh, url.as_deref())
         })?;
     if !was_rebuilt {
-        println!("==> dist/ is up to date");
+        println!("dist/ is up to date");
     }
     Ok(())
 }
@@ -73,24 +78,31 @@ fn stamp(sh: &Shell, folder: &str, inputs: &[&str], settings: &str) -> Result<St
     })
 }
 
-/// Builds the pages and the WebAssembly app into `dist/`.
-fn build_app(sh: &Shell) -> Result<()> {
-    let trunk = trunk(sh, "build")?;
-    step("Building the site into dist/", || {
-        Ok(trunk
-            .args(["--release", "--locked", "--features", "split"])
-            // This variable overrides every other source of compiler flags.
-            .env("CARGO_ENCODED_RUSTFLAGS", split::RUSTFLAGS)
-            .run()?)
+/// Builds the pages and the WebAssembly app into `dist/`, and prerenders the figures.
+fn build_app_and_figures(sh: &Shell) -> Result<()> {
+    let trunk = trunk(sh, "build")?
+        .args(["--release", "--locked", "--features", "split"])
+        .env(RUSTFLAGS_VAR, RELEASE_RUSTFLAGS);
+    step("Compiling the site and its figures", |log| {
+        // Compiling the app uses only one core most of the time, so prerender in parallel.
+        thread::scope(|scope| {
+            let figure_shell = sh.clone();
+            let figures = scope.spawn(move || prerender_figures(&figure_shell, log));
+            log.run(trunk)
+                .and(figures.join().map_err(|_| anyhow!("the prerendering thread panicked"))?)
+        })
     })?;
-    step("Splitting the app into chunks", || split::split(sh, &wasm_bindgen(sh)?))
+    let esbuild = tools::npm_program(sh, "esbuild")?;
+    let split = cmd!(sh, "cargo run --locked --package xtask-split -- {esbuild}")
+        .env("PATH", path_with_wasm_bindgen(sh)?);
+    step("Splitting the app into chunks", |log| log.run(split))
 }
 
 /// Prerenders the figures, unless they are up to date.
-fn prerender_figures(sh: &Shell) -> Result<()> {
+fn prerender_figures(sh: &Shell, log: &Log) -> Result<()> {
     let write = || {
         sh.remove_path(PRERENDERED_DIR)?;
-        codegen(sh, &["--presets", PRERENDERED_DIR])
+        log.run(generator(sh).args(["--presets", PRERENDERED_DIR]))
     };
     stamp(sh, PRERENDERED_DIR, &SOURCES, "")?.run_if_stale(write).map(drop)
 }
@@ -99,10 +111,9 @@ fn prerender_figures(sh: &Shell) -> Result<()> {
 fn pack(sh: &Shell, url: Option<&str>) -> Result<()> {
     let package = "target/pack/npm";
     sh.remove_path("target/pack")?;
-    step("Packing the figure", || {
-        cmd!(sh, "node xtask/pack.mjs dist {PRERENDERED_DIR} {package}")
-            .env("SITE_ADDRESS", url.unwrap_or_default())
-            .run()?;
+    step("Packing the figure", |log| {
+        let pack = cmd!(sh, "node xtask/pack.mjs dist {PRERENDERED_DIR} {package}");
+        log.run(pack.env("SITE_ADDRESS", url.unwrap_or_default()))?;
         let npm = which::which("npm")?;
         let archive =
             cmd!(sh, "{npm} pack --silent --pack-destination target/pack ./{package}").read()?;
@@ -126,26 +137,27 @@ fn serve_config(sh: &Shell) -> Result<&'static str> {
     Ok(".trunk-serve.toml")
 }
 
-/// Runs `src/bin/codegen.rs`.
-pub fn codegen(sh: &Shell, arguments: &[&str]) -> Result<()> {
-    step("Generating HTML and images", || {
-        Ok(cmd!(sh, "cargo run --locked --bin codegen -- {arguments...}").run()?)
-    })
+/// Regenerates the generated files.
+pub fn codegen(sh: &Shell) -> Result<()> {
+    step("Generating HTML and images", |log| log.run(generator(sh)))
+}
+
+/// Returns the command that runs `src/bin/codegen.rs`.
+fn generator(sh: &Shell) -> Cmd<'_> {
+    cmd!(sh, "cargo run --locked --bin codegen --")
 }
 
 /// Serves the site on localhost and rebuilds it on every change. The result is larger and slower
 /// than that of [`build`], but it compiles faster.
 pub fn serve(sh: &Shell, port: Option<u16>) -> Result<()> {
-    let port = match port {
-        Some(port) => {
-            port_if_free(port).with_context(|| format!("port {port} is already in use"))?
-        }
-        None => PORTS.into_iter().find_map(port_if_free).context("no free port found")?,
-    };
-    let trunk = preview_trunk(sh, "serve", "target/serve")?
+    // A port that is in use should be reported before the long build, but may also be taken during
+    // it.
+    choose_port(port)?;
+    let trunk = compile_preview(sh, "serve", "target/serve")?
         .args(["--address", "127.0.0.1", "--disable-address-lookup"])
-        .args(["--port", &port.to_string()]);
-    println!("==> Building the site, then serving it at http://127.0.0.1:{port}/ (Ctrl-C to stop)");
+        .args(["--port", &choose_port(port)?.to_string()])
+        .args(["--log", SERVE_LOG_FILTER]);
+    println!("Starting Trunk, which rebuilds the page when you save a file. Ctrl-C stops it.");
     exec_command(trunk)
 }
 
@@ -153,19 +165,22 @@ pub fn serve(sh: &Shell, port: Option<u16>) -> Result<()> {
 /// may be running.
 pub fn build_preview(sh: &Shell) -> Result<PathBuf> {
     let folder = "target/smoke";
-    let trunk = preview_trunk(sh, "build", folder)?;
-    step("Building the page", || Ok(trunk.run()?))?;
+    let trunk = compile_preview(sh, "build", folder)?;
+    step("Assembling the page", |log| log.run(trunk))?;
     Ok(sh.current_dir().join(folder))
 }
 
-fn preview_trunk<'a>(sh: &'a Shell, command: &str, folder: &str) -> Result<Cmd<'a>> {
-    Ok(trunk(sh, command)?.args([
-        "--config",
-        serve_config(sh)?,
-        "--release=false",
-        "--dist",
-        folder,
-    ]))
+/// Compiles the app for development, and returns the Trunk command that assembles the site in
+/// `folder`. Trunk would compile it too, but `trunk serve` would print a line for every crate.
+fn compile_preview<'a>(sh: &'a Shell, command: &str, folder: &str) -> Result<Cmd<'a>> {
+    let options = ["--config", serve_config(sh)?, "--release=false", "--dist", folder];
+    let trunk = trunk(sh, command)?.args(options);
+    // These are the options that Trunk derives from `Trunk.toml` and `index.html`.
+    let app = ["--bin", "lock-simulator", "--no-default-features", "--features", "csr"];
+    step("Compiling the page", |log| {
+        log.run(cmd!(sh, "cargo build --profile preview --target {WASM_TARGET} {app...}"))
+    })?;
+    Ok(trunk)
 }
 
 /// Replaces this process with `command`, so that the command receives its signals.
@@ -181,22 +196,29 @@ fn exec_command(command: Cmd<'_>) -> Result<()> {
     Ok(command.run()?)
 }
 
-fn wasm_bindgen(sh: &Shell) -> Result<PathBuf> {
-    tools::wasm_bindgen(&sh.read_file("Cargo.lock")?)?.find_or_install(sh)
+/// Returns a `PATH` on which wasm-bindgen has the right version.
+fn path_with_wasm_bindgen(sh: &Shell) -> Result<OsString> {
+    tools::prepend_to_path(&tools::wasm_bindgen(&sh.read_file("Cargo.lock")?)?.find_or_install(sh)?)
 }
 
 /// Builds a Trunk command with wasm-bindgen on the `PATH`, so that Trunk downloads nothing itself.
 fn trunk<'a>(sh: &'a Shell, command: &str) -> Result<Cmd<'a>> {
     tools::require_wasm_target(sh)?;
-    let trunk = tools::TRUNK.find_or_install(sh)?;
+    let trunk = tools::trunk().find_or_install(sh)?;
     // Trunk rejects the usual values of NO_COLOR.
     let color = env::var_os("NO_COLOR").filter(|it| !it.is_empty()).map(|_| "--color=never");
     Ok(cmd!(sh, "{trunk} {command} --skip-version-check {color...}")
         .env_remove("NO_COLOR")
-        .env("PATH", tools::prepend_to_path(&wasm_bindgen(sh)?)?))
+        .env("PATH", path_with_wasm_bindgen(sh)?))
 }
 
-/// Returns `port` if it is free.
-fn port_if_free(port: u16) -> Option<u16> {
-    TcpListener::bind((Ipv4Addr::LOCALHOST, port)).ok().map(|_| port)
+/// Returns the requested port, or else the first free one.
+fn choose_port(requested: Option<u16>) -> Result<u16> {
+    let is_free = |port: &u16| TcpListener::bind((Ipv4Addr::LOCALHOST, *port)).is_ok();
+    match requested {
+        Some(port) => {
+            requested.filter(is_free).with_context(|| format!("port {port} is already in use"))
+        }
+        None => PORTS.into_iter().find(is_free).context("no free port found"),
+    }
 }

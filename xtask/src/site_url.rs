@@ -3,14 +3,10 @@
 use std::env;
 
 use anyhow::{Context as _, Result, bail};
-use askama::Template;
-use serde_json::{Value, json};
 use xshell::Shell;
 
 /// The environment variable that holds the site’s URL.
 const SITE_URL_VAR: &str = "SITE_ADDRESS";
-/// The file that tells other sites how to embed this one.
-const OEMBED_FILE: &str = "oembed.json";
 
 /// Reads the site’s base URL from the environment, if it is set.
 pub fn from_env() -> Result<Option<String>> {
@@ -21,7 +17,8 @@ pub fn from_env() -> Result<Option<String>> {
     }
 }
 
-/// Validates a base URL and ensures that it ends with a slash.
+/// Validates a base URL and ensures that it ends with a slash. The result needs no escaping in HTML
+/// or JSON.
 fn normalize(text: &str) -> Result<String> {
     let host = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
     let is_allowed =
@@ -46,41 +43,19 @@ pub fn write_site_url(sh: &Shell, url: &str) -> Result<()> {
     let not_found_page = "dist/404.html";
     let html = sh.read_file(not_found_page)?;
     sh.write_file(not_found_page, html.replace("\"./\"", &format!("\"{url}\"")))?;
-    Ok(sh.write_file(format!("dist/{OEMBED_FILE}"), oembed(url)?.to_string())?)
+    Ok(sh.write_file("dist/oembed.json", oembed(url))?)
 }
 
-#[derive(Template)]
-#[template(path = "url-tags.html")]
-struct UrlTags<'a> {
-    url: &'a str,
-}
-
-#[derive(Template)]
-#[template(path = "oembed.html")]
-struct Iframe<'a> {
-    url: &'a str,
-}
-
-fn oembed(url: &str) -> Result<Value> {
-    Ok(json!({
-        "version": "1.0",
-        "type": "rich",
-        "provider_name": "Distributed lock simulator",
-        "provider_url": url,
-        "title": "Distributed lock simulator",
-        "html": Iframe { url }.render()?,
-        "width": 800,
-        "height": 900,
-        "thumbnail_url": format!("{url}social.png"),
-        "thumbnail_width": 1200,
-        "thumbnail_height": 630,
-    }))
+/// Returns the oEmbed response, which tells other sites how to embed this one.
+fn oembed(url: &str) -> String {
+    include_str!("../templates/oembed.json").replace("{url}", url)
 }
 
 /// Inserts the tags that need the site’s URL before the page’s first `<link>` tag.
 fn with_url_tags(html: &str, url: &str) -> Result<String> {
     let index = html.find("<link ").context("the page has no <link> tag")?;
-    Ok(format!("{}{}{}", &html[..index], UrlTags { url }, &html[index..]))
+    let tags = include_str!("../templates/url-tags.html").replace("{url}", url);
+    Ok(format!("{}{tags}{}", &html[..index], &html[index..]))
 }
 
 #[cfg(test)]
@@ -138,7 +113,8 @@ mod tests {
 
     #[test]
     fn oembed_response_contains_site_url() {
-        let response = oembed("https://a.b/c/").expect("the template renders");
+        let response: serde_json::Value =
+            serde_json::from_str(&oembed("https://a.b/c/")).expect("the response is JSON");
         assert_eq!(response["version"], "1.0");
         assert_eq!(response["type"], "rich");
         assert_eq!(response["thumbnail_url"], "https://a.b/c/social.png");

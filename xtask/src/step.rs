@@ -1,48 +1,214 @@
-//! Progress output for long-running steps.
+//! The steps of a task. Each prints one line, and keeps the output of its commands in a log that
+//! is shown only on failure or with `--verbose`.
 
-use std::io::{BufRead as _, BufReader};
+use std::fs::{self, File};
+use std::io::{self, IsTerminal as _, Write as _};
+use std::path::PathBuf;
 use std::process::{Command, Stdio};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::mpsc::{self, Receiver, RecvTimeoutError};
+use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context as _, Result, ensure};
-use xshell::Cmd;
+use xshell::{Cmd, Shell};
 
-/// Runs one step of a task, printing its name before it starts and its duration when it finishes.
-pub fn step<T>(name: &str, work: impl FnOnce() -> Result<T>) -> Result<T> {
-    println!("==> {name}");
-    let start = Instant::now();
-    let result = work().with_context(|| format!("{name} failed"))?;
-    println!("    {name}: {}", format_duration(start.elapsed()));
-    Ok(result)
+use crate::output;
+
+/// How often a running step updates its line.
+const REFRESH_INTERVAL: Duration = Duration::from_millis(250);
+/// How often a running step appends a dot, where a line cannot be rewritten.
+const DOT_INTERVAL: Duration = Duration::from_secs(10);
+/// The width of the status on a terminal. A shorter status is padded to erase the previous one.
+const STATUS_WIDTH: usize = 30;
+
+static IS_VERBOSE: AtomicBool = AtomicBool::new(false);
+
+/// Makes all later steps print the output of their commands as it arrives.
+pub fn enable_verbose_output() {
+    IS_VERBOSE.store(true, Ordering::Relaxed);
 }
 
-/// Runs a test command, passes its output on, and returns how many tests it reports as passed.
-pub fn run_tests(command: Cmd<'_>) -> Result<usize> {
-    let name = command.to_string();
-    eprintln!("$ {name}");
-    let mut child = Command::from(command)
-        .stdout(Stdio::piped())
-        .spawn()
-        .with_context(|| format!("cannot start `{name}`"))?;
-    let mut passed = 0;
-    for line in BufReader::new(child.stdout.take().context("no output")?).split(b'\n') {
-        let line = String::from_utf8_lossy(&line?).into_owned();
-        println!("{line}");
-        passed += passed_tests(&line).unwrap_or_default();
+/// Runs one step of a task. If it fails, prints the output of its commands.
+pub fn step<T>(name: &str, work: impl FnOnce(&Log) -> Result<T>) -> Result<T> {
+    let (line, result, output) = run_logged(name, work)?;
+    if result.is_ok() {
+        line.finish(&format_duration(line.start.elapsed()));
+    } else {
+        line.finish("FAILED");
+        if line.style != Style::Verbose {
+            eprint!("{}", output::without_progress_bars(&output));
+        }
     }
-    let status = child.wait()?;
-    ensure!(status.success(), "`{name}` ended with {status}");
-    Ok(passed)
+    result.with_context(|| format!("{name} failed"))
 }
 
-/// Reads the total from the summary line of Cargo, Node.js or `tests/browser/totals.ts`.
-fn passed_tests(line: &str) -> Option<usize> {
-    match line.split_whitespace().collect::<Vec<_>>()[..] {
-        ["test", "result:", _, count, "passed;", ..]
-        | ["ℹ", "pass", count]
-        | [count, "passed,", _, "failed"] => count.parse().ok(),
-        _ => None,
+/// Runs a step for which the task has a fallback, and returns whether it succeeded. If it fails,
+/// prints only the reason.
+pub fn optional_step(name: &str, work: impl FnOnce(&Log) -> Result<()>) -> Result<bool> {
+    let (line, result, _) = run_logged(name, work)?;
+    match &result {
+        Ok(()) => line.finish(&format_duration(line.start.elapsed())),
+        Err(reason) => line.finish(&format!("skipped: {reason}")),
     }
+    Ok(result.is_ok())
+}
+
+/// Runs a test command as a step, and returns how many tests it reports as passed.
+pub fn test_step(name: &str, command: Cmd<'_>) -> Result<usize> {
+    step(name, |log| {
+        log.run(command)?;
+        Ok(output::passed_tests(&log.text()))
+    })
+}
+
+/// Calls `work` while another thread shows its progress. Returns the unfinished line, the result
+/// of `work`, and the output of its commands.
+fn run_logged<T>(
+    name: &str,
+    work: impl FnOnce(&Log) -> Result<T>,
+) -> Result<(StatusLine<'_>, Result<T>, String)> {
+    let scratch = Shell::new()?.create_temp_dir()?;
+    let log = Log::create(scratch.path().join("log"))?;
+    let line = StatusLine::start(name);
+    let result = thread::scope(|scope| {
+        let (_running, finished) = mpsc::channel();
+        let (line, log) = (&line, &log);
+        scope.spawn(move || line.show_progress(log, &finished));
+        work(log)
+    });
+    Ok((line, result, log.text()))
+}
+
+/// The output of a step’s commands.
+///
+/// It is a file rather than a pipe, because reading a pipe would block until every server that a
+/// command has started exits.
+pub struct Log {
+    path: PathBuf,
+    file: File,
+}
+
+impl Log {
+    fn create(path: PathBuf) -> Result<Log> {
+        let file = File::options().create(true).append(true).open(&path);
+        Ok(Log { file: file.with_context(|| format!("cannot create {}", path.display()))?, path })
+    }
+
+    /// Runs a command without input, and appends its output to the log.
+    pub fn run(&self, command: Cmd<'_>) -> Result<()> {
+        let name = command.to_string();
+        writeln!(&self.file, "$ {name}")?;
+        let mut command = Command::from(command);
+        if Style::current() == Style::Terminal {
+            command
+                .env("CARGO_TERM_PROGRESS_WHEN", "always")
+                .env("CARGO_TERM_PROGRESS_WIDTH", "80");
+        }
+        let status = command
+            .stdin(Stdio::null())
+            .stdout(self.file.try_clone()?)
+            .stderr(self.file.try_clone()?)
+            .status()
+            .with_context(|| format!("cannot start `{name}`"))?;
+        ensure!(status.success(), "`{name}` ended with {status}");
+        Ok(())
+    }
+
+    /// Returns the output so far.
+    pub fn text(&self) -> String {
+        String::from_utf8_lossy(&self.bytes()).into_owned()
+    }
+
+    fn bytes(&self) -> Vec<u8> {
+        fs::read(&self.path).unwrap_or_default()
+    }
+}
+
+/// How a step shows its progress.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Style {
+    /// It rewrites its line.
+    Terminal,
+    /// It appends dots to its line.
+    Plain,
+    /// It prints the output of its commands.
+    Verbose,
+}
+
+impl Style {
+    fn current() -> Style {
+        if IS_VERBOSE.load(Ordering::Relaxed) {
+            Style::Verbose
+        } else if io::stdout().is_terminal() {
+            Style::Terminal
+        } else {
+            Style::Plain
+        }
+    }
+}
+
+/// The line that a step prints.
+struct StatusLine<'a> {
+    name: &'a str,
+    style: Style,
+    start: Instant,
+}
+
+impl StatusLine<'_> {
+    fn start(name: &str) -> StatusLine<'_> {
+        let style = Style::current();
+        show(format!("{name} ...{}", if style == Style::Verbose { "\n" } else { "" }));
+        StatusLine { name, style, start: Instant::now() }
+    }
+
+    /// Shows the progress of the step until the sender of `finished` is dropped.
+    fn show_progress(&self, log: &Log, finished: &Receiver<()>) {
+        let (mut printed_bytes, mut next_dot) = (0, DOT_INTERVAL);
+        let mut is_running = true;
+        while is_running {
+            is_running = finished.recv_timeout(REFRESH_INTERVAL) == Err(RecvTimeoutError::Timeout);
+            let elapsed = self.start.elapsed();
+            match self.style {
+                Style::Terminal => {
+                    let progress = output::progress(&log.text());
+                    let status = [Some(format_duration(elapsed)), progress].into_iter().flatten();
+                    self.rewrite(&status.collect::<Vec<_>>().join(", "));
+                }
+                Style::Plain if elapsed < next_dot => {}
+                Style::Plain => {
+                    next_dot += DOT_INTERVAL;
+                    show(".");
+                }
+                Style::Verbose => {
+                    let bytes = log.bytes();
+                    show(bytes.get(printed_bytes..).unwrap_or_default());
+                    printed_bytes = printed_bytes.max(bytes.len());
+                }
+            }
+        }
+    }
+
+    fn rewrite(&self, status: &str) {
+        show(format!("\r{} ... {status:STATUS_WIDTH$}", self.name));
+    }
+
+    fn finish(&self, status: &str) {
+        match self.style {
+            Style::Terminal => self.rewrite(status),
+            Style::Plain => show(format!(" {status}")),
+            Style::Verbose => show(format!("{} ... {status}", self.name)),
+        }
+        show("\n");
+    }
+}
+
+/// Prints immediately, even without a line break.
+fn show(text: impl AsRef<[u8]>) {
+    // Unlike a write to `io::stdout`, `print!` is captured in tests.
+    print!("{}", String::from_utf8_lossy(text.as_ref()));
+    // A closed output is reported by the next `print!`.
+    let _ = io::stdout().flush();
 }
 
 /// Formats a duration in tenths of a second if it is under a minute, and otherwise in minutes and
@@ -56,17 +222,21 @@ pub fn format_duration(duration: Duration) -> String {
 
 #[cfg(test)]
 mod tests {
+    use xshell::cmd;
+
     use super::*;
 
     #[test]
-    fn counts_each_runner_once() {
-        let lines = [
-            "test result: ok. 7 passed; 0 failed",
-            "ℹ pass 30",
-            "  9 passed (3s)",
-            "9 passed, 0 failed",
-        ];
-        assert_eq!(lines.map(passed_tests), [Some(7), Some(30), None, Some(9)]);
+    fn log_has_each_command_with_its_output_and_errors() -> Result<()> {
+        let sh = Shell::new()?;
+        let (_, result, output) = run_logged("Test", |log| {
+            log.run(cmd!(sh, "cargo --version"))?;
+            log.run(cmd!(sh, "cargo --no-such-option"))
+        })?;
+        assert!(result.is_err());
+        assert!(output.starts_with("$ cargo --version\ncargo 1."), "{output}");
+        assert!(output.contains("unexpected argument"), "{output}");
+        Ok(())
     }
 
     #[test]

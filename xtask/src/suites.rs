@@ -8,30 +8,50 @@ use xshell::{Shell, cmd};
 
 use crate::command::{Suite, SuiteSelection};
 use crate::packages::MissingPrerequisite;
-use crate::step::{format_duration, run_tests, step};
+use crate::step::{format_duration, step, test_step};
 use crate::{browser, conformance, lint, site};
 
 const OTHER_COMMANDS: &str = "Other commands:
-  cargo xtask test --all          adds lints, every browser test and real servers
+  cargo xtask test --only slow    checks the generated files, and tries large inputs
+  cargo xtask test --all          adds those, lints, every browser test and real servers
   cargo xtask test --exhaustive   runs the sweeps on all of their inputs
   cargo xtask hosts               tests the embed snippets in site generators
   cargo xtask conformance --help  records real runs, or tries random faults";
+
+/// The packages that the suite `native` leaves out. The tests of the web app would compile Leptos
+/// and all components a second time, for the host, and the harness needs real servers.
+const NOT_EVERYDAY: [&str; 4] =
+    ["lock-simulator", "locksim-harness", "xtask-bindgen", "xtask-split"];
 
 impl Suite {
     /// Runs the suite. Returns the number of its tests, if it counts them.
     fn run(self, sh: &Shell, selection: &SuiteSelection) -> Result<Option<usize>> {
         let uncounted = |()| None;
+        let sweeps = selection.exhaustive.then_some("--config=.cargo/sweeps.toml");
+        let cargo_test = || cmd!(sh, "cargo test --locked {sweeps...}");
+        let everyday = || {
+            let excluded = NOT_EVERYDAY.into_iter().flat_map(|package| ["--exclude", package]);
+            cargo_test().arg("--workspace").args(excluded)
+        };
         match self {
             Suite::Native => {
-                let sweeps = selection.exhaustive.then_some("--config=.cargo/sweeps.toml");
-                step("Native tests", || run_tests(cmd!(sh, "cargo test --locked {sweeps...}")))
-                    .map(Some)
+                step("Compiling the native tests", |log| log.run(everyday().arg("--no-run")))?;
+                test_step("Native tests", everyday()).map(Some)
+            }
+            Suite::Slow => {
+                let package = |name| cargo_test().args(["--package", name]);
+                let ignored = everyday().args(["--tests", "--", "--ignored"]);
+                Ok(Some(
+                    test_step("Tests of the prerendered site", package("lock-simulator"))?
+                        + test_step("Tests of the splitter", package("xtask-split"))?
+                        + test_step("Tests with large inputs", ignored)?,
+                ))
             }
             Suite::Smoke => browser::smoke_test(sh).map(Some),
             Suite::Lints => lint::run(sh).map(uncounted),
             Suite::Dependencies => lint::check_dependencies(sh).map(uncounted),
             Suite::Build => site::build(sh).map(uncounted),
-            Suite::Chromium => browser::test(sh, &[]).map(Some),
+            Suite::Chromium => browser::test(sh).map(Some),
             Suite::Engines => browser::test_engines(sh).map(Some),
             Suite::Snippets => conformance::test_snippets(sh).map(uncounted),
             Suite::Conformance => conformance::test(sh).map(uncounted),
@@ -72,7 +92,7 @@ fn run_each(
                 format!("SKIPPED: {}", error.downcast::<MissingPrerequisite>()?)
             }
         };
-        rows += &format!("\n  {:<13} {result}", format!("{suite:?}").to_lowercase());
+        rows += &format!("\n  {:<13} {result}", suite.name());
     }
     ensure!(!(has_skipped && is_ci), "with CI=true, a suite must run or be named in --skip:{rows}");
     Ok(format!("Finished in {}:{rows}", format_duration(start.elapsed())))

@@ -1,6 +1,7 @@
 //! Pins and installs the build tools.
 //!
-//! The tools come from Cargo, npm and rustup, all of which verify the checksum of each download.
+//! A release archive is verified against a checksum in this file. The package managers verify
+//! their own downloads.
 
 use std::env;
 use std::ffi::OsString;
@@ -11,6 +12,8 @@ use sha2::{Digest as _, Sha256};
 use which::{which, which_in};
 use xshell::{Shell, cmd};
 
+use crate::download::Archive;
+use crate::install::{BinarySource, CargoPackage, Tool};
 use crate::packages::MissingPrerequisite;
 use crate::step::step;
 use crate::{cache, version};
@@ -18,90 +21,86 @@ use crate::{cache, version};
 /// The oldest Node.js major version that the tools and tests support.
 const MIN_NODE_VERSION: u32 = 20;
 
+/// The version of Trunk. The checksums in [`trunk_release`] change with it.
+const TRUNK_VERSION: &str = "0.21.14";
+
 /// The compilation target of the web app.
 pub const WASM_TARGET: &str = "wasm32-unknown-unknown";
 
-/// An executable from crates.io, with a pinned version.
-pub struct Tool<'a> {
-    program: &'a str,
-    package: &'a str,
-    version: &'a str,
-    /// The options for `cargo install`.
-    options: &'a [&'a str],
+/// Returns Trunk, which builds and serves the site.
+pub fn trunk() -> Tool {
+    let release = trunk_release(env::consts::OS, env::consts::ARCH).map(BinarySource::Release);
+    Tool {
+        name: "trunk",
+        version: TRUNK_VERSION.into(),
+        binaries: release.into_iter().chain([BinarySource::CondaForge]).collect(),
+        // The default features add TLS, which only Trunk’s own downloads need.
+        package: CargoPackage::Published { options: &["--no-default-features"] },
+    }
 }
 
-const LOCKED: &str = "--locked";
-/// The default features of Trunk and wasm-bindgen add TLS, which only their downloads need.
-const WITHOUT_TLS: &str = "--no-default-features";
+/// Returns the archive of Trunk’s release for a platform, as `std::env::consts` names it.
+fn trunk_release(os: &str, architecture: &str) -> Option<Archive> {
+    let (suffix, sha256) = match (os, architecture) {
+        ("linux", "x86_64") => (
+            "unknown-linux-musl.tar.gz",
+            "a67f4054b249fe9acc5fabc25de1aebf19783aca3ad6ff64bf34d7da44d0ea20",
+        ),
+        ("linux", "aarch64") => (
+            "unknown-linux-musl.tar.gz",
+            "e8e2a2bb423ce6702ab9f4f02f8c9ae99d790f0301f7634e986b2dd8706019cc",
+        ),
+        ("macos", "x86_64") => (
+            "apple-darwin.tar.gz",
+            "f1ba0e3bbe24e0ae219c6d22c33e24e2825c1608dd27c2556e323495110f1a95",
+        ),
+        ("macos", "aarch64") => (
+            "apple-darwin.tar.gz",
+            "764e299dd50d89442a4e96a236349f57961984b701e74d3dbdb39cd1c9f5101e",
+        ),
+        ("windows", "x86_64") => (
+            "pc-windows-msvc.zip",
+            "cd6ac15b9daff0365e5695036791ef2ce3c63f61c014f5a8c532363266e4569c",
+        ),
+        _ => return None,
+    };
+    let releases = "https://github.com/trunk-rs/trunk/releases/download";
+    let url = format!("{releases}/v{TRUNK_VERSION}/trunk-{architecture}-{suffix}");
+    Some(Archive { url, sha256: sha256.into() })
+}
 
-pub const TRUNK: Tool = Tool {
-    program: "trunk",
-    package: "trunk",
-    version: "0.21.14",
-    options: &[LOCKED, WITHOUT_TLS],
-};
-pub const GECKODRIVER: Tool =
-    Tool { program: "geckodriver", package: "geckodriver", version: "0.37.1", options: &[LOCKED] };
-pub const MDBOOK: Tool =
-    Tool { program: "mdbook", package: "mdbook", version: "0.5.2", options: &[LOCKED] };
-pub const CARGO_DENY: Tool =
-    Tool { program: "cargo-deny", package: "cargo-deny", version: "0.22.3", options: &[LOCKED] };
-
-/// Returns the wasm-bindgen CLI at the version pinned in `lock`, the contents of a `Cargo.lock`.
-/// The CLI must match the library because their data format changes with every version.
-pub fn wasm_bindgen(lock: &str) -> Result<Tool<'_>> {
+/// Returns the wasm-bindgen command at the version pinned in `lock`, the contents of a
+/// `Cargo.lock`. It must match the library because their data format changes with every version.
+pub fn wasm_bindgen(lock: &str) -> Result<Tool> {
     let version = version::from_lockfile(lock, "wasm-bindgen")
         .context("wasm-bindgen is missing from Cargo.lock")?;
-    // wasm-bindgen’s lockfile pins versions that a registry may no longer offer. Cargo still
-    // verifies the downloads against the index without `--locked`.
+    let hash = format!("{:.8x}", Sha256::digest(include_str!("../bindgen/src/main.rs")));
     Ok(Tool {
-        program: "wasm-bindgen",
-        package: "wasm-bindgen-cli",
-        version,
-        options: &[WITHOUT_TLS],
+        name: "wasm-bindgen",
+        version: version.into(),
+        binaries: Vec::new(),
+        package: CargoPackage::Workspace { folder: "xtask/bindgen", hash },
     })
 }
 
-impl Tool<'_> {
-    /// Returns the path of the tool. Uses the executable on the `PATH` if it is the pinned version,
-    /// and otherwise installs the tool into the cache.
-    pub fn find_or_install(&self, sh: &Shell) -> Result<PathBuf> {
-        let Self { program, package, version, options } = *self;
-        if let Some(found) = which(program).ok().filter(|found| self.has_pinned_version(sh, found))
-        {
-            return Ok(found);
-        }
-        let root = cache::get_or_install(&format!("{package}-{version}"), |root| {
-            step(
-                &format!("Compiling {package} {version} (first use only, takes a few minutes)"),
-                || {
-                    // The tools do little work, so optimizing them would cost more time than it saves.
-                    Ok(cmd!(sh, "cargo install {options...} --root {root} {package}@{version} --bin {program}")
-                    .env("CARGO_PROFILE_RELEASE_LTO", "off")
-                    .env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "0")
-                    .env("CARGO_PROFILE_RELEASE_CODEGEN_UNITS", "16")
-                    .run()?)
-                },
-            )
-        })?;
-        let installed = root.join("bin").join(program).with_extension(env::consts::EXE_EXTENSION);
-        ensure!(
-            self.has_pinned_version(sh, &installed),
-            "{program} does not work; remove {} to reinstall it",
-            root.display()
-        );
-        Ok(installed)
-    }
+/// Returns the WebDriver server for Firefox.
+pub fn geckodriver() -> Tool {
+    published("geckodriver", "0.37.1", vec![BinarySource::CondaForge])
+}
 
-    fn has_pinned_version(&self, sh: &Shell, program: &Path) -> bool {
-        let output = cmd!(sh, "{program} --version").quiet().ignore_stderr().read();
-        output.is_ok_and(|output| self.matches_version(&output))
-    }
+/// Returns mdBook, one of the site generators in `tests/hosts`.
+pub fn mdbook() -> Tool {
+    published("mdbook", "0.5.2", vec![BinarySource::CondaForge])
+}
 
-    /// Returns whether the output of `--version` reports the pinned version.
-    fn matches_version(&self, output: &str) -> bool {
-        version::from_tool_output(output) == Some(self.version)
-    }
+/// Returns cargo-deny, which checks the dependencies.
+pub fn cargo_deny() -> Tool {
+    published("cargo-deny", "0.22.3", Vec::new())
+}
+
+fn published(name: &'static str, version: &str, binaries: Vec<BinarySource>) -> Tool {
+    let package = CargoPackage::Published { options: &[] };
+    Tool { name, version: version.into(), binaries, package }
 }
 
 /// Returns the `PATH` with the directory of `program` prepended.
@@ -139,8 +138,8 @@ pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
         |file| sh.current_dir().join(file).metadata().and_then(|it| it.modified()).ok();
     // npm writes `node_modules/.package-lock.json` at the end of an installation.
     if modified_at("node_modules/.package-lock.json") < modified_at("package-lock.json") {
-        step(&format!("Installing npm packages in {folder}"), || {
-            Ok(cmd!(sh, "{npm} ci --no-audit --no-fund").run()?)
+        step(&format!("Installing npm packages in {folder}"), |log| {
+            log.run(cmd!(sh, "{npm} ci --no-audit --no-fund"))
         })?;
     }
     Ok(())
@@ -151,12 +150,10 @@ pub fn require_npm_packages(sh: &Shell, folder: &str) -> Result<()> {
 pub fn python_packages(sh: &Shell, requirements: &str) -> Result<PathBuf> {
     let name = format!("python-{:.16x}", Sha256::digest(sh.read_file(requirements)?));
     cache::get_or_install(&name, |root| {
-        step(&format!("Installing {requirements}"), || {
+        step(&format!("Installing {requirements}"), |log| {
             // pip checks each download against the hash in the index.
-            let options = ["--quiet", "--disable-pip-version-check", "--requirement", requirements];
-            Ok(cmd!(sh, "python3 -m pip install {options...} --target {root}")
-                .env("PIP_ROOT_USER_ACTION", "ignore")
-                .run()?)
+            let options = ["--disable-pip-version-check", "--requirement", requirements];
+            log.run(cmd!(sh, "python3 -m pip install {options...} --target {root}"))
         })
     })
 }
@@ -186,19 +183,9 @@ fn rustup_add(sh: &Shell, kind: &str, name: &str) -> Result<()> {
             "the Rust {kind} {name} is missing. Install rustup (https://rustup.rs) to add it."
         ))
     );
-    step(&format!("Adding the Rust {kind} {name}"), || {
-        Ok(cmd!(sh, "rustup {kind} add {name}").run()?)
+    step(&format!("Adding the Rust {kind} {name}"), |log| {
+        log.run(cmd!(sh, "rustup {kind} add {name}"))
     })
-}
-
-/// Returns Cargo’s target directory, which users can configure.
-pub fn target_dir(sh: &Shell) -> Result<PathBuf> {
-    let metadata = cmd!(sh, "cargo metadata --no-deps --format-version 1").quiet().read()?;
-    let metadata: serde_json::Value = serde_json::from_str(&metadata)?;
-    Ok(metadata["target_directory"]
-        .as_str()
-        .context("cargo metadata reports no target directory")?
-        .into())
 }
 
 #[cfg(test)]
@@ -213,6 +200,15 @@ mod tests {
             .expect("the version is pinned");
         assert!(tool.matches_version("wasm-bindgen 0.2.130"), "the pinned version must match");
         assert!(!tool.matches_version("wasm-bindgen 0.2.131"), "other versions must not match");
+    }
+
+    #[test]
+    fn trunk_has_a_release_only_for_platforms_with_a_checksum() {
+        let url = |os, architecture| trunk_release(os, architecture).map(|archive| archive.url);
+        let expected = "https://github.com/trunk-rs/trunk/releases/download/v0.21.14/\
+                        trunk-aarch64-apple-darwin.tar.gz";
+        assert_eq!(url("macos", "aarch64").as_deref(), Some(expected));
+        assert_eq!(url("freebsd", "x86_64"), None);
     }
 
     #[test]

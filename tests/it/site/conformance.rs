@@ -1,6 +1,6 @@
 //! Tests of the conformance page and its summary, which report the results of runs on real servers.
 
-use lock_simulator::site::{conformance_page, conformance_summary};
+use lock_simulator::site::{conformance_page, conformance_summary, format_range, format_seconds};
 use locksim_conformance::campaign::{Campaign, Verdict};
 use locksim_conformance::clients::Case;
 use locksim_params::Query;
@@ -125,4 +125,14 @@ fn unmodeled_options_of_every_library_are_listed() {
     for library in LibrarySpec::all() {
         assert!(page.contains(&library.unmodeled_options().join(", ")), "{}", library.name);
     }
+}
+
+#[test]
+fn rounds_seconds_to_two_decimal_places() {
+    assert_eq!(
+        [0, 4, 5, 994, 5_495, 10_000].map(format_seconds),
+        ["0.00", "0.00", "0.01", "0.99", "5.50", "10.00"]
+    );
+    assert_eq!(format_range(12, 14), "0.01");
+    assert_eq!(format_range(12, 140), "0.01–0.14");
 }

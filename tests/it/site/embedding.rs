@@ -72,3 +72,16 @@ fn presets_are_420_px_tall_unless_they_need_extra_rows() {
         assert!(expected.contains(&figure_height(&preset)), "{name}: {}", figure_height(&preset));
     }
 }
+
+#[test]
+fn scripting_example_has_no_blank_lines() {
+    let html = include_str!("../../../src/site/templates/scripting-example.html");
+    let script = include_str!("../../../assets/guide/scripting.js");
+    // In Markdown, a blank line would end the HTML block.
+    assert!(![html, script].concat().contains("\n\n"));
+}
+
+#[test]
+fn guide_has_no_empty_code_elements() {
+    assert!(!guide().contains("<code></code>"));
+}

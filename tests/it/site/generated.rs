@@ -3,7 +3,9 @@
 use std::fs;
 
 use lock_simulator::site;
-use locksim_params::Query;
+use locksim_model::{ServiceKind, WorkloadKind};
+use locksim_params::library::LibraryId;
+use locksim_params::{Params, Query, Scenario};
 use resvg::tiny_skia::Pixmap;
 
 use super::{generated, root};
@@ -51,10 +53,26 @@ fn link_preview_and_icons_are_up_to_date() {
 }
 
 #[test]
-fn random_runs_for_browser_tests_have_valid_queries() {
-    let runs: [serde_json::Value; 3] = serde_json::from_str(&generated("random-runs.json"))
-        .expect("the file should contain three runs");
-    for run in runs {
-        assert_eq!(Query::parse(run["link"].as_str().expect("the link should be a string")).1, []);
+fn random_runs_for_browser_tests_are_valid_and_cover_every_service_scenario_and_library() {
+    let entries: Vec<serde_json::Value> =
+        serde_json::from_str(&generated("random-runs.json")).expect("the file should be an array");
+    let parse = |entry: &serde_json::Value| {
+        let (query, notices) = Query::parse(entry["link"].as_str().expect("a link is a string"));
+        assert_eq!(notices, []);
+        query.params
+    };
+    let runs: Vec<Params> = entries.iter().map(parse).collect();
+    assert!(runs.iter().all(|run| !run.jitter.is_zero()));
+    for &workload in WorkloadKind::ALL {
+        let matching = || runs.iter().filter(|run| run.workload == workload);
+        for &service in ServiceKind::ALL {
+            assert!(matching().any(|run| run.service == service), "{workload:?} {service:?}");
+        }
+        for &scenario in Scenario::for_workload(workload) {
+            assert!(matching().any(|run| run.scenario == scenario), "{workload:?} {scenario:?}");
+        }
+    }
+    for &library in LibraryId::ALL {
+        assert!(runs.iter().any(|run| run.library == Some(library)), "{library:?}");
     }
 }

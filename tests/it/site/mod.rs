@@ -6,6 +6,8 @@ mod embedding;
 mod generated;
 mod incidents;
 mod metrics;
+mod presets;
+mod reference;
 
 use std::path::Path;
 use std::sync::LazyLock;

@@ -497,7 +497,18 @@ fn mutated_configurations_never_panic() {
 }
 
 #[test]
+fn hostile_text_of_30_kilobytes_gets_an_answer() {
+    exercise_hostile_text(30_000);
+}
+
+#[test]
+#[ignore = "slow: run by `cargo xtask test --only slow`"]
 fn megabyte_of_hostile_text_gets_an_answer() {
+    exercise_hostile_text(MAX_TEXT_LEN);
+}
+
+/// Exercises texts of up to `len` bytes, each of which repeats one awkward fragment.
+fn exercise_hostile_text(len: usize) {
     let prefix =
         "redis.lock('a', timeout=A) @SchedulerLock(lockAtMostFor = A) x->withoutOverlapping(A) ";
     for unit in [
@@ -521,9 +532,13 @@ fn megabyte_of_hostile_text_gets_an_answer() {
         "LeaseDuration:",
         "\u{fffd}",
     ] {
-        let repeated = unit.repeat((MAX_TEXT_LEN - prefix.len()) / unit.len());
+        let repeated = unit.repeat((len - prefix.len()) / unit.len());
         exercise(&[prefix, &repeated].concat());
     }
+}
+
+#[test]
+fn text_that_is_too_long_or_has_too_many_locks_is_rejected() {
     assert_eq!(read(&"x".repeat(MAX_TEXT_LEN + 1)), Err(ReadError::TooLong));
     assert_eq!(read(&"@SchedulerLock() void a() {}\n".repeat(101)), Err(ReadError::TooManyLocks));
 }

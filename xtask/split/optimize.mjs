@@ -1,7 +1,7 @@
 // Optimizes WebAssembly modules for size, like `wasm-opt -Oz`. Because wasm-opt takes seconds to
 // start, this script handles many modules in one process.
 //
-//   node xtask/optimize.mjs INPUT OUTPUT [INPUT OUTPUT …]
+//   node xtask/split/optimize.mjs INPUT OUTPUT [INPUT OUTPUT …]
 
 import { readFileSync, renameSync, writeFileSync } from "node:fs";
 import binaryen from "binaryen";

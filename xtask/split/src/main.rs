@@ -1,31 +1,40 @@
 //! Splits the WebAssembly app into the chunks declared in `src/app/lazy.rs`.
 //!
 //! The splitter must run between the compiler and wasm-bindgen, where Trunk has no hook. This
-//! module therefore starts over from the compiler’s output and replaces the binary that Trunk put
-//! in `dist/`.
+//! program therefore starts over from the compiler’s output and replaces the binary that Trunk put
+//! in `dist/`. `cargo xtask build` runs it in the project root, with `wasm-bindgen` on the `PATH`
+//! and the path of esbuild as its argument.
+
+mod optimize;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::Path;
+use std::env;
+use std::path::{Path, PathBuf};
 
 use anyhow::{Context as _, Result, anyhow, ensure};
 use wasm_split_cli_support::{Options, transform};
 use xshell::{Shell, cmd};
 
 use crate::optimize::optimize;
-use crate::tools::{self, WASM_TARGET};
 
-/// Compiler flags that keep the linker’s relocations, which the splitter needs.
-pub const RUSTFLAGS: &str = "-Clink-args=--emit-relocs";
+/// The compiler’s output, relative to the target directory.
+const BINARY: &str = "wasm32-unknown-unknown/wasm/lock-simulator.wasm";
 
 /// The bundles that most users download anyway, as (bundle name, chunk names). A module goes into
 /// the first bundle for which every listed chunk needs that module.
 const COMMON_BUNDLES: [(&str, &[&str]); 3] =
     [("common", &["page", "check"]), ("page", &["page"]), ("advice", &["advice"])];
 
+fn main() -> Result<()> {
+    let esbuild =
+        env::args_os().nth(1).context("this program must be run by `cargo xtask build`")?;
+    split(&Shell::new()?, Path::new(&esbuild))
+}
+
 /// Writes the core module, its JavaScript glue and the chunks into `dist/`.
-pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
-    let target = tools::target_dir(sh)?;
-    let binary = sh.read_binary_file(target.join(WASM_TARGET).join("wasm/lock-simulator.wasm"))?;
+fn split(sh: &Shell, esbuild: &Path) -> Result<()> {
+    let target = target_dir(sh)?;
+    let binary = sh.read_binary_file(target.join(BINARY))?;
     let scratch = sh.create_temp_dir()?;
     let folder = scratch.path();
     let main = folder.join("lock-simulator.wasm");
@@ -38,7 +47,7 @@ pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
     // Keep the linker’s exports because the chunks call the core’s functions by those names.
     cmd!(
         sh,
-        "{wasm_bindgen} --target web --no-typescript --keep-lld-exports --out-dir {folder} {main}"
+        "wasm-bindgen --target=web --no-typescript --keep-lld-exports --out-dir={folder} {main}"
     )
     .run()?;
     let core = folder.join("lock-simulator_bg.wasm");
@@ -47,10 +56,20 @@ pub fn split(sh: &Shell, wasm_bindgen: &Path) -> Result<()> {
     join_modules(sh, folder, &group_modules(split.prefetch_map))?;
 
     // Bundling everything into one script saves the browser a round trip.
-    let (esbuild, script) = (tools::npm_program(sh, "esbuild")?, folder.join("lock-simulator.js"));
+    let script = folder.join("lock-simulator.js");
     let bundle =
         cmd!(sh, "{esbuild} {script} --bundle --format=esm --log-level=error").quiet().read()?;
     Ok(sh.write_file("dist/lock-simulator.js", bundle)?)
+}
+
+/// Returns Cargo’s target directory, which users can configure.
+fn target_dir(sh: &Shell) -> Result<PathBuf> {
+    let metadata = cmd!(sh, "cargo metadata --no-deps --format-version 1").quiet().read()?;
+    let metadata: serde_json::Value = serde_json::from_str(&metadata)?;
+    Ok(metadata["target_directory"]
+        .as_str()
+        .context("cargo metadata reports no target directory")?
+        .into())
 }
 
 /// Groups modules into files, given the modules that each chunk needs.
@@ -94,7 +113,7 @@ fn join_modules(sh: &Shell, folder: &Path, files: &BTreeMap<String, Vec<String>>
         }
         sh.write_file(Path::new("dist").join(file), bytes)?;
     }
-    sh.write_file(folder.join("parts.js"), include_str!("../templates/parts.js"))?;
+    sh.write_file(folder.join("parts.js"), include_str!("../parts.js"))?;
     sh.copy_file("assets/package/cached.js", folder)?;
     let import = "import { fetchPart as fetch } from './parts.js';";
     Ok(sh.write_file(folder.join("chunks.js"), format!("{import}\n{loader}"))?)

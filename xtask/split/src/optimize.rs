@@ -9,7 +9,7 @@ use anyhow::{Context as _, Result, ensure};
 use sha2::{Digest as _, Sha256};
 use xshell::{Shell, cmd};
 
-const SCRIPT: &str = "xtask/optimize.mjs";
+const SCRIPT: &str = "xtask/split/optimize.mjs";
 
 /// A module to optimize, and the path of its cached result.
 struct Job<'a> {
