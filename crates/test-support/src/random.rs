@@ -370,6 +370,47 @@ pub fn seeded(cases: u32) -> ProptestConfig {
     config
 }
 
+/// Whether a property said anything about an input.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Coverage {
+    /// The input met the property’s condition, and had something to check.
+    Hit,
+    /// The property holds for the input only because it does not apply.
+    Vacuous,
+}
+
+impl Coverage {
+    /// Returns a hit if `condition` is true.
+    pub fn hit_if(condition: bool) -> Coverage {
+        if condition { Coverage::Hit } else { Coverage::Vacuous }
+    }
+}
+
+/// Tests a property that applies only under a condition, on `cases` [`seeded`] inputs.
+///
+/// # Panics
+///
+/// Panics with a shrunk input if the property fails, or if it has fewer than `min_hits` hits.
+#[track_caller]
+pub fn check_with_hits<S: Strategy>(
+    strategy: S,
+    cases: u32,
+    min_hits: u32,
+    property: impl Fn(S::Value) -> Result<Coverage, TestCaseError>,
+) {
+    let hits = Cell::new(0);
+    let config = ProptestConfig { failure_persistence: None, ..seeded(cases) };
+    let result = TestRunner::new(config).run(&strategy, |input| {
+        hits.set(hits.get() + u32::from(property(input)? == Coverage::Hit));
+        Ok(())
+    });
+    if let Err(error) = result {
+        panic!("{error}");
+    }
+    println!("the property applied to {} of {cases} inputs", hits.get());
+    assert!(hits.get() >= min_hits, "the property must apply to at least {min_hits} inputs");
+}
+
 /// The latest value of a [`sample`], which is printed if the test panics.
 struct LastInput<T: ValueTree>(Option<T>);
 

@@ -2,6 +2,9 @@
 //! a sample of the inputs, while `cargo xtask test --exhaustive` runs all of them.
 
 use std::env;
+use std::mem::discriminant;
+
+use locksim_params::Resolved;
 
 fn is_full_sweep() -> bool {
     env::var("LOCK_SIMULATOR_SWEEPS").is_ok_and(|it| it == "all")
@@ -19,10 +22,24 @@ pub fn min_hits(all: usize) -> usize {
     if is_full_sweep() { all } else { all / 20 }
 }
 
-/// Returns every input in a full sweep, and every fourth input otherwise. Use it for inputs that
-/// are slow to test.
-pub fn subsample<T>(all: impl IntoIterator<Item = T>) -> impl Iterator<Item = T> {
-    all.into_iter().step_by(if is_full_sweep() { 1 } else { 4 })
+/// Returns every input in a full sweep. Otherwise returns every fourth input, and then one for each
+/// protocol and workload of the list that those lack. Use it for inputs that are slow to test.
+pub fn subsample<T>(
+    all: impl IntoIterator<Item = T>,
+    run_of: impl Fn(&T) -> Resolved,
+) -> impl Iterator<Item = T> {
+    let step = if is_full_sweep() { 1 } else { 4 };
+    let (regular, others): (Vec<_>, Vec<_>) =
+        all.into_iter().enumerate().partition(|(index, _)| index % step == 0);
+    let (mut protocols, mut workloads) = (Vec::new(), Vec::new());
+    regular.into_iter().chain(others).filter_map(move |(index, input)| {
+        let setup = *run_of(&input).setup();
+        let (protocol, workload) = (discriminant(&setup.profile().protocol), setup.workload.kind());
+        let is_covered = protocols.contains(&protocol) && workloads.contains(&workload);
+        protocols.push(protocol);
+        workloads.push(workload);
+        (index % step == 0 || !is_covered).then_some(input)
+    })
 }
 
 /// Returns whether to test an input of this size. A full sweep tests every input, while a sample

@@ -1,7 +1,7 @@
 // Performs random actions on the page. SESSIONS and ACTIONS set the number of sessions and of
 // actions per session. Each session is seeded with its number, so failures are reproducible.
 
-import { expect, type Page, test } from "@playwright/test";
+import { expect, type Page, errors as playwrightErrors, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
 import { open } from "../simulator";
 
@@ -13,85 +13,118 @@ const KEYS = ["Space", "ArrowLeft", "ArrowRight", "ArrowUp", "Home", "End", "Pag
 const UNDO = ["Control+z", "Control+z", "Control+Shift+z"];
 const WIDTHS = [320, 390, 768, 1280, 1920];
 
-/** Performs one random action and returns a description of it. */
-async function act(page: Page, random: (bound: number) => number): Promise<string> {
-  const choose = <T>(list: T[]) => list[random(list.length)];
-  const pick = async (selector: string) => {
-    const all = await page.locator(selector).all();
-    return all.length > 0 ? choose(all) : undefined;
-  };
-  switch (random(12)) {
-    case 0: {
-      const key = choose(UNDO);
-      await page.keyboard.press(key);
-      return key;
-    }
-    case 1: {
-      const width = choose(WIDTHS);
-      await page.setViewportSize({ width, height: 500 + random(500) });
-      return `${width} px`;
-    }
-    case 2:
-    case 3: {
-      const key = choose(KEYS);
-      await page.keyboard.press(key);
-      return key;
-    }
-    case 4:
-    case 5: {
-      const select = await pick("select:visible:enabled");
-      if (!select) return "no select";
-      const labels = await select.locator("option:not([disabled])").allTextContents();
-      const label = choose(labels);
-      await select.selectOption({ label: label });
-      return `choose ${label}`;
-    }
-    case 6: {
-      const field = await pick("input[type=text]:visible:enabled:not([readonly]), textarea:visible");
-      if (!field) return "no field";
-      const text = choose(INPUTS);
-      await field.fill(text);
-      await page.keyboard.press("Tab");
-      return `type ${text}`;
-    }
-    case 7:
-    case 8: {
-      const stage = await page.locator("#simulator .diagram").boundingBox();
-      if (!stage) return "no diagram";
-      const randomPoint = () => [stage.x + random(stage.width), Math.max(stage.y + random(stage.height), 1)] as const;
-      const handle = await (await pick(".drag-handle:visible, .resize-handle:visible"))?.boundingBox();
-      const from = handle && random(3) > 0 ? ([handle.x + 14, handle.y + 9] as const) : randomPoint();
-      await page.mouse.move(...from);
-      await page.mouse.down();
-      await page.mouse.move(...randomPoint(), { steps: 4 });
-      await page.mouse.up();
-      return `drag from ${from}`;
-    }
-    case 9: {
-      const delta = choose([-1, -1, 1]);
-      await page.evaluate((delta) => {
-        // Stay within this page's history entries, because the entry before them is about:blank.
-        const { navigation } = window as unknown as { navigation: { canGoBack: boolean; canGoForward: boolean } };
-        if (delta < 0 ? navigation.canGoBack : navigation.canGoForward) history.go(delta);
-      }, delta);
-      return delta < 0 ? "back" : "forward";
-    }
-    default: {
-      const button = await pick(
-        "button:visible:enabled, summary:visible, input[type=checkbox]:visible, input[type=radio]:visible:enabled",
-      );
-      const name = await button?.evaluate((it) => it.ariaLabel ?? it.textContent);
-      await button?.click({ force: true, timeout: 2_000 });
-      return `press ${name}`;
-    }
-  }
+type Random = (bound: number) => number;
+
+/** Performs an action and describes it. Returns nothing if the page has no control for it. */
+type Action = (page: Page, random: Random) => Promise<string | undefined>;
+
+const choose = <T>(list: T[], random: Random) => list[random(list.length)];
+
+async function pick(page: Page, selector: string, random: Random) {
+  const all = await page.locator(selector).all();
+  return all.length > 0 ? choose(all, random) : undefined;
 }
+
+const pressOneOf =
+  (keys: string[]): Action =>
+  async (page, random) => {
+    const key = choose(keys, random);
+    await page.keyboard.press(key);
+    return key;
+  };
+
+const resize: Action = async (page, random) => {
+  const width = choose(WIDTHS, random);
+  await page.setViewportSize({ width, height: 500 + random(500) });
+  return `${width} px`;
+};
+
+const select: Action = async (page, random) => {
+  const menu = await pick(page, "select:visible:enabled", random);
+  if (!menu) return;
+  const label = choose(await menu.locator("option:not([disabled])").allTextContents(), random);
+  await menu.selectOption({ label });
+  return `choose ${label}`;
+};
+
+const type: Action = async (page, random) => {
+  const field = await pick(
+    page,
+    "input[type=text]:visible:enabled:not([readonly]), textarea:visible:not([readonly])",
+    random,
+  );
+  if (!field) return;
+  const text = choose(INPUTS, random);
+  await field.fill(text);
+  await page.keyboard.press("Tab");
+  return `type ${text}`;
+};
+
+const drag: Action = async (page, random) => {
+  const stage = await (await pick(page, "#simulator .diagram:visible", random))?.boundingBox();
+  if (!stage) return;
+  const randomPoint = () => [stage.x + random(stage.width), Math.max(stage.y + random(stage.height), 1)] as const;
+  const handle = await (await pick(page, ".drag-handle:visible, .resize-handle:visible", random))?.boundingBox();
+  const from = handle && random(3) > 0 ? ([handle.x + 14, handle.y + 9] as const) : randomPoint();
+  await page.mouse.move(...from);
+  await page.mouse.down();
+  await page.mouse.move(...randomPoint(), { steps: 4 });
+  await page.mouse.up();
+  return `drag from ${from}`;
+};
+
+const navigate: Action = async (page, random) => {
+  const delta = choose([-1, -1, 1], random);
+  const hasMoved = await page.evaluate((delta) => {
+    // Stay within this page's history entries, because the entry before them is about:blank.
+    const { navigation } = window as unknown as { navigation: { canGoBack: boolean; canGoForward: boolean } };
+    const canGo = delta < 0 ? navigation.canGoBack : navigation.canGoForward;
+    if (canGo) history.go(delta);
+    return canGo;
+  }, delta);
+  if (hasMoved) return delta < 0 ? "back" : "forward";
+};
+
+const click: Action = async (page, random) => {
+  const controls =
+    "button:visible:enabled, summary:visible, input[type=checkbox]:visible, input[type=radio]:visible:enabled";
+  const button = await pick(page, controls, random);
+  if (!button) return;
+  const name = await button.evaluate((element) => element.ariaLabel ?? element.textContent);
+  await button.click({ force: true, timeout: 2_000 });
+  return `press ${name}`;
+};
+
+const KINDS = { undo: pressOneOf(UNDO), resize, key: pressOneOf(KEYS), select, type, drag, navigate, click };
+type Kind = keyof typeof KINDS;
+
+/** The kinds of action to draw from. The more important ones are listed twice. */
+const DRAWS: Kind[] = [
+  "undo",
+  "resize",
+  "key",
+  "key",
+  "select",
+  "select",
+  "type",
+  "drag",
+  "drag",
+  "navigate",
+  "click",
+  "click",
+];
+
+/** Returns whether an action failed because its control disappeared or moved after it was picked, which is not a bug. */
+const hasLostControl = (error: Error) =>
+  error instanceof playwrightErrors.TimeoutError ||
+  /not visible|not attached|outside of the viewport/.test(error.message);
 
 for (let session = 0; session < SESSIONS; session += 1) {
   test(`random actions cause no errors, and the URL restores the run: session ${session}`, async ({ page }) => {
     test.setTimeout(60_000 + ACTIONS * 1_000);
     const random = seededRandom(session + 1);
-    const performed: string[] = [];
+    const performed: { kind: Kind; description: string }[] = [];
+    const failures: string[] = [];
     const errors: string[] = [];
     page.on("pageerror", (error) => errors.push(error.message));
     page.on(
@@ -112,12 +145,21 @@ for (let session = 0; session < SESSIONS; session += 1) {
     };
     await devtools.send("Performance.enable");
     let midway: Record<string, number> = {};
-    while (performed.length < ACTIONS) {
-      if (performed.length >= ACTIONS / 2 && !midway.JSHeapUsedSize) midway = await memory();
-      // A control may disappear just as it is clicked, which is not a bug.
-      performed.push(await act(page, random).catch((error: Error) => error.message.split("\n")[0]));
-      expect(errors, [...performed.slice(-8), page.url()].join("\n")).toEqual([]);
+    for (let index = 0; index < ACTIONS; index += 1) {
+      if (index >= ACTIONS / 2 && !midway.JSHeapUsedSize) midway = await memory();
+      const kind = choose(DRAWS, random);
+      const description = await KINDS[kind](page, random).catch((error: Error) => {
+        if (!hasLostControl(error)) throw error;
+        failures.push(error.message);
+      });
+      if (description) performed.push({ kind, description });
+      const recent = performed.slice(-8).map((action) => action.description);
+      expect(errors, [...recent, page.url()].join("\n")).toEqual([]);
     }
+    console.log(`${performed.length} of ${ACTIONS} actions were performed, and ${failures.length} lost their control`);
+    expect(failures.length, failures.join("\n")).toBeLessThanOrEqual(ACTIONS / 20);
+    expect(performed.length, "performed actions").toBeGreaterThanOrEqual(ACTIONS * 0.75);
+    expect(new Set(performed.map((action) => action.kind))).toEqual(new Set(DRAWS));
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);
 

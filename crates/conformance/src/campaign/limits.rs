@@ -11,12 +11,40 @@ use crate::clients::tolerance;
 use crate::history::{Action, History};
 use crate::judge::Findings;
 
+/// What a real run shows about the limits.
+struct Observation {
+    findings: Findings,
+    /// Whether a holder stopped its work because it had lost the lock.
+    has_stopped: bool,
+    /// The time until another client took over from the one that exited, in milliseconds.
+    failover_ms: Option<u64>,
+}
+
 /// Describes the limit of `setup` that a real history exceeds. Returns `None` if the history stays
 /// within the limits, or if they do not apply because the run has several faults.
 pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
+    let observation = Observation {
+        findings: Findings::of(history),
+        has_stopped: history.entries.iter().any(|entry| entry.action == Action::Stops),
+        failover_ms: failover_ms(setup, history),
+    };
+    compare(setup, &observation)
+}
+
+/// Describes the limit of `setup` that a real run exceeds, if only its findings were recorded.
+///
+/// Findings do not show a holder that stops in time after losing its lock. They have no failover
+/// time either. If the model has a client wait to take over, the longest downtime is that wait.
+pub fn exceeded_limit_in_findings(setup: &Setup, findings: Findings) -> Option<String> {
+    let simulated = History::simulate(setup, Duration::ZERO, None);
+    let has_waiter = failover_ms(setup, &simulated).is_some_and(|wait_ms| wait_ms > 0);
+    let failover_ms = has_waiter.then_some(findings.downtime_ms);
+    compare(setup, &Observation { findings, has_stopped: false, failover_ms })
+}
+
+fn compare(setup: &Setup, observation: &Observation) -> Option<String> {
     let [fault] = &setup.faults[..] else { return None };
-    let findings = Findings::of(history);
-    let has_stopped = history.entries.iter().any(|it| it.action == Action::Stops);
+    let Observation { findings, has_stopped, failover_ms } = *observation;
     let kept_lock = !(has_stopped || findings.has_overlap() || findings.has_late_write);
     let check_tolerance = |name: &str, limit: Limit| {
         (!kept_lock && limit.duration.covers(fault.duration()))
@@ -34,8 +62,7 @@ pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
             check_tolerance("outage", outage_tolerance(setup, OutageMode::from_kind(fault.kind)?))
         }
         FaultKind::Crash | FaultKind::Shutdown => {
-            let real_ms = time_to_take_over(history, fault.target.client()?)?;
-            check_maximum("failover time", failover_time(setup), real_ms)
+            check_maximum("failover time", failover_time(setup), failover_ms?)
         }
         FaultKind::Partition if setup.workload.kind().is_leader() => {
             check_maximum("overlap of leaders", leader_overlap(setup), findings.overlap_ms)
@@ -54,6 +81,11 @@ pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
         | FaultKind::StateLossOutage
         | FaultKind::ReleaseFailure => None,
     }
+}
+
+/// Returns the [`time_to_take_over`] from the client that the first fault of `setup` targets.
+fn failover_ms(setup: &Setup, history: &History) -> Option<u64> {
+    time_to_take_over(history, setup.faults.first()?.target.client()?)
 }
 
 /// Returns how long after the exit of `client` no other client held the lock although one wanted

@@ -12,7 +12,7 @@ use std::fmt;
 
 pub use allowed::{AllowedOutcomes, Verdict};
 pub use draw::{draw_cases, predicts_lost_lock};
-pub use limits::exceeded_limit;
+pub use limits::{exceeded_limit, exceeded_limit_in_findings};
 use locksim_model::FaultKind;
 use locksim_params::library::LibraryId;
 use locksim_params::{Query, Resolved};

@@ -3,7 +3,8 @@
 use std::collections::BTreeSet;
 
 use locksim_conformance::campaign::{
-    AllowedOutcomes, Campaign, Verdict, draw_cases, exceeded_limit, predicts_lost_lock, to_json,
+    AllowedOutcomes, Campaign, Verdict, draw_cases, exceeded_limit, exceeded_limit_in_findings,
+    predicts_lost_lock, to_json,
 };
 use locksim_conformance::history::Action::*;
 use locksim_conformance::history::History;
@@ -124,11 +125,30 @@ fn late_write_and_slow_or_missing_takeover_exceed_limits() {
 }
 
 #[test]
-fn latest_campaign_is_large_enough_and_exceeds_no_limit() {
+fn latest_campaign_has_enough_runs_in_which_current_model_loses_a_lock() {
     let campaign = published().pop().expect("a campaign is published");
     let judged = campaign.score(|_| true).judged();
-    assert!(judged >= 500 && campaign.score(|it| it.predicts_lost_lock).judged() * 3 >= judged);
-    assert!(campaign.judgments().all(|(_, it)| it.exceeded_limit.is_none()));
+    let losing = campaign.score(|run| predicts_lost_lock(run.resolved().setup())).judged();
+    assert!(judged >= 500 && losing * 3 >= judged, "{losing} of {judged}");
+}
+
+#[test]
+fn latest_campaign_exceeds_no_limit_of_current_model() {
+    let campaign = published().pop().expect("a campaign is published");
+    let hour_ms = 3_600_000;
+    let worst = Findings { overlap_ms: hour_ms, has_late_write: true, downtime_ms: hour_ms };
+    let mut constrained = 0;
+    for (run, judgment) in campaign.judgments() {
+        let setup = *run.resolved().setup();
+        let exceeded = match &judgment.history {
+            Some(history) => exceeded_limit(&setup, history),
+            None => exceeded_limit_in_findings(&setup, judgment.real),
+        };
+        assert_eq!(exceeded, None, "{}", run.query);
+        assert_eq!(judgment.exceeded_limit, None, "{}", run.query);
+        constrained += usize::from(exceeded_limit_in_findings(&setup, worst).is_some());
+    }
+    assert!(constrained >= 30, "a limit applies to only {constrained} runs");
 }
 
 #[test]

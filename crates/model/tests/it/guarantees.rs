@@ -7,7 +7,8 @@ use locksim_model::trace::SpanKind;
 use locksim_model::{Duration, EventKind, Extent, Fault, FaultKind, ServiceKind, Target, Trace};
 use locksim_params::{ClockAdjustment, Params, ServiceOption};
 use locksim_test_support::{
-    custom_setups, find_overlap, seeded, services_with_tokens, spans_of, update_setups,
+    Coverage, check_with_hits, custom_setups, find_overlap, has_event, services_with_tokens,
+    spans_of, update_setups,
 };
 use proptest::prelude::*;
 
@@ -79,50 +80,64 @@ fn with_healing_partitions(params: Params) -> Params {
     Params { faults: params.faults.filter_map(|_, fault| Some(healed(fault))), ..params }
 }
 
-proptest! {
-    #![proptest_config(seeded(200))]
+/// Returns whether at least two clients have a span of this kind, so that they could overlap.
+fn is_contended(trace: &Trace, kind: SpanKind) -> bool {
+    spans_of(trace, kind).windows(2).any(|pair| pair[0].client != pair[1].client)
+}
 
-    #[test]
-    fn local_leases_never_overlap_unless_service_can_fail(
-        params in any_setups(),
-    ) {
+#[test]
+fn local_leases_never_overlap_unless_service_can_fail() {
+    check_with_hits(any_setups(), 200, 100, |params| {
         let trace = Trace::of(params.resolve().setup());
         let overlap = find_overlap(&spans_of(&trace, SpanKind::LocalLease));
         prop_assert_eq!(trace.outcome.lease_overlap.is_zero(), overlap.is_none());
-        if !service_can_fail(&params) {
-            prop_assert_eq!(overlap, None);
+        if service_can_fail(&params) {
+            return Ok(Coverage::Vacuous);
         }
-    }
+        prop_assert_eq!(overlap, None);
+        Ok(Coverage::hit_if(is_contended(&trace, SpanKind::LocalLease)))
+    });
+}
 
-    #[test]
-    fn slewed_clock_shortens_lease_by_at_most_its_gain(params in any_setups()) {
+#[test]
+fn slewed_clock_shortens_lease_by_at_most_its_gain() {
+    check_with_hits(any_setups(), 1_000, 20, |params| {
+        if !only_slews(&params) {
+            return Ok(Coverage::Vacuous);
+        }
         let trace = Trace::of(params.resolve().setup());
-        if only_slews(&params) {
-            // Each grant or renewal may add to the overlap as much as the clock gains during one
-            // lease, plus 1 ms for the clock's resolution.
-            let renewals = trace.events.iter().filter(|event| {
-                matches!(event.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
-            });
-            let per_lease = params.slew.gain(params.resolve().setup().granted_lease()) + Duration::from_millis(1);
-            let max_overlap = per_lease * renewals.count() as u64;
-            prop_assert!(trace.outcome.lease_overlap <= max_overlap, "{}", trace.outcome.lease_overlap);
-        }
-    }
+        // Each grant or renewal may add to the overlap as much as the clock gains during one
+        // lease, plus 1 ms for the clock's resolution.
+        let renewals = trace.events.iter().filter(|event| {
+            matches!(event.kind, EventKind::Acquired { .. } | EventKind::Renewed { .. })
+        });
+        let per_lease = params.slew.gain(trace.setup.granted_lease()) + Duration::from_millis(1);
+        let max_overlap = per_lease * renewals.count() as u64;
+        prop_assert!(trace.outcome.lease_overlap <= max_overlap, "{}", trace.outcome.lease_overlap);
+        let slews = trace.setup.faults.iter().any(|fault| fault.kind == FaultKind::ClockJump);
+        Ok(Coverage::hit_if(slews && is_contended(&trace, SpanKind::LocalLease)))
+    });
+}
 
-    #[test]
-    fn service_never_grants_lock_to_two_clients_at_same_time(params in any_setups()) {
+#[test]
+fn service_never_grants_lock_to_two_clients_at_same_time() {
+    check_with_hits(any_setups(), 200, 150, |params| {
         let trace = Trace::of(params.resolve().setup());
         prop_assert_eq!(find_overlap(&spans_of(&trace, SpanKind::Ownership)), None);
-    }
+        Ok(Coverage::hit_if(is_contended(&trace, SpanKind::Ownership)))
+    });
+}
 
-    #[test]
-    fn client_owns_lock_throughout_local_lease_unless_service_can_fail(params in any_setups()) {
+#[test]
+fn client_owns_lock_throughout_local_lease_unless_service_can_fail() {
+    check_with_hits(any_setups(), 200, 100, |params| {
         if service_can_fail(&params) {
-            return Ok(());
+            return Ok(Coverage::Vacuous);
         }
         let trace = Trace::of(params.resolve().setup());
         let ownerships = spans_of(&trace, SpanKind::Ownership);
-        for lease in spans_of(&trace, SpanKind::LocalLease) {
+        let leases = spans_of(&trace, SpanKind::LocalLease);
+        for lease in &leases {
             let is_covered = ownerships.iter().any(|ownership| {
                 ownership.client == lease.client
                     && ownership.from <= lease.from
@@ -130,10 +145,13 @@ proptest! {
             });
             prop_assert!(is_covered, "{:?} is not within any of {:?}", lease, ownerships);
         }
-    }
+        Ok(Coverage::hit_if(!leases.is_empty()))
+    });
+}
 
-    #[test]
-    fn tokens_increase_with_each_grant_unless_redis_loses_counter(params in any_setups()) {
+#[test]
+fn tokens_increase_with_each_grant_unless_redis_loses_counter() {
+    check_with_hits(any_setups(), 200, 80, |params| {
         let trace = Trace::of(params.resolve().setup());
         let granted: Vec<Token> = trace
             .events
@@ -150,42 +168,54 @@ proptest! {
         let loses_state = params.service == ServiceKind::Redis
             && trace.setup.faults.iter().any(|fault| loses_state(fault.kind));
         if !loses_state {
-            prop_assert!(granted.is_sorted_by(|earlier, later| earlier < later), "{granted:?} {}", params.resolve().print());
+            let increase = granted.is_sorted_by(|earlier, later| earlier < later);
+            prop_assert!(increase, "{granted:?} {}", params.resolve().print());
         }
-        if !params.resolve().setup().profile().has_tokens {
+        if !trace.setup.profile().has_tokens {
             prop_assert!(granted.is_empty());
         } else if params.service == ServiceKind::Chubby || params.service == ServiceKind::Redis {
             prop_assert!(granted.first().is_none_or(|first| *first == Token::FIRST));
         }
-    }
+        Ok(Coverage::hit_if(!loses_state && granted.len() > 1))
+    });
+}
 
-    #[test]
-    fn every_waiter_acquires_or_aborts_after_partitions_heal(
-        params in custom_setups(services_with_tokens()).prop_map(with_healing_partitions),
-    ) {
+#[test]
+fn every_waiter_acquires_or_aborts_after_partitions_heal() {
+    let setups = custom_setups(services_with_tokens()).prop_map(with_healing_partitions);
+    check_with_hits(setups, 200, 20, |params| {
         let trace = Trace::of(params.resolve().setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
         prop_assert_eq!(&trace.outcome.unfinished, &[]);
-    }
+        let is_partition = |kind| matches!(kind, EventKind::Partitioned { .. });
+        Ok(Coverage::hit_if(has_event(&trace, is_partition)))
+    });
+}
 
-    #[test]
-    fn every_client_acquires_lock_if_redis_recovers(
-        params in custom_setups(&[ServiceKind::Redis]).prop_map(with_healing_partitions),
-    ) {
-        let is_permanent = |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
-        if !params.resolve().setup().faults.iter().any(is_permanent) {
-            let trace = Trace::of(params.resolve().setup());
-            prop_assert_eq!(&trace.outcome.waiting, &[]);
-            prop_assert_eq!(&trace.outcome.unfinished, &[]);
+#[test]
+fn every_client_acquires_lock_if_redis_recovers() {
+    let setups = custom_setups(&[ServiceKind::Redis]).prop_map(with_healing_partitions);
+    check_with_hits(setups, 200, 90, |params| {
+        let is_permanent =
+            |fault: &Fault| (fault.kind, fault.extent) == (FaultKind::Restart, Extent::Forever);
+        let setup = *params.resolve().setup();
+        if setup.faults.iter().any(is_permanent) {
+            return Ok(Coverage::Vacuous);
         }
-    }
+        let trace = Trace::of(&setup);
+        prop_assert_eq!(&trace.outcome.waiting, &[]);
+        prop_assert_eq!(&trace.outcome.unfinished, &[]);
+        Ok(Coverage::hit_if(!setup.faults.is_empty()))
+    });
+}
 
-    #[test]
-    fn waiter_reports_session_ended_only_after_losing_session(params in custom_setups(services_with_tokens())) {
+#[test]
+fn waiter_reports_session_ended_only_after_losing_session() {
+    check_with_hits(custom_setups(services_with_tokens()), 1_000, 20, |params| {
         let trace = Trace::of(params.resolve().setup());
+        let report = EventKind::Aborted { reason: AbortReason::SessionEnded };
         for (index, event) in trace.events.iter().enumerate() {
-            let reason = AbortReason::SessionEnded;
-            if event.kind != (EventKind::Aborted { reason }) {
+            if event.kind != report {
                 continue;
             }
             let me = event.client();
@@ -195,13 +225,14 @@ proptest! {
                 }
                 // The client may also assume that its session is lost when it cannot reach the
                 // service.
-                EventKind::Partitioned { .. } | EventKind::MessageDelayed { .. } | EventKind::Paused { .. } => {
-                    event.client() == me
-                }
+                EventKind::Partitioned { .. }
+                | EventKind::MessageDelayed { .. }
+                | EventKind::Paused { .. } => event.client() == me,
                 EventKind::LeaderLost => true,
                 _ => false,
             });
             prop_assert!(lost, "{:?}", event);
         }
-    }
+        Ok(Coverage::hit_if(has_event(&trace, |kind| kind == report)))
+    });
 }

@@ -349,7 +349,8 @@ fn holder_survives_outage_within_limit() {
 
 #[test]
 fn update_and_job_limits_hold_for_1000_seeds() {
-    for service in sweep::subsample(ServiceKind::KEYWORDS) {
+    let run_of = |service: &&&str| resolve_query(&format!("service={service}"));
+    for service in sweep::subsample(ServiceKind::KEYWORDS, run_of) {
         for workload in ["update", "cron"] {
             let query = format!("service={service}&workload={workload}&lease=15&work=6&jitter=30");
             let lock = resolve_query(&query);

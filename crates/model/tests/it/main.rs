@@ -31,6 +31,7 @@ mod search_stateright;
 mod services;
 mod storage;
 mod support;
+mod sweep;
 mod termination;
 mod validation;
 mod worst_cases;

@@ -3,7 +3,7 @@
 use locksim_model::search::{Bounds, FaultKinds, SearchProgress, SearchResult};
 use locksim_model::{Duration, Outcome, Property, ServiceKind, Setup, StorageCheckKind};
 use locksim_params::search::parse_kinds;
-use locksim_params::{AnalysisOptions, Params, Query, RenewalChoice};
+use locksim_params::{AnalysisOptions, Params, Query, RenewalChoice, Resolved};
 use locksim_test_support::{
     parse_bounds, resolve_query, seconds, services_with_tokens, start_search, sweep,
 };
@@ -12,6 +12,10 @@ use crate::support::services_and_policies;
 
 fn kinds(keywords: &str) -> FaultKinds {
     parse_kinds(keywords, '.').expect("fault kinds should be valid")
+}
+
+fn default_run(service: ServiceKind) -> Resolved {
+    Params { service, ..Params::default() }.resolve()
 }
 
 fn search(params: Params, bounds: Bounds) -> SearchResult {
@@ -122,7 +126,7 @@ fn search_finds_violations_of_single_fault_scenarios() {
 
 #[test]
 fn fencing_prevents_late_write_from_overwriting_newer_value() {
-    for &service in sweep::subsample(services_with_tokens()) {
+    for &service in sweep::subsample(services_with_tokens(), |service| default_run(**service)) {
         let fenced = Params { service, storage: StorageCheckKind::Fencing, ..Params::default() };
         assert_eq!(search(fenced, parse_bounds("overwritten")).counterexample, None, "{service:?}");
         let two_faults = parse_bounds("overwritten:2:pause.delay");
@@ -132,7 +136,7 @@ fn fencing_prevents_late_write_from_overwriting_newer_value() {
 
 #[test]
 fn fencing_can_lose_update_unless_reads_are_fenced() {
-    for &service in sweep::subsample(services_with_tokens()) {
+    for &service in sweep::subsample(services_with_tokens(), |service| default_run(**service)) {
         let fenced = Params { service, storage: StorageCheckKind::Fencing, ..Params::default() };
         let bounds = Bounds::default();
         let run =
@@ -227,13 +231,14 @@ fn single_lost_message_never_loses_data() {
 
 #[test]
 fn no_lease_overlap_with_two_pauses_delays_or_partitions() {
-    for (service, kinds) in sweep::subsample([
+    let cases = [
         (ServiceKind::Etcd, "pause.delay.partition"),
         (ServiceKind::ZooKeeper, "pause.delay.partition"),
         (ServiceKind::Chubby, "pause.delay.partition"),
         (ServiceKind::Redis, "pause.delay.partition"),
         (ServiceKind::Redlock, "pause.delay"),
-    ]) {
+    ];
+    for (service, kinds) in sweep::subsample(cases, |(service, _)| default_run(*service)) {
         let plain = shortened(Params { service, ..Params::default() });
         let renews = Params { renew: RenewalChoice::On, abort_on_lease_loss: true, ..plain };
         for (params, kinds) in [(plain, kinds), (renews, "pause.delay")] {

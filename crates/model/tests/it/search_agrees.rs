@@ -52,7 +52,7 @@ fn assert_agree_on(base: Resolved, kinds: FaultKinds, max_faults: u8) {
 
 #[test]
 fn search_agrees_with_brute_force_for_one_fault() {
-    for query in sweep::subsample([
+    let queries = [
         "lease=2&latency=100",
         "lease=2&latency=0&check=on&storage=fencing",
         "lease=2&renew=on&abort=on&clients=3",
@@ -74,14 +74,15 @@ fn search_agrees_with_brute_force_for_one_fault() {
         "service=shedlock&lease=1&retry=500",
         "service=shedlock&lease=1&retry=500&db-time=on&storage=transaction",
         "service=consul&lock-delay=1&latency=0",
-    ]) {
+    ];
+    for query in sweep::subsample(queries, |query| small(query)) {
         assert_agree(query, FaultKinds::ALL, 1);
     }
 }
 
 #[test]
 fn search_agrees_with_brute_force_for_two_faults() {
-    for (query, kinds) in sweep::subsample([
+    let cases = [
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&fence-reads=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
@@ -90,18 +91,20 @@ fn search_agrees_with_brute_force_for_two_faults() {
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "restart.crash"),
         ("service=kubernetes&lease=1&interval=0.5&work=0&latency=100", "delay.crash.revoke"),
         ("service=postgres&keepalive=1&work=0&latency=100", "delay.crash.failover"),
-    ]) {
+    ];
+    for (query, kinds) in sweep::subsample(cases, |(query, _)| small(query)) {
         assert_agree(query, parse_kinds(kinds, '.').expect("fault kinds should be valid"), 2);
     }
 }
 
 #[test]
 fn search_keeps_faults_of_base_run() {
-    for query in sweep::subsample([
+    let queries = [
         "service=redlock&nodes=3&lease=1&retry=500&faults=partition:A-redis3:0",
         "lease=2&latency=100&faults=pause:A:work:2,delay:B-storage:write:1",
         "lease=2&latency=100&faults=partition:A-service:1:2,failover:service:1",
-    ]) {
+    ];
+    for query in sweep::subsample(queries, |query| small(query)) {
         assert_agree(query, FaultKinds::ALL, 1);
     }
 }
@@ -184,14 +187,15 @@ fn zero_fault_search_agrees_with_base_run() {
 
 #[test]
 fn search_agrees_with_brute_force_for_jobs_and_leaders() {
-    for query in sweep::subsample([
+    let queries = [
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
         "workload=leader&service=postgres&interval=1&deadline=1&keepalive=2&work=1&latency=0",
         "workload=cron&service=shedlock&lease=1&every=2&hold=1&latency=0",
-    ]) {
+    ];
+    for query in sweep::subsample(queries, |query| small(query)) {
         assert_agree(query, FaultKinds::ALL, 1);
     }
 }

@@ -33,7 +33,7 @@ fn resolve_custom(query: &str) -> Resolved {
 
 #[test]
 fn model_checker_agrees_for_every_service_and_storage() {
-    for params in sweep::subsample(services_and_policies()) {
+    for params in sweep::subsample(services_and_policies(), |params| params.resolve()) {
         let quick = Params {
             lease: seconds(2),
             work: Duration::ZERO,
@@ -64,14 +64,15 @@ fn model_checker_agrees_for_every_service_and_storage() {
 
 #[test]
 fn model_checker_agrees_for_two_faults() {
-    for (query, kinds) in sweep::subsample([
+    let cases = [
         ("lease=2&work=0&latency=0", "pause.delay"),
         ("lease=2&work=0&latency=0&storage=fencing&fence-reads=on", "pause.crash"),
         ("lease=2&work=0&latency=100&storage=fencing", "delay.crash"),
         ("service=zookeeper&lease=1&tick=0.5&work=0&storage=fencing", "delay.crash.failover"),
         ("service=redis&lease=0.5&retry=500&work=0&latency=100", "delay.jump.failover"),
         ("service=redlock&nodes=3&lease=0.5&retry=500&work=0&latency=100", "delay.restart"),
-    ]) {
+    ];
+    for (query, kinds) in sweep::subsample(cases, |(query, _)| resolve_custom(query)) {
         let kinds = parse_kinds(kinds, '.').expect("fault kinds should be valid");
         for property in applicable_properties(&resolve_custom(query)) {
             assert_agree(resolve_custom(query), Bounds { property, max_faults: 2, kinds });
@@ -105,12 +106,13 @@ fn model_checker_agrees_for_random_parameters() {
 
 #[test]
 fn model_checker_agrees_for_jobs_and_leaders() {
-    for query in sweep::subsample([
+    let queries = [
         "workload=cron&service=redis&lease=1&every=2&hold=1&latency=0",
         "workload=cron&lease=2&every=3&storage=idempotent&latency=0",
         "workload=leader&lease=2&work=1&deadline=1&latency=0",
         "workload=leader&service=kubernetes&lease=2&interval=1&work=1&latency=0",
-    ]) {
+    ];
+    for query in sweep::subsample(queries, |query| resolve_custom(query)) {
         let run = resolve_custom(query);
         for property in applicable_properties(&run) {
             assert_agree(run, Bounds { property, max_faults: 1, kinds: FaultKinds::ALL });
