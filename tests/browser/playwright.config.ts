@@ -1,5 +1,6 @@
 import { fileURLToPath } from "node:url";
 import { defineConfig } from "@playwright/test";
+import { HAS_PINNED_FONTS } from "./simulator";
 
 const port = Number(process.env.LOCK_SIMULATOR_PORT ?? 41897);
 
@@ -37,11 +38,11 @@ export default defineConfig({
     browserName: "chromium",
     launchOptions: withFont("wide"),
   },
-  // Every test runs with a wide font. Layout tests run again with a narrow font.
-  projects: [
-    { name: "wide font" },
-    { name: "narrow font", grep: /@layout/, use: { launchOptions: withFont("narrow") } },
-  ],
+  // Every test runs with a wide font. Layout tests run again with a narrow font. Without pinned fonts,
+  // the only layout tests that run are the smoke tests, which then assert no fit.
+  projects: HAS_PINNED_FONTS
+    ? [{ name: "wide font" }, { name: "narrow font", grep: /@layout/, use: { launchOptions: withFont("narrow") } }]
+    : [{ name: "wide font", grepInvert: /@layout(?!.*@smoke)/ }],
   webServer: {
     command: `node server.mjs ${port}`,
     url: site,

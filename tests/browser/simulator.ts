@@ -1,5 +1,5 @@
 import AxeBuilder from "@axe-core/playwright";
-import { expect, type Page } from "@playwright/test";
+import { expect, type Locator, type Page } from "@playwright/test";
 
 /** Opens the simulator with a query string and waits for the app to start. */
 export async function open(page: Page, query = "") {
@@ -24,6 +24,15 @@ export const SCREENS = [
   { width: 390, height: 844 },
   { width: 1280, height: 720 },
 ];
+
+/** Whether Chromium uses the fonts in `fonts`. Elsewhere it uses the system's, so text has other sizes. */
+export const HAS_PINNED_FONTS = process.platform === "linux";
+
+/** Expects an element to be entirely within the viewport, or only to be visible if the fonts are not pinned. */
+export async function expectToFit(part: Locator) {
+  if (HAS_PINNED_FONTS) await expect(part).toBeInViewport({ ratio: 1 });
+  else await expect(part).toBeVisible();
+}
 
 /** Returns the diagram's pixels. */
 export const pixels = (page: Page) => diagram(page).evaluate((canvas: HTMLCanvasElement) => canvas.toDataURL());

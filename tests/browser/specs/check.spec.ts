@@ -1,7 +1,15 @@
 // The Check my lock page and its entry points.
 
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, blockRequests, caption, collectErrors, open, scrollsHorizontally } from "../simulator";
+import {
+  axeViolations,
+  blockRequests,
+  caption,
+  collectErrors,
+  expectToFit,
+  open,
+  scrollsHorizontally,
+} from "../simulator";
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
 
@@ -113,7 +121,7 @@ test("a pasted configuration gets its fix as an edit, on the first screen of the
   await expect(page.locator(".fix ins")).toHaveText(
     '@SchedulerLock(name = "secret", lockAtMostFor = "PT1M10S", lockAtLeastFor = "PT10S")',
   );
-  await expect(page.locator(".fix ins")).toBeInViewport({ ratio: 1 });
+  await expectToFit(page.locator(".fix ins"));
   await expect(page.getByText("For about one run every")).toBeVisible();
   expect(page.url()).not.toContain("secret");
   expect(await axeViolations(page)).toEqual([]);

@@ -1,7 +1,16 @@
 // The lesson's page: its steps, its URL and its slides.
 
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, caption, collectErrors, diagram, SCREENS, scrollsHorizontally } from "../simulator";
+import {
+  axeViolations,
+  caption,
+  collectErrors,
+  diagram,
+  expectToFit,
+  HAS_PINNED_FONTS,
+  SCREENS,
+  scrollsHorizontally,
+} from "../simulator";
 
 const next = (page: Page) => page.getByRole("button", { name: "Next", exact: true });
 const title = (page: Page) => page.getByRole("heading", { level: 1 });
@@ -55,9 +64,9 @@ for (const size of SCREENS) {
   }, async ({ page }) => {
     await page.setViewportSize(size);
     await walk(page, async () => {
-      await expect(next(page)).toBeInViewport({ ratio: 1 });
+      await expectToFit(next(page));
       // The full map may scroll.
-      if (page.url().endsWith("step=map")) return;
+      if (!HAS_PINNED_FONTS || page.url().endsWith("step=map")) return;
       const bar = (await page.getByRole("navigation", { name: "Steps" }).boundingBox())!;
       for (const part of [page.locator(".premise"), diagram(page), page.locator("#simulator .strip")]) {
         const { y, height } = (await part.boundingBox())!;

@@ -2,7 +2,18 @@
 
 import { expect, type Page, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
-import { axeViolations, blockRequests, caption, collectErrors, diagram, open, pixels, SCREENS } from "../simulator";
+import {
+  axeViolations,
+  blockRequests,
+  caption,
+  collectErrors,
+  diagram,
+  expectToFit,
+  HAS_PINNED_FONTS,
+  open,
+  pixels,
+  SCREENS,
+} from "../simulator";
 
 const controls = (page: Page) => ({
   service: page.getByRole("combobox", { name: "Lock service" }),
@@ -23,9 +34,8 @@ for (const size of SCREENS) {
     const top = (await diagram(page).boundingBox())!.y;
     async function expectScreen(verdict: string) {
       await expect(caption(page)).toHaveText(verdict);
-      for (const part of [service, scenario, fencing, lease, pause, ...result])
-        await expect(part).toBeInViewport({ ratio: 1 });
-      expect((await diagram(page).boundingBox())!.y).toBe(top);
+      for (const part of [service, scenario, fencing, lease, pause, ...result]) await expectToFit(part);
+      if (HAS_PINNED_FONTS) expect((await diagram(page).boundingBox())!.y).toBe(top);
     }
     await expectScreen("B’s write is lost.");
     await fencing.click();
@@ -41,8 +51,8 @@ for (const size of SCREENS) {
     await expect(fencing).toHaveAccessibleDescription(/Redlock has no fencing token/);
     await scenario.selectOption("clock-jump");
     await expect(caption(page)).toHaveText("A’s write is lost.");
-    for (const part of result) await expect(part).toBeInViewport({ ratio: 1 });
-    expect(await page.evaluate(() => scrollY)).toBe(0);
+    for (const part of result) await expectToFit(part);
+    if (HAS_PINNED_FONTS) expect(await page.evaluate(() => scrollY)).toBe(0);
   });
 
   test(`Share shows the link and the embed code without scrolling at ${size.width} px`, { tag: "@layout" }, async ({
