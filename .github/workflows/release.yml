@@ -1,10 +1,12 @@
 name: Release
 
-# Pushing a tag such as v1.2.0 publishes the tested site as an archive, and also publishes the npm
-# package if NPM_PACKAGE is set. See docs/releasing.md.
+# Pushing a tag such as v1.2.0 publishes the tested site as an archive, the `locksim` binaries, and
+# the npm package if NPM_PACKAGE is set. Starting the workflow by hand is a rehearsal, which builds
+# the same files and publishes nothing. See docs/releasing.md.
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -12,21 +14,37 @@ permissions:
 jobs:
   site:
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
+    env:
+      NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
+    outputs:
+      prerelease: ${{ steps.version.outputs.prerelease }}
     steps:
       - uses: actions/checkout@v7
       - uses: ./.github/actions/setup
-      - name: Check that the tag matches the version in Cargo.toml
-        run: grep --fixed-strings --line-regexp "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
-      - run: cargo xtask test --only lints,native,build,chromium
-        env:
-          NPM_PACKAGE: ${{ vars.NPM_PACKAGE }}
-          SITE_ADDRESS: ${{ vars.SITE_ADDRESS }}
-      - name: Rebuild the site to work at any URL, keeping the npm package built with SITE_ADDRESS
+      - name: Read the version, and check that a pushed tag matches it
+        id: version
         run: |
+          version=$(sed -n 's/^version = "\(.*\)"$/\1/p' Cargo.toml)
+          if [[ $GITHUB_EVENT_NAME == push && $GITHUB_REF_NAME != "v$version" ]]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but the version in Cargo.toml requires v$version."
+            exit 1
+          fi
+          if [[ $version == *-* ]]; then prerelease=true; else prerelease=false; fi
+          echo "prerelease=$prerelease" >> "$GITHUB_OUTPUT"
+      - run: cargo xtask test --only native,slow,lints
+      - name: Build the npm package, which links to SITE_ADDRESS
+        run: |
+          cargo xtask build
           mv dist/lock-simulator.tgz "$RUNNER_TEMP"
+        env:
+          SITE_ADDRESS: ${{ vars.SITE_ADDRESS }}
+      - name: Build the site, which works at any URL
+        run: |
           cargo xtask build
           mv "$RUNNER_TEMP/lock-simulator.tgz" dist
+      # This suite builds nothing, so it tests exactly the files that are published.
+      - run: cargo xtask test --only chromium
       - run: tar --create --gzip --file site.tar.gz --directory dist .
       - uses: actions/upload-artifact@v6
         with:
@@ -35,6 +53,7 @@ jobs:
 
   release:
     needs: site
+    if: github.event_name == 'push'
     timeout-minutes: 10
     runs-on: ubuntu-latest
     permissions:
@@ -43,9 +62,11 @@ jobs:
       - uses: actions/download-artifact@v7
         with:
           name: site
-      - run: gh release create "$GITHUB_REF_NAME" site.tar.gz --repo "$GITHUB_REPOSITORY" --generate-notes
+      - run: gh release create "$GITHUB_REF_NAME" site.tar.gz --generate-notes --prerelease="$PRERELEASE"
         env:
+          GH_REPO: ${{ github.repository }}
           GH_TOKEN: ${{ github.token }}
+          PRERELEASE: ${{ needs.site.outputs.prerelease }}
 
   npm:
     needs: site
@@ -66,6 +87,60 @@ jobs:
           node-version: 24
           registry-url: ${{ steps.registry.outputs.url }}
       - run: tar --extract --file site.tar.gz ./lock-simulator.tgz
-      - run: npm publish ./lock-simulator.tgz --access public --provenance
+      - run: npm publish ./lock-simulator.tgz --access public --tag "$TAG" --provenance="$PROVENANCE" --dry-run="$DRY_RUN"
         env:
           NODE_AUTH_TOKEN: ${{ secrets.NPM_TOKEN }}
+          TAG: ${{ needs.site.outputs.prerelease == 'true' && 'next' || 'latest' }}
+          # npm rejects provenance from a private repository.
+          PROVENANCE: ${{ !github.event.repository.private }}
+          DRY_RUN: ${{ github.event_name != 'push' }}
+
+  # No job above waits for the binaries, so a failure here cannot hold back the site.
+  binaries:
+    continue-on-error: true
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { os: ubuntu-latest, target: x86_64-unknown-linux-musl }
+          - { os: macos-latest, target: aarch64-apple-darwin }
+          - { os: windows-latest, target: x86_64-pc-windows-msvc }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    defaults:
+      run:
+        shell: bash
+    env:
+      TARGET: ${{ matrix.target }}
+    steps:
+      - uses: actions/checkout@v7
+      - uses: ./.github/actions/setup
+      - name: Build, try and pack locksim
+        run: |
+          rustup target add "$TARGET"
+          cargo install --locked --path crates/cli --target "$TARGET" --root target/install
+          target/install/bin/locksim run
+          cp LICENSE-APACHE LICENSE-MIT target/install/bin
+          tar -czf "locksim-$TARGET.tar.gz" -C target/install/bin .
+      - uses: actions/upload-artifact@v6
+        with:
+          name: locksim-${{ matrix.target }}
+          path: locksim-${{ matrix.target }}.tar.gz
+
+  # A rehearsal skips `release`, and therefore this job.
+  attach-binaries:
+    needs: [release, binaries]
+    continue-on-error: true
+    timeout-minutes: 10
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v7
+        with:
+          pattern: locksim-*
+          merge-multiple: true
+      - run: gh release upload "$GITHUB_REF_NAME" locksim-*.tar.gz --clobber
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}

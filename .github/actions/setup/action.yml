@@ -19,5 +19,5 @@ runs:
     - uses: actions/cache@v6
       with:
         path: ${{ env.LOCK_SIMULATOR_CACHE }}
-        key: tools-${{ runner.os }}-${{ github.job }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs') }}
+        key: tools-${{ runner.os }}-${{ github.job }}-${{ hashFiles('Cargo.lock', 'xtask/src/tools.rs', 'xtask/bindgen/**') }}
         restore-keys: tools-${{ runner.os }}-${{ github.job }}-
