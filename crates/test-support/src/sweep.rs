@@ -6,7 +6,8 @@ use std::mem::discriminant;
 
 use locksim_params::Resolved;
 
-fn is_full_sweep() -> bool {
+/// Returns whether all inputs are tested.
+pub fn is_full_sweep() -> bool {
     env::var("LOCK_SIMULATOR_SWEEPS").is_ok_and(|it| it == "all")
 }
 
@@ -23,7 +24,8 @@ pub fn min_hits(all: usize) -> usize {
 }
 
 /// Returns every input in a full sweep. Otherwise returns every fourth input, and then one for each
-/// protocol and workload of the list that those lack. Use it for inputs that are slow to test.
+/// protocol, workload and storage check of the list that those lack. Use it for inputs that are
+/// slow to test.
 pub fn subsample<T>(
     all: impl IntoIterator<Item = T>,
     run_of: impl Fn(&T) -> Resolved,
@@ -31,15 +33,21 @@ pub fn subsample<T>(
     let step = if is_full_sweep() { 1 } else { 4 };
     let (regular, others): (Vec<_>, Vec<_>) =
         all.into_iter().enumerate().partition(|(index, _)| index % step == 0);
-    let (mut protocols, mut workloads) = (Vec::new(), Vec::new());
+    let (mut protocols, mut workloads, mut checks) = (Vec::new(), Vec::new(), Vec::new());
     regular.into_iter().chain(others).filter_map(move |(index, input)| {
-        let setup = *run_of(&input).setup();
-        let (protocol, workload) = (discriminant(&setup.profile().protocol), setup.workload.kind());
-        let is_covered = protocols.contains(&protocol) && workloads.contains(&workload);
-        protocols.push(protocol);
-        workloads.push(workload);
-        (index % step == 0 || !is_covered).then_some(input)
+        let run = run_of(&input);
+        let is_new = insert(&mut protocols, discriminant(&run.setup().profile().protocol))
+            | insert(&mut workloads, run.params().workload)
+            | insert(&mut checks, run.params().storage);
+        (index % step == 0 || is_new).then_some(input)
     })
+}
+
+/// Adds `value` to `seen`, and returns whether it was missing.
+fn insert<T: PartialEq>(seen: &mut Vec<T>, value: T) -> bool {
+    let is_new = !seen.contains(&value);
+    seen.push(value);
+    is_new
 }
 
 /// Returns whether to test an input of this size. A full sweep tests every input, while a sample

@@ -159,7 +159,8 @@ for (let session = 0; session < SESSIONS; session += 1) {
     console.log(`${performed.length} of ${ACTIONS} actions were performed, and ${failures.length} lost their control`);
     expect(failures.length, failures.join("\n")).toBeLessThanOrEqual(ACTIONS / 20);
     expect(performed.length, "performed actions").toBeGreaterThanOrEqual(ACTIONS * 0.75);
-    expect(new Set(performed.map((action) => action.kind))).toEqual(new Set(DRAWS));
+    // A short session may lack a kind of action by chance.
+    if (ACTIONS >= 200) expect(new Set(performed.map((action) => action.kind))).toEqual(new Set(DRAWS));
     const end = await memory();
     expect(end.JSHeapUsedSize - midway.JSHeapUsedSize, "heap growth in bytes").toBeLessThan(8_000_000);
 

@@ -318,7 +318,7 @@ test("on a 640 x 360 slide, the verdict is below the diagram and both are in vie
   for (const part of [diagram(page), caption(page)]) await expect(part).toBeInViewport({ ratio: 0.99 });
 });
 
-test("in a short window, each button scrolls its result into view", async ({ page }) => {
+test("in a short window, each button scrolls its result into view", { tag: "@layout" }, async ({ page }) => {
   await page.setViewportSize({ width: 640, height: 360 });
   await open(page);
   await page.getByRole("button", { name: "Play", exact: true }).first().press("Enter");

@@ -33,8 +33,8 @@ pub fn exceeded_limit(setup: &Setup, history: &History) -> Option<String> {
 
 /// Describes the limit of `setup` that a real run exceeds, if only its findings were recorded.
 ///
-/// Findings do not show a holder that stops in time after losing its lock. They have no failover
-/// time either. If the model has a client wait to take over, the longest downtime is that wait.
+/// Findings do not show a holder that lost its lock and stopped in time. They lack the failover time
+/// too, so the longest downtime stands in for it, provided that a client is waiting in the model.
 pub fn exceeded_limit_in_findings(setup: &Setup, findings: Findings) -> Option<String> {
     let simulated = History::simulate(setup, Duration::ZERO, None);
     let has_waiter = failover_ms(setup, &simulated).is_some_and(|wait_ms| wait_ms > 0);

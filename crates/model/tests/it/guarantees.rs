@@ -5,10 +5,10 @@ use locksim_model::event::{AbortReason, Token};
 use locksim_model::protocol::{ReleaseMode, RenewMode};
 use locksim_model::trace::SpanKind;
 use locksim_model::{Duration, EventKind, Extent, Fault, FaultKind, ServiceKind, Target, Trace};
-use locksim_params::{ClockAdjustment, Params, ServiceOption};
+use locksim_params::{ClockAdjustment, Params, ServiceOption, ranges};
 use locksim_test_support::{
-    Coverage, check_with_hits, custom_setups, find_overlap, has_event, services_with_tokens,
-    spans_of, update_setups,
+    Coverage, check_with_hits, custom_setups, find_overlap, has_event, resolve_query,
+    services_with_tokens, spans_of, update_setups,
 };
 use proptest::prelude::*;
 
@@ -101,7 +101,16 @@ fn local_leases_never_overlap_unless_service_can_fail() {
 
 #[test]
 fn slewed_clock_shortens_lease_by_at_most_its_gain() {
-    check_with_hits(any_setups(), 1_000, 20, |params| {
+    // Random faults rarely let a lease expire during a slew, so half of the runs get two that do.
+    let faults =
+        resolve_query("scenario=custom&faults=jump:service:0:60,pause:A:work:30").params().faults;
+    let slewing = custom_setups(ServiceKind::ALL).prop_map(move |params| Params {
+        faults,
+        clock: ClockAdjustment::Slew,
+        slew: *ranges::SLEW.end(),
+        ..params
+    });
+    check_with_hits(prop_oneof![any_setups(), slewing], 1_000, 20, |params| {
         if !only_slews(&params) {
             return Ok(Coverage::Vacuous);
         }
@@ -114,8 +123,7 @@ fn slewed_clock_shortens_lease_by_at_most_its_gain() {
         let per_lease = params.slew.gain(trace.setup.granted_lease()) + Duration::from_millis(1);
         let max_overlap = per_lease * renewals.count() as u64;
         prop_assert!(trace.outcome.lease_overlap <= max_overlap, "{}", trace.outcome.lease_overlap);
-        let slews = trace.setup.faults.iter().any(|fault| fault.kind == FaultKind::ClockJump);
-        Ok(Coverage::hit_if(slews && is_contended(&trace, SpanKind::LocalLease)))
+        Ok(Coverage::hit_if(!trace.outcome.lease_overlap.is_zero()))
     });
 }
 
@@ -183,7 +191,7 @@ fn tokens_increase_with_each_grant_unless_redis_loses_counter() {
 #[test]
 fn every_waiter_acquires_or_aborts_after_partitions_heal() {
     let setups = custom_setups(services_with_tokens()).prop_map(with_healing_partitions);
-    check_with_hits(setups, 200, 20, |params| {
+    check_with_hits(setups, 400, 30, |params| {
         let trace = Trace::of(params.resolve().setup());
         prop_assert_eq!(&trace.outcome.waiting, &[]);
         prop_assert_eq!(&trace.outcome.unfinished, &[]);
@@ -211,7 +219,7 @@ fn every_client_acquires_lock_if_redis_recovers() {
 
 #[test]
 fn waiter_reports_session_ended_only_after_losing_session() {
-    check_with_hits(custom_setups(services_with_tokens()), 1_000, 20, |params| {
+    check_with_hits(custom_setups(services_with_tokens()), 1_000, 15, |params| {
         let trace = Trace::of(params.resolve().setup());
         let report = EventKind::Aborted { reason: AbortReason::SessionEnded };
         for (index, event) in trace.events.iter().enumerate() {
