@@ -103,38 +103,6 @@ jobs:
       - id: deployment
         uses: actions/deploy-pages@v5
 
-  # This job has never been run (see docs/releasing.md), so it neither blocks the deployment nor
-  # fails the workflow.
-  other-systems:
-    continue-on-error: true
-    strategy:
-      fail-fast: false
-      matrix:
-        os: [windows-latest, macos-latest]
-    runs-on: ${{ matrix.os }}
-    timeout-minutes: 90
-    defaults:
-      run:
-        shell: bash
-    steps:
-      - uses: actions/checkout@v7
-      - uses: ./.github/actions/setup
-      - name: Serve the page
-        timeout-minutes: 30
-        run: |
-          cargo xtask serve --port 8080 > "$RUNNER_TEMP/serve.log" 2>&1 &
-          trap 'cat "$RUNNER_TEMP/serve.log"' EXIT
-          until curl --silent --output /dev/null http://127.0.0.1:8080/; do
-            kill -0 $!
-            sleep 5
-          done
-          curl --fail --head http://127.0.0.1:8080/lock-simulator_bg.wasm
-          kill $!
-      - if: ${{ !cancelled() }}
-        run: cargo xtask test --verbose
-      - if: ${{ !cancelled() }}
-        run: cargo xtask build --verbose
-
   # The following jobs run as root on Debian, so xtask can install the packages that they need.
   chromium:
     needs: site

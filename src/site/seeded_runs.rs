@@ -30,8 +30,8 @@ pub fn json() -> String {
     format!("[\n{}\n]\n", entries.collect::<Vec<_>>().join(",\n"))
 }
 
-/// Returns a run for each service with each workload, whose scenarios take turns, one for each
-/// library, and the [`EXTREME_QUERIES`].
+/// Returns a run for each service with each workload, cycling through the scenarios, then one
+/// for each library, and the [`EXTREME_QUERIES`].
 fn runs() -> impl Iterator<Item = Resolved> {
     let services = WorkloadKind::ALL.iter().flat_map(|&workload| {
         let scenarios = Scenario::for_workload(workload).iter().cycle();

@@ -132,7 +132,10 @@ impl Suite {
                 ("native", "The tests of the model, the text, the diagram and the tools")
             }
             Suite::Smoke => ("smoke", "A few tests in Chromium, on the build that `serve` makes"),
-            Suite::Slow => ("slow", "The generated files, the splitter and large inputs"),
+            Suite::Slow => (
+                "slow",
+                "The prerendered site, the architecture rules, the splitter and large inputs",
+            ),
             Suite::Lints => ("lints", "rustfmt, Clippy, rustdoc, Biome and tsc"),
             Suite::Dependencies => ("dependencies", "Dependency licenses and sources"),
             Suite::Build => ("build", "The release build in dist/, which the next two suites test"),

@@ -3,7 +3,7 @@
 use std::env;
 use std::path::{Path, PathBuf};
 
-use anyhow::{Context as _, Result};
+use anyhow::Result;
 use which::which;
 use xshell::{Shell, cmd};
 
@@ -27,15 +27,17 @@ pub fn install(
     prefix: &Path,
     packages: &[&str],
 ) -> Result<()> {
-    // The package managers retry an unreachable channel for up to several minutes.
-    let info = cmd!(sh, "{manager} info").env("CONDA_CHANNELS", "conda-forge");
-    let info = info.quiet().ignore_stderr().read().unwrap_or_default();
-    if let Some(url) = channel_url(&info).filter(|_| which("curl").is_ok()) {
-        download::probe(sh, log, url)?;
-    }
     let options = ["--yes", "--override-channels", "--channel", "conda-forge"];
     log.run(cmd!(sh, "{manager} create {options...} --prefix {prefix} {packages...}"))
-        .context("the package manager reported an error")
+}
+
+/// Fails within a few seconds if conda-forge is known to be unreachable. The package managers
+/// themselves retry for up to several minutes.
+pub fn probe(sh: &Shell, log: &Log, manager: &Path) -> Result<()> {
+    let info = cmd!(sh, "{manager} info").env("CONDA_CHANNELS", "conda-forge");
+    let info = info.quiet().ignore_stderr().read().unwrap_or_default();
+    let url = channel_url(&info).filter(|_| which("curl").is_ok());
+    url.map_or(Ok(()), |url| download::probe(sh, log, url))
 }
 
 /// Finds the address of conda-forge, which may be a mirror, in the output of `conda info`.

@@ -1,5 +1,4 @@
-//! Downloads an executable from its maker’s release, with the `curl` and `tar` that Linux, macOS
-//! and Windows provide.
+//! Downloads an executable from its maker’s release, with the system’s `curl` and `tar`.
 
 use std::path::{Path, PathBuf};
 use std::{env, fs};

@@ -91,7 +91,9 @@ impl Tool {
             BinarySource::CondaForge => {
                 let Some(manager) = conda::find_manager() else { return Ok(false) };
                 optional_step(&format!("Installing {name} {version} from conda-forge"), |log| {
-                    conda::install(sh, log, &manager, root, &[&format!("{name}=={version}")])?;
+                    conda::probe(sh, log, &manager)?;
+                    conda::install(sh, log, &manager, root, &[&format!("{name}=={version}")])
+                        .context("the package manager failed; --verbose shows why")?;
                     self.executable_in(sh, root).map(drop)
                 })
             }
@@ -143,6 +145,7 @@ mod tests {
     use std::io::{BufRead as _, BufReader, Read as _, Write as _};
     use std::net::{Ipv4Addr, TcpListener};
     use std::thread;
+    use std::time::Duration;
 
     use sha2::{Digest as _, Sha256};
 
@@ -181,16 +184,20 @@ mod tests {
             let mut request = BufReader::new(&stream).lines();
             request.find(|line| line.as_ref().map_or(true, String::is_empty));
             let header = format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n", file.len());
-            stream.write_all(&match response {
-                Response::Complete => [header.as_bytes(), &file].concat(),
-                Response::Truncated | Response::Stalled => {
-                    [header.as_bytes(), &file[..file.len() / 2]].concat()
-                }
-                Response::Silent => Vec::new(),
-                Response::NotFound => b"HTTP/1.1 404 Not Found\r\n\r\n".to_vec(),
-            })?;
-            if matches!(response, Response::Stalled | Response::Silent) {
-                stream.read_to_end(&mut Vec::new())?;
+            let message = [header.as_bytes(), &file].concat();
+            let half = message.split_at(header.len() + file.len() / 2);
+            let (first, rest): (&[u8], &[u8]) = match response {
+                Response::Complete => (&message, &[]),
+                Response::Truncated => (half.0, &[]),
+                Response::Stalled => half,
+                Response::Silent => (&[], &message),
+                Response::NotFound => (b"HTTP/1.1 404 Not Found\r\n\r\n", &[]),
+            };
+            stream.write_all(first)?;
+            // A client that outwaits the stall gets the file, so its test fails instead of hanging.
+            stream.set_read_timeout(Some(Duration::from_secs(30)))?;
+            if !rest.is_empty() && stream.read(&mut [0]).is_err() {
+                stream.write_all(rest)?;
             }
             Ok(())
         });
@@ -220,10 +227,16 @@ mod tests {
         Ok(files.iter().filter_map(|file| Some(file.file_name()?.to_str()?.into())).collect())
     }
 
+    /// Returns the files that the archive with `marker` installs. Without curl, the tool is compiled
+    /// instead.
+    fn files_from(marker: &str) -> Vec<&str> {
+        if which("curl").is_ok() { vec![marker, "tool"] } else { vec!["tool"] }
+    }
+
     /// Asserts that the next source is used, and that no file of `broken` remains.
     fn assert_falls_back(sh: &Shell, broken: Archive) -> Result<()> {
         let next = serve(archive(sh, "1.0.0", "next")?, Response::Complete)?;
-        assert_eq!(install(sh, [broken, next])?, ["next", "tool"]);
+        assert_eq!(install(sh, [broken, next])?, files_from("next"));
         Ok(())
     }
 
@@ -236,7 +249,7 @@ mod tests {
     fn good_archive_is_installed() -> Result<()> {
         let sh = Shell::new()?;
         let good = serve(archive(&sh, "1.0.0", "first")?, Response::Complete)?;
-        assert_eq!(install(&sh, [good])?, ["first", "tool"]);
+        assert_eq!(install(&sh, [good])?, files_from("first"));
         Ok(())
     }
 

@@ -35,7 +35,8 @@ use xshell::Shell;
 fn main() -> ExitCode {
     let Invocation { command, is_verbose } =
         Invocation::parse(env::args_os()).unwrap_or_else(|error| error.exit());
-    if is_verbose {
+    // A job that times out would otherwise leave no log.
+    if is_verbose || env::var_os("GITHUB_ACTIONS").is_some() {
         step::enable_verbose_output();
     }
     match run(&command) {

@@ -130,10 +130,7 @@ fn serve_config(sh: &Shell) -> Result<&'static str> {
         return Ok("Trunk.toml");
     }
     let config = sh.read_file("Trunk.toml")? + include_str!("../templates/serve.toml");
-    // Writing the file again would make a running `serve` rebuild.
-    if sh.read_file(".trunk-serve.toml").ok().as_ref() != Some(&config) {
-        sh.write_file(".trunk-serve.toml", config)?;
-    }
+    sh.write_file(".trunk-serve.toml", config)?;
     Ok(".trunk-serve.toml")
 }
 

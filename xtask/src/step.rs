@@ -1,6 +1,7 @@
 //! The steps of a task. Each prints one line, and keeps the output of its commands in a log that
 //! is shown only on failure or with `--verbose`.
 
+use std::env;
 use std::fs::{self, File};
 use std::io::{self, IsTerminal as _, Write as _};
 use std::path::PathBuf;
@@ -19,8 +20,6 @@ use crate::output;
 const REFRESH_INTERVAL: Duration = Duration::from_millis(250);
 /// How often a running step appends a dot, where a line cannot be rewritten.
 const DOT_INTERVAL: Duration = Duration::from_secs(10);
-/// The width of the status on a terminal. A shorter status is padded to erase the previous one.
-const STATUS_WIDTH: usize = 30;
 
 static IS_VERBOSE: AtomicBool = AtomicBool::new(false);
 
@@ -128,7 +127,7 @@ impl Log {
 /// How a step shows its progress.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Style {
-    /// It rewrites its line.
+    /// It rewrites its line, which requires ANSI escape codes.
     Terminal,
     /// It appends dots to its line.
     Plain,
@@ -140,7 +139,7 @@ impl Style {
     fn current() -> Style {
         if IS_VERBOSE.load(Ordering::Relaxed) {
             Style::Verbose
-        } else if io::stdout().is_terminal() {
+        } else if io::stdout().is_terminal() && env::var("TERM").is_ok_and(|term| term != "dumb") {
             Style::Terminal
         } else {
             Style::Plain
@@ -190,12 +189,13 @@ impl StatusLine<'_> {
     }
 
     fn rewrite(&self, status: &str) {
-        show(format!("\r{} ... {status:STATUS_WIDTH$}", self.name));
+        // Wrapping is turned off meanwhile, because `\r` cannot return to an earlier row.
+        show(format!("\r\x1b[K\x1b[?7l{} ... {status}\x1b[?7h", self.name));
     }
 
     fn finish(&self, status: &str) {
         match self.style {
-            Style::Terminal => self.rewrite(status),
+            Style::Terminal => show(format!("\r\x1b[K{} ... {status}", self.name)),
             Style::Plain => show(format!(" {status}")),
             Style::Verbose => show(format!("{} ... {status}", self.name)),
         }

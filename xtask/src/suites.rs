@@ -12,7 +12,7 @@ use crate::step::{format_duration, step, test_step};
 use crate::{browser, conformance, lint, site};
 
 const OTHER_COMMANDS: &str = "Other commands:
-  cargo xtask test --only slow    checks the generated files, and tries large inputs
+  cargo xtask test --only slow    tests the prerendered site, the architecture and large inputs
   cargo xtask test --all          adds those, lints, every browser test and real servers
   cargo xtask test --exhaustive   runs the sweeps on all of their inputs
   cargo xtask hosts               tests the embed snippets in site generators
