@@ -139,9 +139,10 @@ pub fn codegen(sh: &Shell) -> Result<()> {
     step("Generating HTML and images", |log| log.run(generator(sh)))
 }
 
-/// Returns the command that runs `src/bin/codegen.rs`.
+/// Returns the command that runs `src/bin/codegen.rs`. Naming the package selects the same features
+/// as its tests do, so both use one build.
 fn generator(sh: &Shell) -> Cmd<'_> {
-    cmd!(sh, "cargo run --locked --bin codegen --")
+    cmd!(sh, "cargo run --locked --package lock-simulator --bin codegen --")
 }
 
 /// Serves the site on localhost and rebuilds it on every change. The result is larger and slower
