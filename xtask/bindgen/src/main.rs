@@ -26,7 +26,6 @@ fn main() -> Result<()> {
             ("--out-name", name) => bindgen.out_name(name),
             ("--target", "web") => bindgen.web(true)?,
             ("--keep-lld-exports", "") => bindgen.keep_lld_exports(true),
-            ("--no-demangle", "") => bindgen.demangle(false),
             ("--no-typescript", "") => bindgen.typescript(false),
             _ if argument.starts_with('-') => {
                 bail!("unsupported option {argument}: add it to xtask/bindgen/src/main.rs")
