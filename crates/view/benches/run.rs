@@ -4,8 +4,8 @@ use std::hint::black_box;
 
 use divan::Bencher;
 use divan::counter::ItemsCount;
-use locksim_analysis::Run;
 use locksim_analysis::failure_map::FailureMap;
+use locksim_analysis::{Run, explain};
 use locksim_params::{Query, Resolved};
 use locksim_view::diagram::{Scene, Theme, svg_file};
 
@@ -21,6 +21,26 @@ fn simulate_and_narrate(bencher: Bencher) {
     let run = Resolved::default();
     let narrate = || locksim_view::text::step_log(&Run::of(black_box(&run)));
     bencher.counter(ItemsCount::new(1_u32)).bench(narrate);
+}
+
+/// A lost update, a rejected write, a safe run, Redlock's clock jump, a duplicate job, a day of
+/// missed jobs, a failover of leaders and a split brain.
+const VERDICT_QUERIES: [&str; 8] = [
+    "",
+    "storage=fencing",
+    "pause=3",
+    "service=redlock&scenario=clock-jump",
+    "workload=cron&scenario=late&pause=2&lease=30",
+    "workload=cron&scenario=crash&every=10m&lease=24h&service=redis",
+    "workload=leader&scenario=crash",
+    "service=kubernetes&workload=leader&lease=15&pause=30",
+];
+
+/// Explains a run that has already been simulated, and puts the explanation into words.
+#[divan::bench(args = VERDICT_QUERIES)]
+fn verdict(bencher: Bencher, query: &str) {
+    let run = Run::of(Query::parse(query).0.run());
+    bencher.bench(|| locksim_view::text::verdict(&run, &explain(black_box(&run))));
 }
 
 /// The runs to draw: the default run, the busiest runs that a user is likely to configure, and one
