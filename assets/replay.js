@@ -14,7 +14,7 @@ export function showWaiting(query) {
   if (["quiz", "client-view", "veil"].some((key) => new URLSearchParams(query).has(key)))
     container.querySelector(".lk").setAttribute("data-quiz-open", "");
   container.querySelector(".cap").textContent = "Loading your run …";
-  container.querySelector(".explanation").textContent = "";
+  for (const text of container.querySelectorAll(".explanation, .reason")) text.textContent = "";
 }
 
 /** Calls `preview` to draw the requested run, unless the user has started editing it. */

@@ -2,7 +2,7 @@
 
 use locksim_params::{Query, ResolvedQuery};
 use locksim_view::diagram::{HandleKind, Placement, Scene, SceneSpec, Theme};
-use locksim_view::text::{premise, run_summary};
+use locksim_view::text::{Verdict, premise, run_summary};
 use wasm_bindgen::JsCast as _;
 
 use crate::app::browser::canvas::paint;
@@ -36,11 +36,34 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
     find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
     find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
-    find("#simulator .explanation")?.set_text_content(Some(&scene.verdict.reason));
+    render_reason(&scene.verdict)?;
     find("#simulator .strip")?.set_class_name(if scene.verdict.is_failure {
         "strip bad"
     } else {
         "strip"
     });
+    Some(())
+}
+
+/// Writes the steps and the notes as the components do.
+fn render_reason(verdict: &Verdict) -> Option<()> {
+    if verdict.steps.is_empty() {
+        find("#simulator .explanation")?.set_text_content(Some(&verdict.reason()));
+        return Some(());
+    }
+    let append = |parent: &web_sys::Element, tag: &str, text: &str| {
+        let child = parent.owner_document()?.create_element(tag).ok()?;
+        child.set_text_content(Some(text));
+        parent.append_child(&child).ok().map(|_| child)
+    };
+    let reason = find("#simulator .reason")?;
+    reason.set_text_content(None);
+    let list = append(&reason, "ol", "")?;
+    for step in &verdict.steps {
+        append(&list, "li", &step.text)?;
+    }
+    if !verdict.notes.is_empty() {
+        append(&reason, "p", &verdict.notes.join(" "))?;
+    }
     Some(())
 }

@@ -78,6 +78,7 @@ pub fn generated_files(root: &Path) -> io::Result<Vec<(String, String)>> {
         .map(|(name, text)| (format!("assets/generated/{name}"), text));
     Ok(assets
         .chain([("tests/browser/generated/random-runs.json".into(), seeded_runs::json())])
+        .chain([("tests/browser/generated/figure-heights.json".into(), presets::heights_json())])
         .collect())
 }
 

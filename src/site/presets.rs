@@ -7,6 +7,7 @@ use leptos::prelude::*;
 use locksim_analysis::table::cells;
 use locksim_model::StorageCheckKind;
 use locksim_params::{Controls, Keyword, Params, Quiz, QuizSubject, ResolvedQuery};
+use locksim_view::diagram::embed::figure_height;
 use locksim_view::diagram::{HandleKind, Placement, Scene, svg};
 
 use crate::app::Figure;
@@ -33,6 +34,13 @@ pub fn presets() -> BTreeMap<String, ResolvedQuery> {
         .filter(|run| run.supports_storage_check(run.storage))
         .map(named)
         .collect()
+}
+
+/// Returns the height that the snippet of each preset reserves, as a JSON object with query strings
+/// as keys. A browser test compares it with the real figures.
+pub fn heights_json() -> String {
+    let heights = presets().into_values().map(|preset| (preset.print(), figure_height(&preset)));
+    format!("{:#}\n", serde_json::json!(heights.collect::<BTreeMap<String, u32>>()))
 }
 
 /// Returns the name and content of every prerendered file. Each preset has a figure and a slide,

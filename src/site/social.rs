@@ -27,19 +27,15 @@ fn link_preview_svg() -> String {
     let corners = vec![(0.0, 0.0), (width, 0.0), (width, height), (0.0, height)];
     let mut shapes = vec![
         Shape::Polygon { corners, style: Style::fill(ColorRole::Background) },
-        text("Distributed lock simulator", 62.0, 38, true, ColorRole::Foreground),
-        text(
-            "See how a lock loses data, and how to prevent it.",
-            108.0,
-            24,
-            false,
-            ColorRole::Muted,
-        ),
+        text("Distributed lock simulator", 54.0, 38, true, ColorRole::Foreground),
     ];
-    let top = 140.0;
+    let top = 84.0;
     shapes.extend(diagram.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
     let below = top + diagram.height;
-    shapes.push(text(&scene.verdict.title, below + 36.0, 38, true, ColorRole::Danger));
-    shapes.push(text(&scene.verdict.reason, below + 78.0, 22, false, ColorRole::Muted));
+    shapes.push(text(&scene.verdict.title, below + 26.0, 34, true, ColorRole::Danger));
+    for (row, line) in (0..).zip(scene.verdict.lines()) {
+        let y = below + 66.0 + 26.0 * f64::from(row);
+        shapes.push(text(&line, y, 20, false, ColorRole::Muted));
+    }
     svg_file(&Diagram { width, height, shapes, ..diagram }, Theme::Light)
 }

@@ -161,7 +161,19 @@ impl Reruns<'_> {
     }
 }
 
+impl Finding {
+    /// Returns whether `cause` is among the causes or the conditions of the violation.
+    pub fn depends_on(&self, cause: Cause) -> bool {
+        self.causes.contains(&cause) || self.conditions.contains(&cause)
+    }
+}
+
 impl Diagnosis {
+    /// Returns the violation that determines the outcome class, if one does.
+    pub fn decisive_finding(&self) -> Option<&Finding> {
+        self.findings.iter().find(|finding| finding.property.severity() == self.class)
+    }
+
     /// Returns the distinct causes of all violations. Removing all of them eliminates every
     /// violation.
     pub fn causes(&self) -> Vec<Cause> {
@@ -224,9 +236,9 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     ];
     let bugs = [&RELEASE, &EXTEND, &RECHECK, &UNLOCK, &POOL];
     let likely = [&CLIENT_A, &WORK, &RENEW, &LATENCY];
-    // Blame the lease last, because every lock needs one and the default lease is no more correct
-    // than the user's.
-    let last = [&LEASE];
+    // Blame the period and the lease last, because every job and every lock needs one, and the
+    // default is no more correct than the user's.
+    let last = [&EVERY, &LEASE];
     let custom = *run.to_custom().params();
     let others = KEYS
         .iter()

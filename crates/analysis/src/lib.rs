@@ -5,7 +5,7 @@
 //! | [`Run`] | events grouped by client, tenure and write |
 //! | [`annotate`] | an annotation for each relevant event |
 //! | [`diagnose`] | violations and their causes, found by rerunning without each cause |
-//! | [`explain`] | the diagnosis with its supporting evidence |
+//! | [`explain`] | the outcome, and the causal chain that leads to it |
 //!
 //! | Multiple runs | Result |
 //! | --- | --- |

@@ -208,6 +208,7 @@ impl RepetitionIndex {
                     let result = (
                         discriminant(&event.kind),
                         tracker.is_late(me),
+                        tracker.holds(me),
                         write.base_version < tracker.version(),
                     );
                     if previous.replace(result) == Some(result) {

@@ -229,10 +229,7 @@ fn run(query: &ResolvedQuery, format: RunFormat) -> Output {
     match format {
         RunFormat::Text => {
             let (summary, log) = (run_summary(run), log_text(run));
-            text_output(&replace_nbsp(&format!(
-                "{summary}\n{} {}\n\n{log}",
-                verdict.title, verdict.reason
-            )))
+            text_output(&replace_nbsp(&format!("{summary}\n{verdict}\n{log}")))
         }
         RunFormat::Json => text_output(&export::json(&Run::of(query.run()), &query.print())),
         RunFormat::Svg => text_output(&svg_file(&titled_diagram(), Theme::Light)),

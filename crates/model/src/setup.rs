@@ -225,6 +225,14 @@ impl Setup {
         self.clients.iter().any(|client| client.renewal != RenewalPolicy::Never)
     }
 
+    /// Returns whether clients ever release the lock. A client-go leader does not, unless it is
+    /// configured to release on cancellation.
+    pub fn has_releases(&self) -> bool {
+        self.releases_at_shutdown
+            || !self.workload.kind().is_leader()
+            || !self.profile().is_timed_by_waiters()
+    }
+
     /// Returns the effective abort policy of `client`: its own policy or [`Setup::renewal_abort`],
     /// whichever is stricter.
     pub fn abort_policy(&self, client: ClientId) -> AbortPolicy {

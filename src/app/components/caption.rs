@@ -43,7 +43,8 @@ pub fn Caption(
         }
         _ if !shows_whole_run() => String::new(),
         (None, takeaway) if quiz.open_question().is_none() => {
-            takeaway.map_or_else(|| verdict(run, player).reason, String::from)
+            let plain = || Some(verdict(run, player)).filter(|verdict| verdict.steps.is_empty());
+            takeaway.map(String::from).or_else(|| Some(plain()?.reason())).unwrap_or_default()
         }
         // The other pages show an introduction above the timeline.
         _ if url.place() == Placement::Embedded => {
@@ -54,6 +55,12 @@ pub fn Caption(
         }
         _ => String::new(),
     };
+    let explained = Memo::new(move |_| {
+        let has_other_text = quiz.question().is_some() || takeaway.get().is_some();
+        (!run.is_pending() && shows_whole_run() && !has_other_text)
+            .then(|| verdict(run, player))
+            .filter(|verdict| !verdict.steps.is_empty())
+    });
     view! {
         <div class=class>
             <PlayButton />
@@ -61,10 +68,23 @@ pub fn Caption(
                 <p class="cap">{move || caption_text(run, player, timeline)}</p>
                 <p class="explanation" class:feedback=move || quiz.answered().is_some()>{explanation}</p>
             </div>
+            <Reason verdict=explained />
             <div class="actions"><Answers /><NextButton /></div>
             {children.map(|children| children())}
         </div>
     }
+}
+
+/// The numbered steps of a verdict, and its notes.
+#[component]
+fn Reason(verdict: Memo<Option<Verdict>>) -> impl IntoView {
+    let content = move || {
+        let Verdict { steps, notes, .. } = verdict.get()?;
+        let steps = steps.into_iter().map(|step| view! { <li>{step.text}</li> });
+        let notes = (!notes.is_empty()).then(|| view! { <p>{notes.join(" ")}</p> });
+        Some(view! { <ol>{steps.collect_view()}</ol>{notes} })
+    };
+    view! { <div class="reason" aria-live="polite">{content}</div> }
 }
 
 /// Returns the caption for the current playback position, or the verdict's title if the whole run

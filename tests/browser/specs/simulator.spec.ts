@@ -30,7 +30,7 @@ for (const size of SCREENS) {
     await page.setViewportSize(size);
     await open(page);
     const { service, scenario, fencing, lease, pause } = controls(page);
-    const result = [diagram(page), page.locator("#simulator .caption-text")];
+    const result = [diagram(page), caption(page)];
     const top = (await diagram(page).boundingBox())!.y;
     async function expectScreen(verdict: string) {
       await expect(caption(page)).toHaveText(verdict);

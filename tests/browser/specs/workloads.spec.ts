@@ -16,9 +16,9 @@ async function choose(page: Page, entry: string) {
 
 for (const [entry, failure, button, result] of [
   ["cron:late", "The email is sent twice.", "Send it once", "Each email arrives once."],
-  ["cron:crash", /The job did not run for 24\sh/, "Miss fewer jobs", "The job did not run for 10 min."],
+  ["cron:crash", /The job does not run for 24\sh/, "Miss fewer jobs", "The job does not run for 10 min."],
   ["leader:hang", "No leader can make progress.", "Unblock the work", /No leader for/],
-  ["leader:outage", "Client A stepped down while healthy.", "Ride out this outage", "Client A remains leader."],
+  ["leader:outage", "Client A steps down while healthy.", "Ride out this outage", "Client A remains leader."],
 ] as const) {
   test(`${entry} shows its failure, and the next button applies a remedy`, async ({ page }) => {
     const errors = collectErrors(page);

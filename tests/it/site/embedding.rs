@@ -59,17 +59,13 @@ fn scripts_and_guide_use_same_events_and_attributes() {
 }
 
 #[test]
-fn presets_are_420_px_tall_unless_they_need_extra_rows() {
+fn presets_fit_on_a_laptop_screen() {
     for (name, preset) in lock_simulator::site::presets() {
-        let has_server_lanes =
-            ["redlock-clock-jump-any", "redlock-failover-any"].contains(&name.as_str());
-        let has_extra_line = !locksim_view::text::describe_non_defaults(preset.run()).is_empty();
-        let expected = match (has_server_lanes, has_extra_line) {
-            (true, _) => 490..=490,
-            (false, true) => 440..=450,
-            (false, false) => 420..=420,
-        };
-        assert!(expected.contains(&figure_height(&preset)), "{name}: {}", figure_height(&preset));
+        assert!(
+            (420..=680).contains(&figure_height(&preset)),
+            "{name}: {}",
+            figure_height(&preset)
+        );
     }
 }
 

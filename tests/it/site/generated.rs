@@ -53,6 +53,20 @@ fn link_preview_and_icons_are_up_to_date() {
 }
 
 #[test]
+fn nothing_in_the_link_preview_reaches_its_edges() {
+    const MARGIN: u32 = 16;
+    for (name, image) in site::bitmaps() {
+        let (width, height) = (image.width(), image.height());
+        let is_inside =
+            |x, y| (MARGIN..width - MARGIN).contains(&x) && (MARGIN..height - MARGIN).contains(&y);
+        let mut points = (0..height).flat_map(|y| (0..width).map(move |x| (x, y)));
+        let stray =
+            points.find(|&(x, y)| !is_inside(x, y) && image.pixel(x, y) != image.pixel(0, 0));
+        assert_eq!(stray, None, "{name}");
+    }
+}
+
+#[test]
 fn random_runs_for_browser_tests_are_valid_and_cover_every_service_scenario_and_library() {
     let entries: Vec<serde_json::Value> =
         serde_json::from_str(&generated("random-runs.json")).expect("the file should be an array");

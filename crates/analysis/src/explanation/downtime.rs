@@ -2,31 +2,22 @@
 
 use locksim_model::engine::{StepBudget, WhatIf, World};
 use locksim_model::event::LockEndReason;
-use locksim_model::{ClientId, Duration, Fault};
+use locksim_model::protocol::Protocol;
+use locksim_model::{Duration, Fault};
 
-use super::evidence::LeaseAge;
 use crate::diagnosis::{Cause, rerun_without};
-use crate::run::{NEVER, Run};
+use crate::run::{Interval, NEVER, Run};
 
 /// The longest interval of a run in which a live client wanted to work but no client did.
 #[derive(Clone, PartialEq, Debug)]
 pub struct Downtime {
-    /// The duration of the downtime.
-    pub duration: Duration,
+    /// The interval of the downtime.
+    pub span: Interval,
     /// The responsible faults. Without any one of them, the downtime would have been much shorter
     /// or would not have started when it did.
     pub faults: Vec<Fault>,
-    /// The age of the lease when one of `faults` began, if that fault was shorter than the lease but
-    /// still made it expire.
-    pub lease_age: Option<LeaseAge>,
-    /// The client that held the lock during the downtime.
-    pub holder: Option<ClientId>,
-    /// The last client that started working before the downtime.
-    pub predecessor: Option<ClientId>,
-    /// The client that took over when the downtime ended, or `None` if the predecessor resumed.
-    pub successor: Option<ClientId>,
-    /// Why the holder's lock ended, if the next client had to wait for it to end.
-    pub awaited_lock_end: Option<LockEndReason>,
+    /// The index in [`Run::tenures`] of the last tenure that began before it.
+    pub last_tenure: Option<usize>,
     /// The mechanisms that prolonged the downtime, in the order in which they took effect.
     pub causes: Vec<DowntimeCause>,
     /// Whether `causes` explain most of the downtime, not counting polling. Always false unless the
@@ -37,6 +28,10 @@ pub struct Downtime {
 /// A mechanism that keeps the next client waiting.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum DowntimeCause {
+    /// The lease of the last holder has to expire first.
+    Expiry,
+    /// The service checks for expired leases only from time to time.
+    LateExpiry,
     /// A client does not release its lock on shutdown.
     NoRelease,
     /// The lock has a minimum hold time.
@@ -68,29 +63,30 @@ impl Downtime {
     /// Analyzes the longest idle interval of a run, ignoring all others. Returns `None` if there is
     /// no idle interval or the longest one does not end within the run.
     pub(super) fn of(run: &Run, budget: &StepBudget) -> Option<Downtime> {
-        let span =
-            run.longest_idle_interval().filter(|it| it.to != NEVER && it.to < run.trace.end)?;
+        let span = run
+            .longest_idle_interval()
+            .filter(|idle| idle.to != NEVER && idle.to < run.trace.end)?;
         let (setup, duration) = (*run.setup(), span.duration());
         let time_saved = |world: World| {
             duration.saturating_sub(world.downtime_between(span.from, span.to, budget))
         };
-        let tenure = run
-            .tenures
-            .iter()
-            .find(|tenure| tenure.span.to > span.from && tenure.span.from < span.to);
-        let end_reason =
-            tenure.filter(|tenure| tenure.span.to <= span.to).and_then(|tenure| tenure.end_reason);
+        // The tenure that the next client had to wait for.
+        let awaited = (run.tenures.iter())
+            .find(|tenure| tenure.span.to > span.from && tenure.span.from < span.to)
+            .filter(|tenure| tenure.span.to <= span.to);
+        let end_reason = awaited.and_then(|tenure| tenure.end_reason);
         // Consider only the mechanisms that took effect in this run. Disabling any other mechanism
         // could free a lock that was never freed here, which would look like a saving.
         let took_effect = |(cause, _): &(DowntimeCause, WhatIf)| match cause {
-            DowntimeCause::NoRelease | DowntimeCause::SessionGrace => {
-                end_reason == Some(LockEndReason::Expired)
-            }
+            DowntimeCause::Expiry
+            | DowntimeCause::LateExpiry
+            | DowntimeCause::NoRelease
+            | DowntimeCause::SessionGrace => end_reason == Some(LockEndReason::Expired),
             DowntimeCause::Keepalive => {
                 end_reason == Some(LockEndReason::Disconnected) && run.has_keepalive_timeout()
             }
             DowntimeCause::LockDelay => {
-                run.lock_delays.iter().any(|it| it.to > span.from && it.from < span.to)
+                run.lock_delays.iter().any(|delay| delay.to > span.from && delay.from < span.to)
             }
             DowntimeCause::MinimumHold | DowntimeCause::Polling => true,
         };
@@ -115,31 +111,30 @@ impl Downtime {
         // verdict.
         let total = costs
             .iter()
-            .filter(|(it, _)| *it != DowntimeCause::Polling)
+            .filter(|(cause, _)| *cause != DowntimeCause::Polling)
             .fold(Duration::ZERO, |sum, (_, cost)| sum + *cost);
         let faults: Vec<Fault> = setup.faults.iter().copied().filter(is_responsible).collect();
-
+        // A lease that expires while the service is down has kept nobody waiting.
+        let expiry = awaited.filter(|tenure| {
+            end_reason == Some(LockEndReason::Expired)
+                && is_significant(tenure.span.to.since(span.from))
+                && run.service_faults.iter().all(|fault| !fault.span.contains(tenure.span.to))
+        });
+        let scans = matches!(setup.profile().protocol, Protocol::Sessions(rules) if rules.grace_period.is_zero());
+        let late = expiry.filter(|tenure| {
+            let delay = tenure.span.to.since(tenure.lease_expired_at);
+            scans
+                && is_significant(delay)
+                && delay <= setup.handover_delay() + setup.max_latency() * 2
+        });
+        let waits =
+            [expiry.map(|_| DowntimeCause::Expiry), late.map(|_| DowntimeCause::LateExpiry)];
+        let delays = costs.into_iter().map(|(cause, _)| cause);
         Some(Downtime {
-            duration,
-            lease_age: faults.iter().find_map(|fault| LeaseAge::of(run, fault)),
+            span,
             faults,
-            holder: tenure.map(|tenure| tenure.client),
-            predecessor: run
-                .attempts()
-                .filter(|it| it.acquired_at.is_some_and(|acquired_at| acquired_at <= span.from))
-                .max_by_key(|it| it.acquired_at)
-                .map(|it| it.id),
-            successor: run
-                .attempts()
-                .find(|it| {
-                    it.acquired_at.is_some_and(|acquired_at| {
-                        span.from < acquired_at && acquired_at <= span.to
-                    })
-                })
-                .map(|it| it.id),
-            awaited_lock_end: end_reason
-                .filter(|_| tenure.is_some_and(|it| is_significant(it.span.to.since(span.from)))),
-            causes: costs.into_iter().map(|(cause, _)| cause).collect(),
+            last_tenure: run.tenures.iter().rposition(|tenure| tenure.span.from <= span.from),
+            causes: waits.into_iter().flatten().chain(delays).collect(),
             is_mostly_explained: setup.profile().lease().is_none_or(|lease| duration > lease)
                 && total * 2 > duration,
         })

@@ -36,27 +36,15 @@ pub enum StaleHolderReason {
     Unaware,
 }
 
-/// A client that still relies on a lock that was taken from it before its successor acquired it.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub struct StaleHolder {
-    /// The client that lost the lock.
-    pub client: ClientId,
-    /// The client that acquired the lock afterward.
-    pub successor: ClientId,
-    /// The time from the loss until the successor acquired the lock.
-    pub gap: Duration,
-}
-
 impl Run {
     /// Returns the client in [`Run::lease_overlap`] that only believed that it held the lock.
     ///
     /// Returns `None` if both clients can be said to hold it: the service broke a lease that was
     /// still valid, two primaries each reported a holder, or the clients shared a connection.
-    pub fn stale_holder(&self) -> Option<StaleHolder> {
+    pub fn stale_holder(&self) -> Option<ClientId> {
         let overlap = self.lease_overlap.as_ref()?;
-        let attempts = || overlap.clients.iter().map(|&id| self.attempt_at(id, overlap.span.from));
-        let (first, next) =
-            (attempts().min_by_key(|it| it.tenure)?, attempts().max_by_key(|it| it.tenure)?);
+        let attempts = overlap.clients.iter().map(|&id| self.attempt_at(id, overlap.span.from));
+        let first = attempts.min_by_key(|attempt| attempt.tenure)?;
         let was_taken = match self.tenure_end_reason(first)? {
             LockEndReason::Revoked
             | LockEndReason::Disconnected
@@ -69,8 +57,7 @@ impl Run {
                 false
             }
         };
-        let gap = next.acquired_at?.since(first.lock_lost_at?);
-        was_taken.then_some(StaleHolder { client: first.id, successor: next.id, gap })
+        first.lock_lost_at.filter(|_| was_taken).map(|_| first.id)
     }
 
     /// Returns a client's main activity while it holds the lock.

@@ -10,12 +10,12 @@ mod renewals;
 mod types;
 
 pub use failover::{Failover, FailoverEffect};
-pub use holders::{HolderActivity, StaleHolder, StaleHolderReason};
+pub use holders::{HolderActivity, StaleHolderReason};
 use locksim_model::event::{LockEndReason, MessageTopic, Token, Write};
 use locksim_model::property::Proof;
 use locksim_model::{
-    ClientId, Duration, EventKind, FaultKind, Property, Route, Setup, StorageCheckKind, Time,
-    Trace, WorkloadKind,
+    ClientId, Duration, Event, EventKind, FaultKind, Property, Route, Setup, StorageCheckKind,
+    Time, Trace, WorkloadKind,
 };
 use locksim_params::{Params, Resolved};
 pub use progress::ScheduledJob;
@@ -183,9 +183,11 @@ impl Run {
 
     /// Returns whether a tenure started because a client-go renewal reacquired a lost lock.
     pub(crate) fn is_reacquired_by_renewal(&self, tenure: &Tenure) -> bool {
+        if !self.setup().profile().is_timed_by_waiters() {
+            return false;
+        }
         let client = self.attempt_at(tenure.client, tenure.span.from);
-        self.setup().profile().is_timed_by_waiters()
-            && client.lock_lost_at.is_some_and(|lost| lost < tenure.span.from)
+        client.lock_lost_at.is_some_and(|lost| lost < tenure.span.from)
             && tenure.span.from < client.hold_ended_at
     }
 
@@ -202,6 +204,15 @@ impl Run {
                     .flat_map(|it| &it.partitions);
                 partitions.any(|partition| partition.span.from + keepalive == tenure.span.to)
             })
+    }
+
+    /// Returns the index of the first event from `from` on that satisfies `matches`.
+    pub(crate) fn next_event(
+        &self,
+        from: usize,
+        matches: impl Fn(&Event) -> bool,
+    ) -> Option<usize> {
+        Some(from + self.trace.events.get(from..)?.iter().position(matches)?)
     }
 
     /// Returns the number of lock servers, or `None` if there is only one.
@@ -333,11 +344,6 @@ impl Run {
             .filter(|_| self.failover().is_none())?;
         let until = self.local_deadline(tenure.client, tenure.span.to)?;
         (tenure.span.to < until && until != NEVER).then_some((tenure, until))
-    }
-
-    /// Returns the first late write that storage accepted.
-    pub(crate) fn first_accepted_late_write(&self) -> Option<&AcceptedWrite> {
-        self.accepted_writes.iter().find(|accepted| accepted.is_late)
     }
 
     /// Returns the first write that caused a lost update or was a duplicate.

@@ -1,7 +1,12 @@
-//! Tests of explaining a run with a limit on the number of simulation steps.
+//! Tests that the explanation of any run is well formed.
 
+use locksim_analysis::explanation::{
+    Chain, Disruption, Ending, Explanation, LockEnd, Protection, Rival, StepKind,
+};
 use locksim_analysis::{Run, explain, explain_within};
 use locksim_model::engine::StepBudget;
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::{Event, EventKind, FaultKind, OutcomeClass};
 use locksim_test_support::{any_setups, query_string, sample, sweep};
 
 #[test]
@@ -23,4 +28,185 @@ fn step_budget_never_produces_partial_explanation() {
         }
     }
     assert!(exhausted > sweep::min_hits(1_000), "the budget was exhausted only {exhausted} times");
+}
+
+/// Returns whether `event` is of the kind that a step describes, and concerns the step's client.
+fn describes(step: &StepKind, event: &Event) -> bool {
+    use EventKind as E;
+    let (kind, is_by) = (event.kind, |client| event.client() == Some(client));
+    match *step {
+        StepKind::Fault(observed)
+        | StepKind::Disruption(_, Disruption::Fault { fault: observed, .. }) => {
+            is_start_of(observed.fault.kind, kind)
+        }
+        StepKind::Disruption(holder, Disruption::LongWork(_)) => {
+            is_by(holder) && matches!(kind, E::Acquired { .. })
+        }
+        StepKind::Disruption(holder, Disruption::BareMajority) => {
+            is_by(holder) && matches!(kind, E::Partitioned { server: Some(_), .. })
+        }
+        StepKind::Disruption(client, Disruption::RestoredLock) => {
+            kind == E::StaleLockRestored { client }
+        }
+        StepKind::LockEnd(holder, end) => {
+            matches!(kind, E::LockEnded { client, reason } if client == holder && ends_by(end, reason))
+        }
+        StepKind::LockKept(holder, protection) | StepKind::LockStuck(holder, protection) => {
+            shows(protection, kind)
+                && event.client().is_none_or(|client| {
+                    client == holder || matches!(kind, E::ClientClockChanged { .. })
+                })
+        }
+        StepKind::Rival(client, ref rival) => match (rival, kind) {
+            (Rival::Takeover(_), E::WriteAccepted { write, .. }) => write.client == client,
+            (Rival::UnusedGrant, E::Granted { client: granted, .. }) => granted == client,
+            (Rival::AwaitsRelease(_) | Rival::Takeover(_), E::Acquired { .. })
+            | (Rival::Skips { .. }, E::JobSkipped { .. })
+            | (Rival::StopsPolling(_), E::Aborted { reason: AbortReason::AttemptsExhausted })
+            | (Rival::LosesSession { .. }, E::Aborted { reason: AbortReason::SessionEnded })
+            | (Rival::WaitsForever, E::LockRequested) => is_by(client),
+            _ => false,
+        },
+        StepKind::Ending(client, ending) => match (ending, kind) {
+            (Ending::Overwrite { .. }, E::WriteAccepted { write, version }) => {
+                write.client == client && write.base_version.next() < version
+            }
+            (Ending::Duplicate(_) | Ending::HarmlessWrite(..), E::WriteAccepted { write, .. })
+            | (Ending::Rejection(..), E::WriteRejected { write, .. }) => write.client == client,
+            (Ending::KeepsWorking { .. }, E::Resumed | E::WriteSent { .. } | E::Aborted { .. })
+            | (Ending::Abort { .. }, E::Aborted { .. }) => is_by(client),
+            _ => false,
+        },
+    }
+}
+
+fn is_start_of(fault: FaultKind, kind: EventKind) -> bool {
+    use EventKind as E;
+    match fault {
+        FaultKind::Pause => matches!(kind, E::Paused { .. }),
+        FaultKind::Crash => kind == E::Crashed,
+        FaultKind::Hang => kind == E::Hung,
+        FaultKind::Shutdown => matches!(kind, E::ShutDown { .. }),
+        FaultKind::ReleaseFailure => matches!(kind, E::ReleaseFailed { .. }),
+        FaultKind::Delay => {
+            matches!(kind, E::WriteSent { .. } | E::MessageDelayed { by: Some(_), .. })
+        }
+        FaultKind::MessageLoss => matches!(kind, E::MessageDelayed { by: None, .. }),
+        FaultKind::Partition => matches!(kind, E::Partitioned { .. }),
+        FaultKind::SplitBrain => matches!(kind, E::Partitioned { .. } | E::ReplicaPromoted { .. }),
+        FaultKind::ClockJump | FaultKind::ClockRollback => matches!(
+            kind,
+            E::ServerClockJumped { .. }
+                | E::ServerClockSlewed { .. }
+                | E::ClientClockChanged { .. }
+        ),
+        FaultKind::Restart => matches!(kind, E::ServerDown { .. }),
+        FaultKind::Failover => matches!(kind, E::LeaderLost | E::ReplicaPromoted { .. }),
+        FaultKind::Outage | FaultKind::RefusingOutage | FaultKind::StateLossOutage => {
+            matches!(kind, E::OutageBegan { .. })
+        }
+        FaultKind::Revoke => matches!(kind, E::LockEnded { .. } | E::WaiterRemoved { .. }),
+    }
+}
+
+fn ends_by(end: LockEnd, reason: LockEndReason) -> bool {
+    use LockEnd::*;
+    use LockEndReason as R;
+    match end {
+        Expired { .. } | ServerClock | RivalClock(_) => reason == R::Expired,
+        KeyLost(observed) if observed.fault.kind == FaultKind::ClockJump => reason == R::Expired,
+        KeyLost(_) | NotReplicated | CopyExpired | NotPersisted => reason == R::StateLost,
+        Revoked(_) => reason == R::Revoked,
+        ConnectionClosed | KeepaliveTimeout => reason == R::Disconnected,
+        ConnectionReused => reason == R::ConnectionReused,
+        DeletedBy(by) => reason == R::Deleted { by },
+        Released(_) | ReleasedEarly | ReleasedAtShutdown | HoldOverByClock(_) => {
+            reason == R::Released
+        }
+    }
+}
+
+/// Returns whether an event can show a protection. One that is a property of the lock has no event
+/// of its own, and shows at the end of what it withstands, or else at its start.
+fn shows(protection: Protection, kind: EventKind) -> bool {
+    use EventKind as E;
+    let ends_fault = matches!(
+        kind,
+        E::Resumed
+            | E::HangEnded
+            | E::PartitionHealed { .. }
+            | E::OutageEnded
+            | E::ServerUp
+            | E::LeaderElected
+            | E::WriteAccepted { .. }
+            | E::WriteRejected { .. }
+    );
+    let starts = |fault| is_start_of(fault, kind);
+    match protection {
+        Protection::Undisturbed => matches!(kind, E::Granted { .. }),
+        Protection::Leaked => {
+            is_start_of(FaultKind::ReleaseFailure, kind) || shows(Protection::Pool, kind)
+        }
+        Protection::Renewal => matches!(kind, E::Renewed { .. }),
+        Protection::NotRevoked { .. } => kind == E::LocalLeaseExpired,
+        Protection::DoneInTime { .. } => matches!(kind, E::Releasing | E::ReleaseDeferred { .. }),
+        Protection::MinimumHold => matches!(kind, E::ReleaseDeferred { .. }),
+        Protection::LongerLease { .. } => ends_fault,
+        Protection::NoExpiryWithoutLeader => matches!(kind, E::OutageEnded | E::OutageBegan { .. }),
+        Protection::OtherClock | Protection::SmallClockError | Protection::ServiceClock => {
+            starts(FaultKind::ClockJump)
+        }
+        Protection::Consensus => matches!(kind, E::LeaderElected | E::LeaderLost),
+        Protection::Replicated => {
+            matches!(kind, E::ReplicaPromoted { .. })
+        }
+        Protection::Majority | Protection::Connection | Protection::Pool | Protection::NoExpiry => {
+            ends_fault
+                || FaultKind::ALL.iter().copied().any(starts)
+                || matches!(
+                    kind,
+                    E::Granted { .. } | E::StaleLockRestored { .. } | E::Acquired { .. }
+                )
+        }
+    }
+}
+
+#[test]
+fn steps_are_in_the_order_of_time_and_point_to_their_events() {
+    let (mut runs, mut fallbacks) = (0, 0);
+    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+        let run = Run::of(&params.resolve());
+        let (Explanation { chain, diagnosis, .. }, query) = (explain(&run), query_string(&params));
+        assert!(chain.steps.is_sorted_by_key(|step| step.event), "{query}");
+        let position = |matches: fn(&StepKind) -> bool| {
+            chain.steps.iter().position(|step| matches(&step.kind))
+        };
+        let causal_order = [
+            position(|kind| matches!(kind, StepKind::Disruption(..))),
+            position(|kind| {
+                matches!(
+                    kind,
+                    StepKind::LockEnd(..) | StepKind::LockKept(..) | StepKind::LockStuck(..)
+                )
+            }),
+            position(|kind| {
+                matches!(kind, StepKind::Rival(_, Rival::Takeover(_) | Rival::AwaitsRelease(_)))
+            }),
+            position(|kind| matches!(kind, StepKind::Ending(_, Ending::Overwrite { .. }))),
+        ];
+        assert!(causal_order.iter().flatten().is_sorted(), "an effect precedes its cause: {query}");
+        assert!(chain.steps.len() <= Chain::MAX_STEPS, "{query}");
+        assert!(
+            !chain.steps.is_empty()
+                || diagnosis.class == OutcomeClass::Incomplete
+                || chain.is_fallback,
+            "{query}"
+        );
+        for step in &chain.steps {
+            let event = run.trace.events[step.event];
+            assert!(describes(&step.kind, &event), "{query}\n{step:?}\n{event:?}");
+        }
+        (runs, fallbacks) = (runs + 1, fallbacks + usize::from(chain.is_fallback));
+    }
+    assert!(fallbacks * 20 < runs, "{fallbacks} of {runs} runs have no causal chain");
 }

@@ -5,4 +5,5 @@ mod diagnosis;
 mod editor;
 mod explanation;
 mod failure_map;
+mod mechanisms;
 mod run;

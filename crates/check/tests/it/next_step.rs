@@ -98,17 +98,11 @@ fn verdicts_and_fixes_mention_service_specific_behavior() {
     for (query, expected) in [
         (
             "service=consul&workload=leader&scenario=outage&lease=15&pause=200",
-            "even after its lease had expired",
+            "expires no lease while it is down",
         ),
-        (
-            "service=postgres&workload=cron&scenario=late&pool=transaction",
-            "held until the pool closes",
-        ),
+        ("service=postgres&workload=cron&scenario=late&pool=transaction", "until the pool closes"),
         ("service=shedlock&scenario=failover", "replicate synchronously"),
-        (
-            "service=consul&workload=cron&scenario=crash&lease=60",
-            "The lock-delay kept the lock unavailable for 15 s.",
-        ),
+        ("service=consul&workload=cron&scenario=crash&lease=60", "because the lock-delay is 15 s."),
         ("service=consul&workload=cron&scenario=crash&lease=60", "a lease of 22"),
         (
             "service=consul&workload=leader&scenario=outage&lease=15&pause=400",
@@ -119,7 +113,7 @@ fn verdicts_and_fixes_mention_service_specific_behavior() {
         let trace = run_query(query);
         let subtitle = button_label(&next_step(&Run::of(&trace.resolved))).subtitle;
         let verdict = Scene::new(trace.resolved).verdict;
-        let verdict_text = format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ");
+        let verdict_text = format!("{} {}", verdict.title, verdict.reason()).replace('\u{a0}', " ");
         let all = format!("{} {verdict_text} {subtitle}", trace.outcome.class().keyword());
         assert!(all.contains(expected), "{query}: {all}");
     }

@@ -132,6 +132,11 @@ impl ServiceProfile {
         matches!(self.protocol, Protocol::Record(_))
     }
 
+    /// Returns whether a holder watches its lock, and so learns immediately that it has lost it.
+    pub fn notifies_holder(&self) -> bool {
+        matches!(self.protocol, Protocol::Sessions(rules) if rules.holder_watches)
+    }
+
     /// Returns whether the lock belongs to a pooled connection that clients share.
     pub fn is_pooled(&self) -> bool {
         matches!(self.protocol, Protocol::Connection(rules) if rules.is_pooled)

@@ -139,12 +139,12 @@ impl Grading {
 fn grade_attack(property: Property, run: &Run, verdict: &Verdict) -> Grade {
     let is_solved = property.occurred_in(&run.trace.outcome);
     if property != Property::LeaseOverlap {
-        return Grade::new(is_solved, &verdict.title, verdict.reason.clone());
+        return Grade::new(is_solved, &verdict.title, verdict.reason());
     }
     // The verdict's title is about lost updates, but this exercise asks about overlapping leases,
     // so it needs its own title.
     let title = if is_solved { "Two valid leases overlap." } else { "No valid leases overlap." };
-    Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason))
+    Grade::new(is_solved, title, format!("{} {}", verdict.title, verdict.reason()))
 }
 
 fn without_faults(run: &Resolved) -> Resolved {
@@ -181,7 +181,7 @@ fn grade_search(goal: Goal, answer: &Resolved, search: &Search) -> Grade {
         Some(attack) => {
             let run = Run::of(&attack);
             let verdict = verdict(&run, &explain(&run));
-            let reason = format!("{} {}", verdict.title, verdict.reason);
+            let reason = format!("{} {}", verdict.title, verdict.reason());
             Grade {
                 counterexample: Some(attack),
                 ..Grade::new(false, "This run beats your defense.", reason)

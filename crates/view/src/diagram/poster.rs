@@ -84,7 +84,9 @@ pub fn poster(scene: &Scene, url: &str) -> Diagram {
     let mut column = TextColumn::with_summary_and_diagram(scene, &diagram);
     let color = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
     column.write_wrapped(&scene.verdict.title, 26, true, color);
-    column.write_wrapped(&scene.verdict.reason, 16, false, ColorRole::Muted);
+    for line in scene.verdict.lines() {
+        column.write_wrapped(&line, 16, false, ColorRole::Muted);
+    }
     if let Some(other) = &scene.compared {
         column.y += 8.0;
         column.write_wrapped(

@@ -3,11 +3,10 @@
 
 use locksim_model::event::MessageTopic;
 use locksim_model::{
-    Anchor, ClientId, Extent, Fault, FaultKind, OutageMode, Route, ServerId, Setup, Start, Target,
-    Time,
+    Anchor, ClientId, Extent, Fault, FaultKind, Route, ServerId, Setup, Start, Target, Time,
 };
 
-use super::names::{backend_name, format_exact, format_thousands, server_name, service_name};
+use super::names::{backend_name, format_exact, server_name};
 use super::phrases::format_duration;
 
 /// The phrases that describe a fault kind in the explanation of a search.
@@ -85,95 +84,51 @@ pub fn start_clause(start: Start) -> String {
     }
 }
 
-/// Whether a fault is described in the present or past tense. This also decides whether numbers are
-/// rounded.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Tense {
-    /// Present tense with exact numbers, for reproducing a fault.
-    Present,
-    /// Past tense with rounded numbers, for explaining an outcome.
-    Past,
-}
-
-/// Describes a fault in the given tense: "A pauses for 8 s", "A paused for 8 s".
-pub fn fault_clause(fault: &Fault, setup: &Setup, tense: Tense) -> String {
-    let is_past = tense == Tense::Past;
-    let verb = |present, past| if is_past { past } else { present };
-    let is = verb("is", "was");
-    let service = service_name(setup.service.kind());
-    let amount = fault
-        .extent
-        .amount()
-        .map(if is_past { format_duration } else { format_exact })
-        .unwrap_or_default();
+/// Describes a fault in the present tense: "A pauses for 8 s".
+pub fn fault_clause(fault: &Fault, setup: &Setup) -> String {
+    let backend = backend_name(setup.service.kind());
+    let amount = fault.extent.amount().map(format_exact).unwrap_or_default();
     let duration = match fault.extent {
         Extent::For(_) => format!(" for {amount}"),
-        Extent::Forever if !is_past => " permanently".into(),
-        Extent::Forever | Extent::Instant | Extent::By(_) => String::new(),
+        Extent::Forever => " permanently".into(),
+        Extent::Instant | Extent::By(_) => String::new(),
     };
     let subject = match fault.target {
         Target::Client(client) | Target::Connection(client, _) => client.to_string(),
         Target::Message(client, route) => route_name(client, route, setup),
-        Target::Server(server) => server_name(server, setup),
-        Target::Service if OutageMode::from_kind(fault.kind).is_some() => {
-            backend_name(setup.service.kind()).into()
-        }
-        Target::Service => service.into(),
+        Target::Server(server) if setup.servers() > 1 => server_name(server, setup),
+        Target::Server(_) | Target::Service => backend.into(),
     };
-    let targets_client = fault.target.client().is_some();
     match fault.kind {
-        FaultKind::Pause => format!("{subject} {}{duration}", verb("pauses", "paused")),
-        FaultKind::Crash => format!("{subject} {}", verb("crashes", "crashed")),
-        FaultKind::Delay => format!("{subject} {is} delayed by {amount}"),
-        FaultKind::MessageLoss => format!("{subject} never {}", verb("arrives", "arrived")),
+        FaultKind::Pause => format!("{subject} pauses{duration}"),
+        FaultKind::Crash => format!("{subject} crashes"),
+        FaultKind::Delay => format!("{subject} is delayed by {amount}"),
+        FaultKind::MessageLoss => format!("{subject} never arrives"),
         FaultKind::Partition => {
-            let peer = fault.target.server().map_or(service.into(), |it| server_name(it, setup));
-            format!("{subject} {is} partitioned from {peer}{duration}")
+            let server = fault.target.server().filter(|_| setup.servers() > 1);
+            let peer = server.map_or(backend.into(), |server| server_name(server, setup));
+            format!("{subject} is partitioned from {peer}{duration}")
         }
-        FaultKind::ClockJump | FaultKind::ClockRollback if is_past && targets_client => {
-            format!("{subject}’s clock was wrong")
-        }
-        FaultKind::ClockJump if targets_client => {
+        FaultKind::ClockJump if fault.target.client().is_some() => {
             format!("{subject}’s clock is set ahead by {amount}")
         }
         FaultKind::ClockRollback => format!("{subject}’s clock is set back by {amount}"),
-        FaultKind::ClockJump if !is_past => {
-            format!("the clock on {subject} jumps ahead by {amount}")
-        }
-        FaultKind::ClockJump if let Some(rate) = setup.slew => {
-            format!(
-                "the clock on {subject} ran {} ppm too fast",
-                format_thousands(rate.get().into())
-            )
-        }
-        FaultKind::ClockJump if setup.profile().has_transactions => {
-            "the database’s clock jumped".into()
-        }
-        FaultKind::ClockJump => format!("the clock on {subject} jumped"),
+        FaultKind::ClockJump => format!("the clock on {subject} jumps ahead by {amount}"),
         FaultKind::Restart if fault.extent == Extent::Forever => {
-            format!("{subject} {} down{duration}", verb("goes", "went"))
+            format!("{subject} goes down{duration}")
         }
-        FaultKind::Restart if is_past => format!("{subject} lost its keys"),
         FaultKind::Restart => format!("{subject} loses its keys and restarts after {amount}"),
-        FaultKind::Failover => format!("{subject} {} over", verb("fails", "failed")),
-        FaultKind::SplitBrain if is_past => {
-            format!("{service} failed over while {subject} stayed on the old primary")
-        }
+        FaultKind::Failover => format!("{subject} fails over"),
         FaultKind::SplitBrain => {
-            format!("{service} fails over while {subject} stays on the old primary{duration}")
+            format!("{backend} fails over while {subject} stays on the old primary{duration}")
         }
-        FaultKind::Outage => format!("{subject} {is} down{duration}"),
-        FaultKind::RefusingOutage => {
-            format!("{subject} {} requests{duration}", verb("refuses", "refused"))
-        }
-        FaultKind::StateLossOutage => {
-            format!("{subject} {} and {is} down{duration}", verb("restarts", "restarted"))
-        }
-        FaultKind::ReleaseFailure if is_past => format!("{subject}’s release failed"),
+        FaultKind::Outage => format!("{subject} is down{duration}"),
+        FaultKind::RefusingOutage => format!("{subject} refuses requests{duration}"),
+        FaultKind::StateLossOutage => format!("{subject} restarts and is down{duration}"),
         FaultKind::ReleaseFailure => format!("{subject}’s releases fail{duration}"),
-        FaultKind::Hang => format!("{subject}’s work {}{duration}", verb("hangs", "hung")),
-        FaultKind::Shutdown => format!("{subject} {is} shut down"),
-        FaultKind::Revoke => format!("{subject}’s lock {is} revoked"),
+        FaultKind::Hang => format!("{subject}’s work hangs{duration}"),
+        FaultKind::Shutdown => format!("{subject} is shut down"),
+        FaultKind::Revoke => format!("{subject}’s lock is revoked"),
     }
 }
 

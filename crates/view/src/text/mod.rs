@@ -51,4 +51,4 @@ pub use summary::{
     run_summary, scenario_clause, scenario_option_label, scenario_suffix, short_scenario_suffix,
     workload_clause,
 };
-pub use verdict::{Verdict, client_view_verdict, loss_threshold_verdict, verdict};
+pub use verdict::{Verdict, VerdictStep, client_view_verdict, loss_threshold_verdict, verdict};

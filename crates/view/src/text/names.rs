@@ -36,6 +36,16 @@ pub fn capitalize_article(text: &str) -> String {
     text.strip_prefix("the ").map_or(text.into(), |rest| format!("The {rest}"))
 }
 
+/// Capitalizes a clause for the start of a sentence. The name "etcd" keeps its spelling, and a
+/// leading "A" becomes "Client A", so that it is not mistaken for the word "a".
+pub fn sentence_case(clause: &str) -> String {
+    match clause.as_bytes() {
+        [b'A'..=b'Z', b' ', ..] => format!("Client {clause}"),
+        _ if clause.starts_with(service_name(ServiceKind::Etcd)) => clause.into(),
+        _ => capitalize(clause),
+    }
+}
+
 /// Returns the name of the software that a lock service's servers run.
 pub fn server_software_name(service: ServiceKind) -> &'static str {
     service_text(service).server_software

@@ -1,11 +1,11 @@
 //! Formatting helpers and phrases that diagram labels, captions and verdicts share.
 
 use locksim_analysis::Run;
-use locksim_model::event::Write;
+use locksim_model::event::{RejectReason, Token, Write};
 use locksim_model::{ClientId, Duration, Setup, StorageCheckKind};
 use locksim_params::MINUTES_THRESHOLD;
 
-use super::names::{format_exact, join_clients, join_with_and, nowrap_duration};
+use super::names::{format_exact, join_clients, join_with_and, nowrap_duration, service_name};
 
 /// Formats a duration with up to two decimals below 10 s ("4.95 s") and one above ("49.7 s").
 pub fn format_duration(duration: Duration) -> String {
@@ -108,6 +108,49 @@ pub fn token_or_version(write: &Write, setup: &Setup) -> String {
         | StorageCheckKind::IdempotencyKey
         | StorageCheckKind::Transaction => String::new(),
         StorageCheckKind::Fencing => write.token.map(|token| token.to_string()).unwrap_or_default(),
+    }
+}
+
+/// Returns " with a higher token (34)", for a client that acquires the lock after another one.
+pub fn next_token_suffix(token: Token, is_reused: bool) -> String {
+    format!(" with a {} token ({token})", if is_reused { "reused" } else { "higher" })
+}
+
+/// Returns the sentence that says why storage rejects a write, or the receiver drops an email.
+pub fn describe_rejection(write: &Write, reason: RejectReason, setup: &Setup) -> String {
+    let client = write.client;
+    match (reason, write.token) {
+        (RejectReason::Duplicate, _) => {
+            format!("The receiver has already seen this key, so it drops {client}’s email.")
+        }
+        _ if write.period.is_some() => {
+            format!("{client}’s token is stale, so the receiver drops its email.")
+        }
+        (RejectReason::StaleToken { highest }, Some(token)) => {
+            format!(
+                "Storage rejects {client}’s token {token} because it has already seen {highest}."
+            )
+        }
+        (RejectReason::StaleToken { .. }, None) => {
+            format!("Storage rejects {client}’s write because it carries no token.")
+        }
+        (RejectReason::VersionMismatch { .. }, _) => {
+            format!(
+                "Storage rejects {client}’s write because the file has changed since {client} read it."
+            )
+        }
+        (RejectReason::LockValueMismatch { .. }, _) => {
+            format!(
+                "Storage rejects {client}’s write because it has since seen another lock value."
+            )
+        }
+        (RejectReason::InvalidSequencer, _) => format!(
+            "{} reports that {client} has lost the lock, so storage rejects the write.",
+            service_name(setup.service.kind())
+        ),
+        (RejectReason::TransactionAborted, _) => {
+            format!("The database checks the lock at commit, so it rejects {client}’s write.")
+        }
     }
 }
 

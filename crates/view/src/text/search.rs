@@ -8,7 +8,7 @@ use locksim_model::{Anchor, Duration, Extent, Fault, FaultKind, Setup, Start, Ti
 use locksim_params::Resolved;
 
 use super::facts::property_clause;
-use super::faults::{Tense, fault_clause, fault_names};
+use super::faults::{fault_clause, fault_names};
 use super::names::{
     format_exact, format_instant, format_thousands, service_name, storage_check_predicate,
 };
@@ -107,7 +107,7 @@ fn added_faults<'a>(
 
 /// Describes a fault and when it starts: "at 0.25 s, B crashes".
 fn describe_fault(fault: &Fault, setup: &Setup) -> String {
-    let clause = fault_clause(fault, setup, Tense::Present);
+    let clause = fault_clause(fault, setup);
     match fault.start {
         // A delayed write starts when the write is sent, regardless of `fault.start`.
         _ if fault.target.writer().is_some() => clause,
@@ -406,14 +406,14 @@ mod tests {
         let expected = [
             "immediately after A decides to write, A pauses for 2 s",
             "at 0.25 s, B crashes",
-            "at 1 s, A is partitioned from Redlock for 3 s",
+            "at 1 s, A is partitioned from Redis for 3 s",
             "at 1 s, B is partitioned from redis 2 permanently",
             "at 2 s, the clock on redis 3 jumps ahead by 6 s",
             "at 2 s, redis 1 loses its keys and restarts after 0.1 s",
             "A’s write is delayed by 4 s",
-            "at 1 s, Redlock fails over",
+            "at 1 s, Redis fails over",
             "at 1 s, A’s clock is set back by 6 s",
-            "at 1 s, Redlock fails over while A stays on the old primary for 10 s",
+            "at 1 s, Redis fails over while A stays on the old primary for 10 s",
         ];
         assert_eq!(descriptions, expected);
     }

@@ -7,13 +7,13 @@ use locksim_model::{
     WorkloadKind,
 };
 use locksim_params::schema::{
-    CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RENEW, RETRY_WORK, STARTS, WORK,
+    CHECK, FENCE_READS, LAG, OUTAGE_MODE, PAUSE, PAUSE_AT, RELEASE, RENEW, RETRY_WORK, STARTS, WORK,
 };
 use locksim_params::{
     ClientABehavior, Key, Params, PauseMeaning, RenewalChoice, Resolved, Scenario, changed_options,
 };
 
-use super::faults::{Tense, fault_clause, start_clause};
+use super::faults::{fault_clause, start_clause};
 use super::names::{
     backend_name, join_with_and, nowrap_units, receiver_name, service_name, storage_check_name,
     storage_check_predicate, unsupported_reason,
@@ -116,9 +116,8 @@ fn starts_with_work(params: &Params) -> bool {
 /// Lists the faults of a custom scenario: "A pauses for 8 s and B crashes".
 fn custom_faults_clause(setup: &Setup) -> String {
     let others = setup.faults.iter().filter(|it| !is_permanent_partition(it));
-    let clauses = reachable_servers_clause(setup)
-        .into_iter()
-        .chain(others.map(|it| fault_clause(it, setup, Tense::Present)));
+    let clauses =
+        reachable_servers_clause(setup).into_iter().chain(others.map(|it| fault_clause(it, setup)));
     let clauses: Vec<String> = clauses.collect();
     if clauses.is_empty() { "nothing fails".into() } else { nowrap_units(&join_with_and(&clauses)) }
 }
@@ -250,6 +249,7 @@ pub fn describe_non_defaults_beside_code(run: &Resolved) -> String {
 pub fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
+    let options = options.filter(|key| **key != RELEASE || run.setup().has_releases());
     // A fixed rate or delay spreads the default start times over the job period.
     let custom = run.to_custom();
     let has_spread_starts = run.params().scenario != Scenario::SchedulerSkew

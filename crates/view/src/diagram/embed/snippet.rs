@@ -12,7 +12,7 @@ use crate::diagram::export;
 use crate::diagram::map::{client_code, storage_code};
 use crate::diagram::palette::Theme;
 use crate::diagram::scene::{Placement, Scene};
-use crate::text::{describe_non_defaults, scenario_suffix};
+use crate::text::{describe_non_defaults, granted_lease_suffix, scenario_suffix};
 
 /// The directory of the files that other sites load to embed a figure, relative to the site URL.
 const VERSION_DIR: &str = "v1/";
@@ -123,22 +123,64 @@ fn map_height(setup: &Setup) -> u32 {
     (CHROME_HEIGHT + 20 * lines + 24 * FaultSite::all(setup).count()) as u32
 }
 
+/// The measurements of a figure at one width.
+struct Breakpoint {
+    /// The width of the diagram, in pixels.
+    width: f64,
+    /// The height without the diagram and the explanation, in pixels.
+    chrome_height: f64,
+    /// The number of characters that fit on a line of the summary.
+    summary_columns: usize,
+    /// The number of characters that fit on a line of the explanation.
+    reason_columns: usize,
+    /// The number of lines of the feedback that a quiz shows instead of the explanation.
+    feedback_lines: usize,
+}
+
+/// A wide figure and a narrow one.
+const BREAKPOINTS: [Breakpoint; 2] = [
+    Breakpoint {
+        width: 676.0,
+        chrome_height: 144.0,
+        summary_columns: 75,
+        reason_columns: 66,
+        feedback_lines: 1,
+    },
+    Breakpoint {
+        width: 336.0,
+        chrome_height: 124.0,
+        summary_columns: 36,
+        reason_columns: 38,
+        feedback_lines: 2,
+    },
+];
+
 /// Returns the height that a figure needs at any width, in pixels. The result is at least
-/// `MIN_HEIGHT`, which fits the default run.
+/// `MIN_HEIGHT`, which fits a quiz.
 pub fn figure_height(query: &ResolvedQuery) -> u32 {
-    /// The measurements of a wide figure and of a narrow figure.
-    ///
-    /// Each tuple holds the figure's width and its height without the diagram, both in pixels, and
-    /// the number of characters that fit on a line of small text.
-    const BREAKPOINTS: [(f64, f64, usize); 2] = [(676.0, 162.0, 75), (336.0, 160.0, 36)];
     const MIN_HEIGHT: u32 = 420;
+
+    const SUMMARY_LINE_HEIGHT: usize = 24;
+    const REASON_LINE_HEIGHT: usize = 18;
     let (scene, controls) = (Scene::of(query, Placement::Embedded), query.view.controls);
     // Faults and non-default options lengthen the summary sentence.
-    let characters =
-        [describe_non_defaults(query.run()), scenario_suffix(query.run())].concat().chars().count();
-    let heights = BREAKPOINTS.map(|(width, chrome_height, line_length)| {
-        (scene.static_diagram(width).height + chrome_height) as u32
-            + 24 * characters.div_ceil(line_length) as u32
+    let summary = [
+        describe_non_defaults(query.run()),
+        scenario_suffix(query.run()),
+        granted_lease_suffix(query.run().setup()),
+    ]
+    .concat();
+    let steps = scene.verdict.steps.iter().map(|step| step.text.clone());
+    let paragraphs: Vec<String> = steps.chain([scene.verdict.notes.join(" ")]).collect();
+    let heights = BREAKPOINTS.map(|size| {
+        let lines = |text: &String, columns: usize| text.chars().count().div_ceil(columns);
+        let reason = match query.view.quiz {
+            Some(_) => size.feedback_lines,
+            None => paragraphs.iter().map(|text| lines(text, size.reason_columns)).sum(),
+        };
+        let text_height = SUMMARY_LINE_HEIGHT * lines(&summary, size.summary_columns)
+            + REASON_LINE_HEIGHT * reason;
+        (scene.static_diagram(size.width).height + size.chrome_height) as u32 + text_height as u32
     });
     let rows =
         [(schema::SERVICE.name, 60), (schema::STORAGE.name, 50), ("tools", 90), ("next", 60)];

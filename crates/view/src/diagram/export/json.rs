@@ -29,8 +29,15 @@ pub fn json(run: &Run, query: &str) -> String {
         .iter()
         .filter_map(|proof| Some((proof.property.proof_json_key()?.into(), value!(proof.events))))
         .collect();
-    let Verdict { title, reason, causes, .. } = verdict(run, &explain(run));
-    let verdict = value!({ "title": title, "reason": reason, "causes": causes });
+    let verdict = verdict(run, &explain(run));
+    let Verdict { title, steps, notes, causes, .. } = &verdict;
+    let verdict = value!({
+        "title": title,
+        "steps": steps,
+        "notes": notes,
+        "reason": verdict.reason(),
+        "causes": causes,
+    });
     value!({ "query": query, "verdict": verdict, "outcome": outcome, "proofs": proofs, "events": events }).to_string()
 }
 

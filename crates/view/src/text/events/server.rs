@@ -3,20 +3,23 @@
 use locksim_analysis::annotation::ServerAnnotation;
 use locksim_analysis::run::DisplacedHolder;
 use locksim_model::protocol::Protocol;
+use locksim_model::service::LeaseClock;
 use locksim_model::{OutageMode, ServerId};
 
 use super::{Narrator, duration_suffix};
 use crate::text::names::{
     capitalize, capitalize_article, format_early_expiry, format_exact, format_thousands,
-    server_name,
+    sentence_case, server_name,
 };
 use crate::text::phrases::spell_number;
+use crate::text::services::clock_clause;
 
 impl Narrator<'_> {
     pub(super) fn log_server(&self, server: ServerId, annotation: ServerAnnotation) -> String {
         let (service, name) = (self.service_text.name, server_name(server, self.setup));
         let backend = capitalize_article(self.service_text.backend);
         let (profile, election) = (self.setup.profile(), self.service_text.election.as_ref());
+        let mechanisms = &self.service_text.mechanisms;
         let is_timed_by_server =
             profile.has_lease() && !profile.uses_client_clocks() && !profile.is_timed_by_waiters();
         match annotation {
@@ -25,10 +28,8 @@ impl Narrator<'_> {
                 format_exact(by)
             ),
             ServerAnnotation::ClockJumped { by, .. } => {
-                let no_effect = self
-                    .service_text
-                    .clock_jump
-                    .map(|reason| format!(" This has no effect. {reason}"));
+                let no_effect = (profile.lease_clock == LeaseClock::Monotonic)
+                    .then(|| format!(" This has no effect: {}.", clock_clause(self.setup)));
                 format!(
                     "The clock on {name} jumps forward by {}.{}",
                     format_exact(by),
@@ -61,12 +62,14 @@ impl Narrator<'_> {
                     .then(|| format!(" with a replication lag of {}", format_exact(behind)));
                 let replicated =
                     holder.map(|client| format!(" {client}’s lock has been replicated."));
-                let remark = self.service_text.promotion.map(|remark| format!(" {remark}"));
+                let remark = match self.service_text.promotion {
+                    Some(remark) => Some(format!(" {remark}")),
+                    None => (!profile.has_lease())
+                        .then(|| format!(" {}.", sentence_case(mechanisms.replication))),
+                };
                 let [lag, replicated, remark] =
                     [lag, replicated, remark].map(Option::unwrap_or_default);
-                format!(
-                    "The {service} server fails, and its replica takes over{lag}.{replicated}{remark}"
-                )
+                format!("{}{lag}.{replicated}{remark}", sentence_case(mechanisms.failover))
             }
             ServerAnnotation::SplitBrainBegan { client, duration } => {
                 format!(
@@ -139,7 +142,7 @@ impl Narrator<'_> {
                     (None, Some(_)) => "The lock is preserved.".into(),
                     (None, None) => "No client holds the lock at the time.".into(),
                 };
-                format!("{service} fails over. {effect}")
+                format!("{backend} fails over. {effect}")
             }
             ServerAnnotation::SplitBrainBegan { client, .. } => self
                 .log_server(server, ServerAnnotation::SplitBrainBegan { client, duration: None }),

@@ -6,6 +6,7 @@ use locksim_model::event::{RejectReason, Write};
 
 use super::Narrator;
 use crate::text::names::quoted_value;
+use crate::text::phrases::describe_rejection;
 
 impl Narrator<'_> {
     pub(super) fn log_storage(&self, annotation: StorageAnnotation) -> String {
@@ -134,48 +135,20 @@ impl Narrator<'_> {
     fn caption_rejected_write(&self, rejection: WriteRejection) -> String {
         let WriteRejection { write, reason, is_late, has_lock, last_writer, .. } = rejection;
         let id = write.client;
-        match reason {
-            RejectReason::Duplicate => {
-                format!("The receiver has already seen this key, so it drops {id}’s email.")
+        let is_conflict =
+            !is_late && write.period.is_none() && reason != RejectReason::TransactionAborted;
+        match last_writer {
+            _ if !is_conflict => describe_rejection(&write, reason, self.setup),
+            Some(last) if has_lock => format!(
+                "Client {id} holds the lock, but {last} wrote first, so storage rejects {id}’s write."
+            ),
+            Some(last) if !self.setup.profile().has_lease() => {
+                format!("Client {last} wrote first, so storage rejects {id}’s write.")
             }
-            _ if write.period.is_some() => {
-                format!("{id}’s token is stale, so the receiver drops its email.")
-            }
-            RejectReason::TransactionAborted => {
-                format!("Client {id} has lost the lock, so its write cannot commit.")
-            }
-            _ if !is_late => match last_writer {
-                Some(last) if has_lock => format!(
-                    "Client {id} holds the lock, but {last} wrote first, so storage rejects {id}’s write."
-                ),
-                Some(last) if !self.setup.profile().has_lease() => {
-                    format!("Client {last} wrote first, so storage rejects {id}’s write.")
-                }
-                Some(last) => format!(
-                    "{id}’s lease is still valid, but {last} wrote first, so storage rejects {id}’s write."
-                ),
-                None => format!("Client {id} holds the lock, but storage rejects its write."),
-            },
-            RejectReason::StaleToken { highest } => match write.token {
-                Some(token) => format!(
-                    "Storage rejects {id}’s token {token} because it has already seen {highest}."
-                ),
-                None => format!("Storage rejects {id}’s write because it carries no token."),
-            },
-            RejectReason::VersionMismatch { .. } => {
-                let newer =
-                    last_writer.map_or_else(|| "the latest".into(), |last| format!("{last}’s"));
-                format!("Storage rejects {id}’s write because {id} has not read {newer} data.")
-            }
-            RejectReason::LockValueMismatch { .. } => {
-                format!("Storage rejects {id}’s write because the lock value has changed.")
-            }
-            RejectReason::InvalidSequencer => {
-                format!(
-                    "{} reports that {id} has lost the lock, so storage rejects the write.",
-                    self.service_text.name
-                )
-            }
+            Some(last) => format!(
+                "{id}’s lease is still valid, but {last} wrote first, so storage rejects {id}’s write."
+            ),
+            None => format!("Client {id} holds the lock, but storage rejects its write."),
         }
     }
 }

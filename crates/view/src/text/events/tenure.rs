@@ -5,12 +5,12 @@ use locksim_analysis::annotation::{
     TenureEndKind,
 };
 use locksim_model::event::{LockEndReason, Node};
-use locksim_model::protocol::Protocol;
+
 use locksim_model::{ClientId, StorageCheckKind};
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
 use crate::text::names::{actor_name, format_instant, join_with_and};
-use crate::text::phrases::{format_duration, spell_number};
+use crate::text::phrases::{format_duration, next_token_suffix, spell_number};
 use crate::text::services::{ReleaseText, release_text};
 
 impl Narrator<'_> {
@@ -178,9 +178,8 @@ impl Narrator<'_> {
     ) -> String {
         // Mention the token only if storage checks it.
         let token = grant.token.filter(|_| self.setup.check.kind() == StorageCheckKind::Fencing);
-        let kind = if is_token_reused { "reused" } else { "higher" };
         let with_token =
-            token.map(|token| format!(" with a {kind} token ({token})")).unwrap_or_default();
+            token.map(|token| next_token_suffix(token, is_token_reused)).unwrap_or_default();
         let all = usize::from(self.setup.servers());
         let quorum = (all > 1 && grant.server_count < all).then(|| {
             format!("{} of {} servers", spell_number(grant.server_count), spell_number(all))
@@ -248,9 +247,9 @@ impl Narrator<'_> {
             ),
             LockEndReason::StateLost => format!("As a result, {client}’s lock is lost.{unaware}"),
             LockEndReason::Deleted { by } => {
-                let ReleaseText { present, object, .. } = release_text(self.setup.service.kind());
+                let ReleaseText { verb, object } = release_text(self.setup.service.kind());
                 format!(
-                    "Client {by} {present} the {object} without checking its owner, which is now \
+                    "Client {by} {verb} the {object} without checking its owner, which is now \
                      {client}.{unaware}"
                 )
             }
@@ -275,8 +274,7 @@ impl Narrator<'_> {
         TenureEnd { reason, kind, .. }: TenureEnd,
     ) -> Option<String> {
         let (service, profile) = (self.service_text.name, self.setup.profile());
-        let is_notified =
-            matches!(profile.protocol, Protocol::Sessions(rules) if rules.holder_watches);
+
         Some(match (reason, kind?) {
             (LockEndReason::Deleted { by }, _) => {
                 format!("Client {by} releases the lock, but it now belongs to {id}.")
@@ -287,7 +285,9 @@ impl Narrator<'_> {
             (LockEndReason::ConnectionReused, _) => {
                 format!("The pool hands out the connection that holds {id}’s lock.")
             }
-            (LockEndReason::Revoked, _) if is_notified => format!("{id}’s lock is revoked."),
+            (LockEndReason::Revoked, _) if profile.notifies_holder() => {
+                format!("{id}’s lock is revoked.")
+            }
             (LockEndReason::Revoked, _) => {
                 format!("{id}’s lock is revoked, but {id} is not notified.")
             }

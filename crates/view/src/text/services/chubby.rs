@@ -1,6 +1,6 @@
 //! Chubby-specific text.
 
-use super::{ElectionText, ServiceText};
+use super::{ElectionText, MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Chubby",
@@ -13,10 +13,13 @@ pub static TEXT: ServiceText = ServiceText {
     describe_expiry: |client| {
         format!("Client {client}’s lease expires, so Chubby ends its session.")
     },
-    clock_jump: Some(
-        "The Chubby paper only requires clocks to run at about the same rate. It does not cover \
-         clock jumps.",
-    ),
+    mechanisms: MechanismText {
+        clock: "we assume that Chubby times leases with a monotonic clock (its paper does not say)",
+        failover: "Chubby loses its master",
+        replication: "a majority of Chubby’s replicas stored the lock before granting it",
+        late_expiry: None,
+        expiry: super::lease_expires,
+    },
     election: Some(ElectionText {
         leader_lost: "Chubby loses its master and is unavailable until it elects a new one.",
         leader_elected: "Chubby has a new master, which resets every lease to its full duration.",

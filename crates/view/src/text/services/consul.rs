@@ -1,6 +1,8 @@
 //! Consul-specific text.
 
-use super::{ElectionText, ServiceText};
+use locksim_params::humanize_duration;
+
+use super::{ElectionText, MechanismText, ServiceText};
 
 /// The warning that a fault of `consul lock` does not stop the command that it runs.
 pub const CHILD_PROCESS_CAVEAT: &str = "If only the “consul lock” process crashes or pauses, its \
@@ -17,7 +19,15 @@ pub static TEXT: ServiceText = ServiceText {
     describe_expiry: |client| {
         format!("Consul invalidates {client}’s session after twice the TTL without a renewal.")
     },
-    clock_jump: Some("Consul times sessions with a monotonic clock, which cannot be set."),
+    mechanisms: MechanismText {
+        clock: "Consul times sessions with a monotonic clock, which never jumps",
+        failover: "Consul loses its leader",
+        replication: "a majority of Consul’s servers stored the lock before granting it",
+        late_expiry: Some("Consul waits twice as long before it frees the lock"),
+        expiry: |lease| {
+            format!("the lock expires after {}, twice the lease", humanize_duration(lease * 2))
+        },
+    },
     election: Some(ElectionText {
         leader_lost: "Consul loses its leader and is unavailable until it elects a new one.",
         leader_elected: "Consul has a new leader, which resets every session to its full TTL.",

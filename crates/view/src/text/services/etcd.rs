@@ -1,6 +1,6 @@
 //! etcd-specific text.
 
-use super::{ElectionText, ServiceText};
+use super::{ElectionText, MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "etcd",
@@ -15,7 +15,13 @@ pub static TEXT: ServiceText = ServiceText {
             "etcd, which checks for expired leases every half second, revokes {client}’s lease."
         )
     },
-    clock_jump: Some("etcd times leases with a monotonic clock, which cannot be set."),
+    mechanisms: MechanismText {
+        clock: "etcd times leases with a monotonic clock, which never jumps",
+        failover: "etcd loses its leader",
+        replication: "a majority of etcd’s servers stored the lock before granting it",
+        late_expiry: Some("etcd checks leases only every half second"),
+        expiry: super::lease_expires,
+    },
     election: Some(ElectionText {
         leader_lost: "etcd loses its leader and is unavailable until it elects a new one.",
         leader_elected: "etcd has a new leader, which resets every lease to its full duration plus 1 s.",

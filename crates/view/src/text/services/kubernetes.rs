@@ -1,6 +1,6 @@
 //! Kubernetes-specific text.
 
-use super::{ElectionText, ServiceText};
+use super::{ElectionText, MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Kubernetes",
@@ -15,7 +15,13 @@ pub static TEXT: ServiceText = ServiceText {
             "After a full lease duration with no renewal from {client}, a candidate takes over."
         )
     },
-    clock_jump: Some("Each candidate times the Lease with its own monotonic clock."),
+    mechanisms: MechanismText {
+        clock: "each candidate times the Lease with its own monotonic clock",
+        failover: "the etcd cluster behind Kubernetes loses its leader",
+        replication: "a majority of etcd’s servers stored the Lease before the API server replied",
+        late_expiry: Some("a waiting client notices that only when it polls"),
+        expiry: super::lease_expires,
+    },
     election: Some(ElectionText {
         leader_lost: "The etcd cluster behind Kubernetes loses its leader, so requests go unanswered.",
         leader_elected: "Kubernetes is available again, but does not extend the Lease.",

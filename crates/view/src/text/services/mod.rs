@@ -13,7 +13,8 @@ mod shedlock;
 mod zookeeper;
 
 pub use consul::CHILD_PROCESS_CAVEAT as CONSUL_LOCK_CAVEAT;
-use locksim_model::{ClientId, ServiceKind};
+use locksim_model::{ClientId, Duration, ServiceKind, Setup};
+use locksim_params::humanize_duration;
 
 /// The text specific to one lock service.
 pub struct ServiceText {
@@ -34,11 +35,11 @@ pub struct ServiceText {
     pub renewal: &'static str,
     /// Describes how the service expires a client's lock.
     pub describe_expiry: fn(ClientId) -> String,
-    /// Explains why a server clock jump does not affect the lock. `None` if a jump can affect it.
-    pub clock_jump: Option<&'static str>,
+    /// The mechanisms by which the service keeps or loses a lock.
+    pub mechanisms: MechanismText,
     /// The text for leader elections. `None` if the service has no leader.
     pub election: Option<ElectionText>,
-    /// A note about replica promotion. `None` if the service has no replica.
+    /// A caveat about how the model promotes a replica.
     pub promotion: Option<&'static str>,
     /// Describes the client library's warning that its session may have expired. `None` if the
     /// library gives no such warning.
@@ -51,6 +52,34 @@ pub struct ServiceText {
     pub manual_unlock: Option<&'static str>,
 }
 
+/// The clauses that name a service's mechanisms in explanations, captions and the log. Each is
+/// written for the middle of a sentence.
+pub struct MechanismText {
+    /// The clock that times a lease. Use [`clock_clause`], which also covers client clocks.
+    clock: &'static str,
+    /// What happens in a failover.
+    pub failover: &'static str,
+    /// Why a lock does or does not survive a failover.
+    pub replication: &'static str,
+    /// Why a lock can outlive its lease. `None` if only latency lets it.
+    pub late_expiry: Option<&'static str>,
+    /// Says that a lock with the given lease expires.
+    pub expiry: fn(Duration) -> String,
+}
+
+fn lease_expires(lease: Duration) -> String {
+    format!("the {} lease expires", humanize_duration(lease))
+}
+
+/// Says by which clock a lease expires, as in "Redis expires keys by its wall clock".
+pub fn clock_clause(setup: &Setup) -> &'static str {
+    if setup.profile().uses_client_clocks() {
+        shedlock::CLIENT_CLOCKS
+    } else {
+        service_text(setup.service.kind()).mechanisms.clock
+    }
+}
+
 /// The text shown when a lock service's servers elect a new leader among themselves.
 pub struct ElectionText {
     /// The sentence shown when the service loses its leader.
@@ -61,10 +90,8 @@ pub struct ElectionText {
 
 /// The words for what a release does on the server, as in "deletes the key".
 pub struct ReleaseText {
-    /// The verb in the present tense.
-    pub present: &'static str,
-    /// The verb in the past tense.
-    pub past: &'static str,
+    /// The verb, in the present tense.
+    pub verb: &'static str,
     /// The object that represents the lock.
     pub object: &'static str,
 }
@@ -72,12 +99,12 @@ pub struct ReleaseText {
 /// Returns the words for a release that does not check the owner. Only Redis, Redlock, Kubernetes
 /// and ShedLock allow such a release.
 pub fn release_text(service: ServiceKind) -> ReleaseText {
-    let (present, past, object) = match service {
-        ServiceKind::Kubernetes => ("clears the holder of", "cleared the holder of", "Lease"),
-        ServiceKind::ShedLock => ("unlocks", "unlocked", "row"),
-        _ => ("deletes", "deleted", "key"),
+    let (verb, object) = match service {
+        ServiceKind::Kubernetes => ("clears the holder of", "Lease"),
+        ServiceKind::ShedLock => ("unlocks", "row"),
+        _ => ("deletes", "key"),
     };
-    ReleaseText { present, past, object }
+    ReleaseText { verb, object }
 }
 
 /// Returns the text specific to `service`.

@@ -1,6 +1,6 @@
 //! PostgreSQL-specific text.
 
-use super::ServiceText;
+use super::{MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "PostgreSQL",
@@ -13,9 +13,15 @@ pub static TEXT: ServiceText = ServiceText {
     describe_expiry: |client| {
         format!("PostgreSQL detects that {client}’s connection is gone and releases the lock.")
     },
-    clock_jump: Some("Advisory locks do not depend on a clock."),
+    mechanisms: MechanismText {
+        clock: "advisory locks do not depend on a clock",
+        failover: "the PostgreSQL primary fails over to its replica",
+        replication: "advisory locks are not replicated",
+        late_expiry: None,
+        expiry: super::lease_expires,
+    },
     election: None,
-    promotion: Some("Advisory locks are not replicated."),
+    promotion: None,
     describe_in_doubt: None,
     manual_unlock: Some("Find its session in pg_locks and terminate it with pg_terminate_backend."),
     limits_caveat: Some(

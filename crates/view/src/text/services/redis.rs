@@ -1,6 +1,6 @@
 //! Redis-specific text.
 
-use super::ServiceText;
+use super::{MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Redis",
@@ -13,7 +13,13 @@ pub static TEXT: ServiceText = ServiceText {
     describe_expiry: |client| {
         format!("Client {client}’s key expires according to the Redis server’s clock.")
     },
-    clock_jump: None,
+    mechanisms: MechanismText {
+        clock: "Redis expires keys by its wall clock",
+        failover: "the Redis primary fails over to its replica",
+        replication: "Redis replicates asynchronously",
+        late_expiry: None,
+        expiry: super::lease_expires,
+    },
     election: None,
     promotion: Some(
         "By default, Sentinel waits 30 s before it promotes a replica, so a shorter lease would \

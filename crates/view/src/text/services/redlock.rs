@@ -1,6 +1,6 @@
 //! Redlock-specific text.
 
-use super::ServiceText;
+use super::{MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "Redlock",
@@ -13,7 +13,13 @@ pub static TEXT: ServiceText = ServiceText {
     describe_expiry: |client| {
         format!("Client {client}’s keys expire according to the servers’ clocks.")
     },
-    clock_jump: None,
+    mechanisms: MechanismText {
+        clock: "Redis expires keys by its wall clock",
+        failover: "a Redis server restarts",
+        replication: "Redlock’s servers do not replicate",
+        late_expiry: None,
+        expiry: super::lease_expires,
+    },
     election: None,
     promotion: None,
     describe_in_doubt: None,

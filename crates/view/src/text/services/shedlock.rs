@@ -1,6 +1,9 @@
 //! ShedLock-specific text.
 
-use super::ServiceText;
+use super::{MechanismText, ServiceText};
+
+/// How a lock expires unless it uses the database's time.
+pub const CLIENT_CLOCKS: &str = "ShedLock compares the expiry time with each client’s own clock";
 
 pub static TEXT: ServiceText = ServiceText {
     name: "ShedLock",
@@ -13,7 +16,13 @@ pub static TEXT: ServiceText = ServiceText {
     describe_expiry: |client| {
         format!("Client {client}’s lock expires because lock_until has passed.")
     },
-    clock_jump: None,
+    mechanisms: MechanismText {
+        clock: "ShedLock expires locks by the database’s wall clock",
+        failover: "the database fails over to its replica",
+        replication: "the database replicates asynchronously",
+        late_expiry: None,
+        expiry: super::lease_expires,
+    },
     election: None,
     promotion: None,
     describe_in_doubt: None,

@@ -1,6 +1,6 @@
 //! ZooKeeper-specific text.
 
-use super::{ElectionText, ServiceText};
+use super::{ElectionText, MechanismText, ServiceText};
 
 pub static TEXT: ServiceText = ServiceText {
     name: "ZooKeeper",
@@ -16,7 +16,13 @@ pub static TEXT: ServiceText = ServiceText {
              and deletes its znode."
         )
     },
-    clock_jump: Some("ZooKeeper times sessions with a monotonic clock, which cannot be set."),
+    mechanisms: MechanismText {
+        clock: "ZooKeeper times sessions with a monotonic clock, which never jumps",
+        failover: "ZooKeeper loses its leader",
+        replication: "a majority of ZooKeeper’s servers stored the lock before granting it",
+        late_expiry: Some("ZooKeeper checks leases only at fixed ticks"),
+        expiry: super::lease_expires,
+    },
     election: Some(ElectionText {
         leader_lost: "ZooKeeper loses its leader, and the remaining servers close all client connections.",
         leader_elected: "ZooKeeper has a new leader, which resets every session to its full timeout.",

@@ -1,241 +1,152 @@
-//! The verdict, which explains the outcome of a run.
+//! The verdict: the outcome of a run, the steps that lead to it, and notes.
 
-mod causes;
-mod downtime;
-mod safe_outcome;
-mod violations;
+mod headline;
+mod holder;
+mod notes;
+mod outcome;
 
-use causes::describe_causes;
+use std::fmt;
+
 use locksim_analysis::Run;
-use locksim_analysis::diagnosis::{Cause, Diagnosis};
-use locksim_analysis::explanation::{
-    Attribution, Conclusion, Downtime, Evidence, Explanation, StuckReason, ViolationReport,
-};
-use locksim_model::{ClientId, Duration, Property, RunEndReason, Time};
+use locksim_analysis::explanation::{Explanation, StepKind};
+use locksim_model::{Duration, Setup};
 use serde::{Deserialize, Serialize};
 
 use super::library::child_process_caveat;
-use super::names::{format_exact, join_clients, nowrap_duration};
-use super::phrases::{
-    format_approx, format_duration, join_possessives, spell_number, threshold_below,
-};
+use super::names::{format_exact, nowrap_duration, nowrap_units, sentence_case};
+use super::phrases::threshold_below;
+use super::services::{ServiceText, service_text};
 
 /// A short explanation of the outcome of a run.
 #[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
 pub struct Verdict {
     /// The outcome, as a headline.
     pub title: String,
-    /// The explanation of the outcome, which mentions every cause.
-    pub reason: String,
+    /// The causal chain that leads to the outcome, in the order of time. At most four steps.
+    pub steps: Vec<VerdictStep>,
+    /// Other causes and violations, downtime and caveats, each as one or two sentences.
+    pub notes: Vec<String>,
     /// The faults and settings that caused the outcome, written as they would be in a URL.
     pub causes: Vec<String>,
     /// Whether the run failed: a write was lost, an email was duplicated, or work was not done.
     pub is_failure: bool,
 }
 
-/// Builds the verdict for a run from its explanation.
+/// One step of the explanation of a run.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct VerdictStep {
+    /// One or two sentences.
+    pub text: String,
+    /// The index in the trace of the event that the step describes.
+    pub event: usize,
+}
+
+impl Verdict {
+    /// Returns the steps and the notes as one paragraph.
+    pub fn reason(&self) -> String {
+        let steps = self.steps.iter().map(|step| &step.text);
+        steps.chain(&self.notes).map(String::as_str).collect::<Vec<&str>>().join(" ")
+    }
+
+    /// Returns the numbered steps and then the notes, one per line.
+    pub fn lines(&self) -> impl Iterator<Item = String> {
+        let steps = (1..).zip(&self.steps).map(|(number, step)| format!("{number}. {}", step.text));
+        steps.chain(self.notes.iter().cloned())
+    }
+}
+
+/// Formats the verdict as plain text: the title, the numbered steps and the notes, one per line.
+impl fmt::Display for Verdict {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(out, "{}", self.title)?;
+        self.lines().try_for_each(|line| writeln!(out, "  {line}"))
+    }
+}
+
+/// Puts the explanation of a run into words.
 pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
-    let Explanation { diagnosis, conclusion, other_violations, downtime, concurrent_work } =
-        explanation;
-    let (VerdictText { title, mut reason }, worst) = match conclusion {
-        Conclusion::Violation { report, conditions } => (
-            violation_verdict(run, explanation, report, conditions.as_ref()),
-            Some(&report.finding),
-        ),
-        Conclusion::Unknown => {
-            (VerdictText::new("The outcome is unknown.", "Nothing has been lost so far."), None)
-        }
-        Conclusion::Safe(outcome) => {
-            (safe_outcome::verdict_text(run, *outcome, downtime.as_ref()), None)
-        }
-    };
-    for other @ ViolationReport { finding, attribution, .. } in other_violations {
-        let title = violations::title(run, other);
-        if worst.is_none_or(|worst| worst.causes != finding.causes) {
-            reason += &format!(" {title}: {}.", describe_causes(attribution, &run.resolved));
-            let stays_in_pool = matches!(
-                other.evidence,
-                Evidence::Stuck(Some(StuckReason::HeldByPool))
-                    | Evidence::MissedJob { stays_in_pool: true, .. }
-            );
-            if stays_in_pool && run.workload().is_scheduled() {
-                reason += &violations::describe_stuck_lock(StuckReason::HeldByPool);
-            }
-        } else if !is_implied(finding.property, diagnosis) {
-            reason += &format!(" {title}.");
-        } else {
-            continue;
-        }
-        reason += &match other.evidence {
-            Evidence::Stuck(Some(it @ StuckReason::NoCandidates)) => {
-                violations::describe_stuck_lock(it)
-            }
-            _ => violations::describe_stale_holder(run, &other.evidence),
-        };
+    let Explanation { diagnosis, headline, chain, notes } = explanation;
+    let setup = run.setup();
+    let writer = VerdictWriter { run, setup, service: service_text(setup.service.kind()) };
+    let steps = chain.steps.iter().map(|step| VerdictStep {
+        text: nowrap_units(&writer.step(&step.kind)),
+        event: step.event,
+    });
+    let has_halted_holder = run.attempts().any(|attempt| {
+        attempt.acquired_at.is_some()
+            && (attempt.crashed_at.is_some() || !attempt.pauses.is_empty())
+    });
+    // A single update runs in the client's own process, so only jobs and leaders have children.
+    let caveat =
+        child_process_caveat(run.params()).filter(|_| has_halted_holder && run.is_recurring());
+    let notes = notes.iter().map(|note| nowrap_units(&writer.note(note)));
+    let causes = diagnosis.causes().into_iter().map(|cause| cause.to_query_text(&run.resolved));
+    Verdict {
+        title: writer.headline(headline) + ".",
+        steps: steps.collect(),
+        notes: notes
+            .chain(caveat.map(|caveat| format!("{caveat} That case is not simulated.")))
+            .collect(),
+        causes: causes.collect(),
+        is_failure: diagnosis.class.is_violation(),
     }
-    if let Some(overlap) = concurrent_work {
-        reason += &format!(
-            " {} worked at the same time for {}.",
-            clients_subject(&overlap.clients),
-            format_approx(overlap.span.duration())
-        );
-    }
-    let is_outranked =
-        worst.is_some_and(|it| ![Property::Stepdown, Property::MissedJob].contains(&it.property));
-    if let Some(downtime) = downtime.as_ref().filter(|_| is_outranked) {
-        let details =
-            downtime::explain_downtime(downtime, run.setup(), &mentioned_causes(explanation));
-        if run.workload().is_leader() {
-            reason +=
-                &format!(" There was no leader for {}.{details}", format_approx(downtime.duration));
-        } else if !details.is_empty() {
-            reason +=
-                &format!(" No work was done for {}.{details}", format_approx(downtime.duration));
-        }
-    }
-    if run.trace.outcome.ending == RunEndReason::Truncated {
-        reason += &format!(
-            " The run was truncated after {}.",
-            format_duration(run.trace.end.since(Time::ZERO))
-        );
-    }
-    let has_halted_holder = run
-        .attempts()
-        .any(|it| it.acquired_at.is_some() && (it.crashed_at.is_some() || !it.pauses.is_empty()));
-    if let Some(caveat) = child_process_caveat(run.params()).filter(|_| has_halted_holder) {
-        reason += &format!(" {caveat} That case is not simulated.");
-    }
-    let causes =
-        diagnosis.causes().iter().map(|cause| cause.to_query_text(&run.resolved)).collect();
-    Verdict { title, reason, causes, is_failure: diagnosis.class.is_violation() }
 }
 
 /// Returns the verdict for the client view, which shows only what client A knows.
 pub fn client_view_verdict(run: &Run) -> Verdict {
-    let has_stopped = run
-        .attempts()
-        .any(|it| it.aborted.is_some() || it.crashed_at.or(it.shut_down_at).is_some());
+    let has_stopped = run.attempts().any(|attempt| {
+        attempt.aborted.is_some() || attempt.crashed_at.or(attempt.shut_down_at).is_some()
+    });
     let title = match run.last_write_reply() {
         Some((_, true)) if !has_stopped => "To A, everything looks fine.",
         Some((_, false)) => "A’s write is rejected.",
         Some((_, true)) | None => "This is all A knows.",
     };
-    let reason = "Client A sees only its own actions and the replies it receives.".into();
-    Verdict { title: title.into(), reason, causes: Vec::new(), is_failure: false }
-}
-
-/// Returns the causes that the violation descriptions already mention.
-fn mentioned_causes(explanation: &Explanation) -> Vec<Cause> {
-    let conditions =
-        explanation.diagnosis.findings.first().into_iter().flat_map(|it| &it.conditions);
-    explanation
-        .diagnosis
-        .causes()
-        .into_iter()
-        .chain(conditions.copied().filter(Cause::is_fault))
-        .collect()
-}
-
-/// Describes the most severe violation of a run and any downtime associated with it.
-fn violation_verdict(
-    run: &Run,
-    explanation: &Explanation,
-    report: &ViolationReport,
-    conditions: Option<&Attribution>,
-) -> VerdictText {
-    let also = conditions.map(|it| format!(" Also, {}.", describe_causes(it, &run.resolved)));
-    let (title, reason) = (
-        violations::title(run, report) + ".",
-        violations::reason(run, report) + &also.unwrap_or_default(),
-    );
-    let Some(downtime) = &explanation.downtime else {
-        return VerdictText::new(title, reason + violations::describe_stepdown_tradeoff(report));
-    };
-    let mentioned = mentioned_causes(explanation);
-    let (duration, details) = (
-        format_approx(downtime.duration),
-        downtime::explain_downtime(downtime, run.setup(), &mentioned),
-    );
-    // The minimal cause of a violation is not necessarily the cause of the longest downtime.
-    let downtime_faults = downtime::describe_unmentioned_faults(downtime, run.setup(), &mentioned);
-    match report.finding.property {
-        // The text for missed jobs already says how long they were blocked, and by whose lock.
-        Property::MissedJob => {
-            let delays = downtime::describe_protocol_delays(
-                &Downtime { awaited_lock_end: None, ..downtime.clone() },
-                run.setup(),
-                &mentioned,
-            );
-            VerdictText::new(
-                title,
-                downtime_faults.map(|it| it + ". ").unwrap_or_default() + &reason + &delays,
-            )
-        }
-        // The time without a leader matters more than the step-down that caused it, so put that
-        // time in the title.
-        Property::Stepdown if downtime.is_mostly_explained && downtime_faults.is_none() => {
-            VerdictText::new(
-                format!("No leader for {duration}."),
-                format!("{reason} {title}{details}"),
-            )
-        }
-        Property::Stepdown => VerdictText::new(
-            title,
-            format!(
-                "{reason}{} There was no leader for {duration}.{details}",
-                violations::describe_stepdown_tradeoff(report)
-            ),
-        ),
-        // `verdict` appends the downtime after it has described all violations.
-        _ => VerdictText::new(title, reason),
+    Verdict {
+        title: title.into(),
+        steps: Vec::new(),
+        notes: vec!["Client A sees only its own actions and the replies it receives.".into()],
+        causes: Vec::new(),
+        is_failure: false,
     }
 }
 
 /// Returns a verdict that says how long client A can safely pause. `duration` is the shortest pause
 /// that loses data.
 pub fn loss_threshold_verdict(duration: Duration, verdict: &Verdict) -> Verdict {
+    let note = "This applies to a pause that starts at this point. At a different time, a shorter \
+                pause may be enough to lose data.";
     Verdict {
         title: format!("Less than {}.", nowrap_duration(&format_exact(threshold_below(duration)))),
-        reason:
-            "This applies to a pause that starts at this point. At a different time, a shorter \
-                 pause may be enough to lose data."
-                .into(),
+        steps: Vec::new(),
+        notes: vec![note.into()],
         ..verdict.clone()
     }
 }
 
-/// The title and reason of a verdict, before any less severe violations are appended.
-struct VerdictText {
-    title: String,
-    reason: String,
+/// The context in which the parts of a verdict are worded.
+struct VerdictWriter<'a> {
+    run: &'a Run,
+    setup: &'a Setup,
+    service: &'static ServiceText,
 }
 
-impl VerdictText {
-    fn new(title: impl Into<String>, reason: impl Into<String>) -> VerdictText {
-        VerdictText { title: title.into(), reason: reason.into() }
+impl VerdictWriter<'_> {
+    fn step(&self, kind: &StepKind) -> String {
+        let clause = match *kind {
+            StepKind::Fault(fault) => self.observed_fault(&fault),
+            StepKind::Disruption(holder, disruption) => self.disruption(holder, disruption),
+            StepKind::LockEnd(holder, end) => self.lock_end(holder, end),
+            StepKind::LockKept(holder, protection) => self.lock_kept(holder, protection),
+            StepKind::LockStuck(holder, protection) => self.lock_stuck(holder, protection),
+            StepKind::Rival(client, ref rival) => self.rival(client, rival),
+            StepKind::Ending(client, ending) => self.ending(client, ending),
+        };
+        sentence(&clause)
     }
 }
 
-/// Returns "Client A" or "Clients A and B", for the start of a sentence.
-fn clients_subject(clients: &[ClientId]) -> String {
-    let noun = if clients.len() > 1 { "Clients" } else { "Client" };
-    format!("{noun} {}", join_clients(clients))
-}
-
-/// Returns "A’s write is" or "A’s and B’s writes are", for the start of a sentence. The verb is
-/// `singular` or `plural`, whichever agrees with the subject.
-fn writes_subject(clients: &[ClientId], singular: &str, plural: &str) -> String {
-    match clients.len() {
-        0 | 1 => format!("{} write {singular}", join_possessives(clients)),
-        2 => format!("{} writes {plural}", join_possessives(clients)),
-        count => format!("Writes from {} clients {plural}", spell_number(count)),
-    }
-}
-
-/// Returns whether a violation of `property` follows so obviously from the rest of the verdict that
-/// it need not be mentioned. For example, overlapping work implies overlapping leases.
-fn is_implied(property: Property, diagnosis: &Diagnosis) -> bool {
-    let has = |other| diagnosis.findings.iter().any(|it| it.property == other);
-    property == Property::LateWrite && !diagnosis.class.is_violation()
-        || property == Property::LeaseOverlap && has(Property::WorkOverlap)
+/// Turns a clause into a sentence.
+fn sentence(clause: &str) -> String {
+    sentence_case(clause.trim_end_matches('.')) + "."
 }

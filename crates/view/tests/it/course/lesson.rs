@@ -118,7 +118,7 @@ fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
         "job: The email is sent twice.",
         "idempotency: The email is sent twice. Each email arrives once.",
         "summary:",
-        "leader: Client A stepped down while healthy. Client A remains leader.",
+        "leader: Client A steps down while healthy. Client A remains leader.",
         "failover-time: No leader for 13.5 s.",
     ];
     assert_eq!(LessonPosition::all().map(describe).collect::<Vec<_>>(), expected);

@@ -39,12 +39,12 @@ fn snippet_reserves_height_and_has_fallback_link() {
     assert_eq!(
         default_snippet(Host::Html, "storage=fencing"),
         "<div>\n<script src=\"https://your.host/locks/v1/embed.js\" async></script>\n\
-         <lock-simulator storage=\"fencing\" style=\"display: block; min-height: 420px\">\
+         <lock-simulator storage=\"fencing\" style=\"display: block; min-height: 560px\">\
          <a href=\"https://your.host/locks/v1/?storage=fencing\">etcd: A pauses</a>\
          </lock-simulator>\n</div>\n"
     );
     for &host in Host::ALL.iter().filter(|&&host| host != Host::Readme) {
-        assert!(default_snippet(host, "").contains("420"), "{host:?}");
+        assert!(default_snippet(host, "").contains("520"), "{host:?}");
     }
 }
 
@@ -70,14 +70,14 @@ fn single_file_contains_query_escaped_title_and_diagram() {
 
 #[test]
 fn iframe_loads_lazily_has_title_and_fits_run() {
-    let rest = "title=\"etcd: A pauses\"\n  width=\"100%\" height=\"420\"";
+    let rest = "title=\"etcd: A pauses\"\n  width=\"100%\" height=\"520\"";
     let end = "loading=\"lazy\"></iframe>\n";
     let src = "https://your.host/locks/v1/";
     assert_eq!(
         default_snippet(Host::Iframe, ""),
         format!("<iframe src=\"{src}\" {rest} style=\"border: 0\" {end}")
     );
-    assert!(figure_height(&run("clients=5").resolve()) > 500);
+    assert!(figure_height(&run("clients=5").resolve()) > 600);
 }
 
 #[test]

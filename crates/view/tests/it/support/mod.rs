@@ -23,7 +23,7 @@ impl Analyze for SimulatedRun {
 /// Returns a run's verdict title and reason, with non-breaking spaces replaced by regular spaces.
 pub fn verdict_text(trace: &SimulatedRun) -> String {
     let verdict = verdict_of(&trace.analyzed());
-    format!("{} {}", verdict.title, verdict.reason).replace('\u{a0}', " ")
+    format!("{} {}", verdict.title, verdict.reason()).replace('\u{a0}', " ")
 }
 
 /// Returns the verdict on a run.

@@ -127,7 +127,7 @@ fn finds_time_and_steps_of_first_difference() {
             "scenario=failover&compare=service:redis",
             "0.04",
             (4, "etcd loses its leader"),
-            (4, "The Redis server fails"),
+            (4, "The Redis primary fails"),
         ),
     ] {
         let (when, steps) = difference(query).unwrap_or_else(|| panic!("{query}"));

@@ -111,7 +111,7 @@ fn fast_clock_slew_causes_lost_update() {
     let fast = run_query(&[query, "&slew=83333"].concat());
     assert_eq!(fast.outcome.class(), OutcomeClass::Corrupted);
     let verdict = crate::support::verdict_text(&fast);
-    assert!(verdict.contains("ran 83,333 ppm too fast"));
+    assert!(verdict.contains("run 83,333 ppm fast"));
 }
 
 #[test]
@@ -227,11 +227,11 @@ fn delayed_restart_applies_to_custom_faults() {
 #[test]
 fn pause_after_write_is_blamed_only_if_it_stops_renewals() {
     let renewing = verdict_for("scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
-    assert!(renewing.ends_with("Also, A paused for 8 s."), "{renewing}");
+    assert!(renewing.contains("pauses for 8 s and cannot renew"), "{renewing}");
     let trace = run_query("renew=off&scenario=custom&faults=pause:A:2:8,delay:A-storage:write:8");
     let verdict = crate::support::verdict_text(&trace);
     assert!(
-        verdict.contains("A’s write was delayed by 8 s") && !verdict.contains("paused"),
+        verdict.contains("the network delays by 8 s") && !verdict.contains("pause"),
         "{verdict}"
     );
 }
@@ -269,9 +269,9 @@ fn server_crash_after_failover_keeps_its_own_downtime() {
 #[test]
 fn verdict_ignores_faults_that_never_occurred() {
     for (query, false_claim) in [
-        ("service=redis&scenario=check-pause&work=6", "A paused"),
-        ("service=redis&scenario=delay&abort=on&work=6", "was delayed by"),
-        ("service=redlock&scenario=failover&latency=2500", "lost its keys"),
+        ("service=redis&scenario=check-pause&work=6", "but pauses"),
+        ("service=redis&scenario=delay&abort=on&work=6", "network delays"),
+        ("service=redlock&scenario=failover&latency=2500", "crashes"),
     ] {
         assert!(!verdict_for(query).contains(false_claim), "{query}: {}", verdict_for(query));
     }
@@ -280,13 +280,13 @@ fn verdict_ignores_faults_that_never_occurred() {
 #[test]
 fn verdict_omits_renewals_that_did_not_happen() {
     let delayed = verdict_for("scenario=delay&work=6");
-    assert!(!delayed.contains("renewed"), "{delayed}");
+    assert!(!delayed.contains("library renews"), "{delayed}");
     let naive = verdict_for("service=redis&extend=naive");
-    assert!(!naive.contains("recreated its expired key"), "{naive}");
+    assert!(!naive.contains("recreates its expired key"), "{naive}");
     let failover = verdict_for("service=redis&scenario=failover&abort=on&work=2");
     assert!(!failover.contains("renew"), "{failover}");
     let other = verdict_for("service=redis&scenario=custom&client-a=renews&work=6");
-    assert!(!other.contains("was off"), "{other}");
+    assert!(!other.contains("do not renew"), "{other}");
 }
 
 #[test]
@@ -299,23 +299,23 @@ fn blind_renewal_of_another_clients_lock_causes_overlap() {
     let expected = "Client A renews the key without checking its owner, which is now B.";
     assert!(!steps(&blind, expected).is_empty(), "{}", log_text(&blind.analyzed()));
     assert!(
-        verdict_for(&[query, "&extend=blind"].concat()).contains("A renewed B’s key as its own")
+        verdict_for(&[query, "&extend=blind"].concat()).contains("A renews B’s key as its own")
     );
 }
 
 #[test]
 fn request_after_lease_expiry_is_not_reported_as_waiting() {
     let late = verdict_for("scenario=crash&starts=0,60");
-    assert!(!late.contains("had to wait"), "{late}");
+    assert!(!late.contains("waiting"), "{late}");
     let early = verdict_for("scenario=crash");
-    assert!(early.contains("B had to wait"), "{early}");
+    assert!(early.contains("After waiting 5.3 s, B"), "{early}");
 }
 
 #[test]
 fn repeatedly_partitioned_server_counts_once() {
     let query = "service=redlock&scenario=custom&faults=partition:A-redis4:0:0.1,partition:A-redis4:0.3:0.1,\
                 partition:A-redis5:0,jump:redis3:acquired:10";
-    assert!(!verdict_for(query).contains("only two of five"), "{}", verdict_for(query));
+    assert!(!verdict_for(query).contains("exactly two"), "{}", verdict_for(query));
 }
 
 #[test]
@@ -346,7 +346,7 @@ fn lease_that_expires_before_its_grant_is_read_is_not_blamed_on_clocks() {
         "library=shedlock&lease=5&work=3&starts=0,6.1&scenario=custom&faults=pause:A:0.01:6",
     );
     let verdict = crate::support::verdict_text(&trace);
-    assert!(trace.outcome.duplicates > 0 && !verdict.contains("only appeared"), "{verdict}");
+    assert!(trace.outcome.duplicates > 0 && !verdict.contains("clock"), "{verdict}");
 }
 
 #[test]

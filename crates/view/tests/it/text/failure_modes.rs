@@ -17,13 +17,17 @@ use crate::support::{Analyze as _, verdict_of, verdict_text};
 #[test]
 fn verdict_reports_retry_outcome() {
     let run = Run::of(&run_query("storage=fencing&retry-work=on").resolved);
-    assert!(verdict_of(&run).reason.ends_with("so A retried."), "{:?}", verdict_of(&run));
+    assert!(
+        verdict_of(&run).reason().ends_with("A retries and succeeds."),
+        "{:?}",
+        verdict_of(&run)
+    );
     let story = Story::new(&run);
     assert!(story.keyframes.iter().any(|keyframe| keyframe.caption == "Client A retries."));
     let exhausted =
         Run::of(&run_query("service=redis&scenario=overrun&abort=on&retry-work=on").resolved);
     assert!(
-        verdict_of(&exhausted).reason.contains("failed to write in three attempts"),
+        verdict_of(&exhausted).reason().contains("fails to write in three attempts"),
         "{:?}",
         verdict_of(&exhausted)
     );
@@ -34,11 +38,11 @@ fn verdict_mentions_old_primary_only_if_it_caused_violation() {
     let brief_split = verdict_text(&run_query(
         "service=redis&work=3&lag=1000&scenario=custom&faults=split:B:0.1:0.1",
     ));
-    assert!(brief_split.contains("Redis failed over and lost A’s lock."), "{brief_split}");
+    assert!(brief_split.contains("no record of A’s lock"), "{brief_split}");
     assert!(!brief_split.contains("old primary"), "{brief_split}");
     let permanent_split =
         verdict_text(&run_query("service=redis&work=12&renew=on&scenario=custom&faults=split:A:1"));
-    assert!(permanent_split.contains("A stayed on the old primary"), "{permanent_split}");
+    assert!(permanent_split.contains("A stays on the old primary"), "{permanent_split}");
 }
 
 /// Asserts that the verdict for `query` contains `text`.
@@ -59,16 +63,16 @@ fn assert_starts_with(query: &str, text: &str) {
 fn verdict_reports_overlapping_jobs_and_split_brain() {
     assert_starts_with(
         OVERRUN_QUERY,
-        "A’s and B’s jobs overlapped for 5 min. The work took 10 min",
+        "A’s and B’s jobs overlap for 5 min. Client A acquires the lock for a job that takes 10 min",
     );
     assert!(
         log_text(&run_query(OVERRUN_QUERY).analyzed())
             .contains("Clients A and B now both run the job")
     );
-    assert_starts_with(SPLIT_BRAIN_QUERY, "Leaders A and B overlapped for ");
+    assert_starts_with(SPLIT_BRAIN_QUERY, "Leaders A and B overlap for ");
     assert_contains(
         &format!("{SPLIT_BRAIN_QUERY}&storage=conditional"),
-        "Leaders A and B overlapped for ",
+        "Leaders A and B overlap for ",
     );
 }
 
@@ -76,11 +80,7 @@ fn verdict_reports_overlapping_jobs_and_split_brain() {
 fn verdict_always_mentions_concurrent_work() {
     for trace in runs_with_concurrent_work() {
         let verdict = verdict_text(&trace);
-        assert!(
-            verdict.contains(" overlapped for "),
-            "{}: {verdict}",
-            query_string(trace.params())
-        );
+        assert!(verdict.contains(" overlap for "), "{}: {verdict}", query_string(trace.params()));
     }
 }
 
@@ -88,7 +88,7 @@ fn verdict_always_mentions_concurrent_work() {
 fn verdict_reports_how_long_resumed_leader_kept_leading() {
     assert_contains(
         "service=kubernetes&workload=leader&lease=15&pause=30",
-        "Client A acted as leader for another 10 s after resuming",
+        "overlap for 10 s, because A stops only when its next renewal misses its 10 s deadline",
     );
 }
 
@@ -96,7 +96,7 @@ fn verdict_reports_how_long_resumed_leader_kept_leading() {
 fn verdict_blames_tcp_keepalive_for_wait_after_host_dies() {
     assert_contains(
         "service=postgres&scenario=custom&faults=crash:A:0.3,partition:A-service:0.3",
-        "2 h 11 min. Client A was partitioned from PostgreSQL. TCP keepalive",
+        "TCP keepalive closes the connection after 2 h 11 min",
     );
 }
 
@@ -115,13 +115,13 @@ fn verdict_reports_whether_lock_survived_failover() {
             scenario: Scenario::Failover,
             ..Params::default()
         }));
-        assert!(verdict.contains("preserved the lock despite the fault"), "{verdict}");
+        assert!(verdict.contains("so it survives the failover"), "{verdict}");
     }
-    assert_contains("service=redis&scenario=failover", "failed over and lost A’s lock");
+    assert_contains("service=redis&scenario=failover", "no record of A’s lock");
     for fence_reads in ["", "&fence-reads=on"] {
         assert_contains(
             &format!("service=redis&scenario=failover&token=incr&storage=fencing{fence_reads}"),
-            "Clients A and B received the same token (33)",
+            "a reused token (33)",
         );
     }
 }
@@ -131,7 +131,7 @@ fn verdict_names_owner_of_deleted_key() {
     let trace =
         run_query("service=redis&scenario=pause&clients=3&work=4&pause=3&renew=off&release=naive");
     let (second, verdict) = (spans_of(&trace, SpanKind::Ownership)[1].client, verdict_text(&trace));
-    assert!(verdict.contains(&format!("A deleted {second}’s key")), "{verdict:?}");
+    assert!(verdict.contains(&format!("it deletes {second}’s key")), "{verdict:?}");
 }
 
 #[test]
@@ -145,7 +145,7 @@ fn verdict_distinguishes_two_holders_from_expired_lease() {
         let trace = run_query(query);
         let verdict = verdict_text(&trace);
         assert!(
-            verdict.contains("Clients A and B held the lock at the same time"),
+            verdict.contains("while A still believes that it holds the lock"),
             "{query}: {verdict}"
         );
     }
@@ -154,9 +154,9 @@ fn verdict_distinguishes_two_holders_from_expired_lease() {
             let trace = run_query(&format!("service={}&scenario={scenario}", service.keyword()));
             let verdict = verdict_text(&trace);
             assert!(
-                verdict.contains("so the 5 s lease expired")
-                    && !verdict.contains("at the same time")
-                    && !verdict.contains("overlapped"),
+                verdict.contains("the 5 s lease expires")
+                    && !verdict.contains("still believes")
+                    && !verdict.contains("overlap"),
                 "{service:?} {scenario}: {verdict}"
             );
         }
@@ -170,7 +170,7 @@ fn verdict_explains_failed_release() {
             let query = format!(
                 "service={service}&workload={workload}&renew=on&scenario=custom&faults=leak:A:0"
             );
-            assert_contains(&query, "A’s release failed. A’s library holds the lock");
+            assert_contains(&query, "A’s release fails. A’s library holds the lock");
         }
     }
 }
@@ -179,7 +179,7 @@ fn verdict_explains_failed_release() {
 fn verdict_names_delayed_read() {
     assert_contains(
         "service=redis&scenario=custom&faults=delay:storage-A:0:8",
-        "The reply to A’s read was delayed by 8 s",
+        "The reply to A’s read is delayed by 8 s",
     );
 }
 
@@ -187,23 +187,25 @@ fn verdict_names_delayed_read() {
 fn verdict_reports_lock_lost_in_restart() {
     assert_contains(
         "library=redis-py&work=7&scenario=outage&outage-mode=forget&pause=1",
-        "Redis restarted and lost A’s lock.",
+        "so the restart erases it",
     );
 }
 
 #[test]
 fn verdict_reports_duplicate_job() {
-    assert_starts_with(
-        "service=redis&workload=cron&scenario=normal&starts=0,2&lease=30",
-        "The email is sent twice. The scheduler skew was 2 s.",
-    );
+    let query = "service=redis&workload=cron&scenario=normal&starts=0,2&lease=30";
+    assert_starts_with(query, "The email is sent twice.");
+    assert_contains(query, "B’s timer fires 2 s after A’s.");
 }
 
 #[test]
 fn verdict_and_log_summarize_day_of_missed_jobs() {
     let query =
         "service=redis&workload=cron&every=10m&lease=24h&scenario=custom&faults=crash:A:0.2";
-    assert_starts_with(query, "The job did not run for 24 h. Client A crashed.");
+    assert_starts_with(
+        query,
+        "The job does not run for 24 h. Client A starts its job, then crashes",
+    );
     let log = log_text(&run_query(query).analyzed());
     assert!(
         log.contains("Jobs 3 to 144 run the same way as job 2.") && log.lines().count() < 40,
@@ -215,7 +217,7 @@ fn verdict_and_log_summarize_day_of_missed_jobs() {
 fn verdict_reports_healthy_leader_stepping_down() {
     assert_starts_with(
         "workload=leader&lease=30&interval=10&deadline=2&scenario=custom&faults=outage:service:8:7",
-        "Client A stepped down while healthy.",
+        "Client A steps down while healthy.",
     );
 }
 
@@ -235,14 +237,17 @@ fn verdict_and_log_report_truncation() {
         "service=redis&renew=on&work=48h&scenario=normal",
         "workload=cron&every=1&scenario=custom&faults=crash:B:48h",
     ] {
-        assert_contains(query, "was truncated");
+        assert_contains(query, "is truncated");
         assert!(log_text(&run_query(query).analyzed()).contains("is truncated"), "{query}");
     }
 }
 
 #[test]
 fn verdict_explains_when_redlock_loses_keys_or_lacks_quorum() {
-    assert_contains("service=redlock&scenario=failover", "Redis 3 lost its keys");
+    assert_contains(
+        "service=redlock&scenario=failover",
+        "Redis 3 crashes and has not persisted A’s key",
+    );
     assert_contains(
         "service=redlock&scenario=custom&faults=partition:A-redis3:0,partition:A-redis4:0,partition:A-redis5:0",
         "Client A never acquires the lock",
@@ -253,15 +258,15 @@ fn verdict_explains_when_redlock_loses_keys_or_lacks_quorum() {
 fn verdict_distinguishes_conflict_from_rejected_late_write() {
     assert_contains(
         "service=redis&scenario=clock-jump&storage=conditional",
-        "Storage rejected B’s write",
+        "Client A writes first. Storage rejects B’s write",
     );
-    assert_contains("storage=conditional", "Storage rejected A’s late write");
+    assert_contains("storage=conditional", "A resumes and writes. Storage rejects A’s write");
 }
 
 #[test]
 fn verdict_reports_exhausted_attempts() {
     for query in ["library=node-redlock&work=3", "library=redsync&work=7"] {
-        assert_contains(&format!("{query}&scenario=normal"), "B stopped waiting after");
+        assert_contains(&format!("{query}&scenario=normal"), "B stops asking for the lock after");
     }
 }
 
@@ -272,6 +277,6 @@ fn verdict_says_lease_expired_only_if_service_expired_it() {
         "service=redis&scenario=custom&faults=delay:A-storage:write:20,forget:service:3:1",
     ] {
         let text = verdict_text(&run_query(query));
-        assert!(!text.contains("lease expired"), "{query}: {text}");
+        assert!(!text.contains("lease expires"), "{query}: {text}");
     }
 }

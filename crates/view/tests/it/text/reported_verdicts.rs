@@ -19,18 +19,18 @@ fn assert_says(verdict: &str, statement: &str) {
 fn leader_that_stepped_down_is_not_a_second_holder() {
     let verdict =
         verdict_with_faults("library=curator&workload=leader", "partition:A-service:1:100");
-    assert_says(&verdict, "Client A stepped down");
+    assert_says(&verdict, "Client A steps down");
     assert_says(&verdict, "Stepping down trades availability for safety.");
-    assert_says(&verdict, "There was no leader for 15.4 s.");
-    assert!(!verdict.contains("held the lock"), "{verdict}");
+    assert_says(&verdict, "There is no leader for 15.4 s.");
+    assert!(!verdict.contains("still believes"), "{verdict}");
 }
 
 #[test]
 fn revoked_holder_works_concurrently_but_does_not_hold_the_lock() {
     let verdict = verdict_with_faults("service=postgres&work=70m&starts=0,45m", "revoke:A:30m");
-    assert_says(&verdict, "Client A had lost the lock 15 min before B acquired it.");
-    assert_says(&verdict, "Clients A and B worked at the same time for 25 min.");
-    assert!(!verdict.contains("held the lock at the same time"), "{verdict}");
+    assert_says(&verdict, "while A still believes that it holds the lock");
+    assert_says(&verdict, "Clients A and B work at the same time for 25 min.");
+    assert!(!verdict.contains("hold the lock at the same time"), "{verdict}");
 }
 
 #[test]
@@ -41,16 +41,16 @@ fn safe_run_reports_concurrent_work() {
             "partition:A-service:1:100",
         )
     };
-    assert_says(&verdict("&abort=off"), "Clients A and B worked at the same time for 24.6 s.");
+    assert_says(&verdict("&abort=off"), "Clients A and B work at the same time for 24.6 s.");
     // The example client stops on SUSPENDED, before its session expires.
-    assert_says(&verdict(""), "Client A was disconnected from ZooKeeper with 13.3 s left");
+    assert_says(&verdict(""), "still holds the lock, but aborts when it is disconnected");
 }
 
 #[test]
 fn client_that_only_awaits_its_write_is_not_working() {
     let verdict = verdict_with_faults("storage=fencing&renew=off", "delay:A-storage:write:8");
-    assert_says(&verdict, "Token 33 was stale");
-    assert!(!verdict.contains("worked at the same time"), "{verdict}");
+    assert_says(&verdict, "rejects A’s token 33");
+    assert!(!verdict.contains("work at the same time"), "{verdict}");
 }
 
 #[test]
@@ -59,8 +59,9 @@ fn job_that_another_client_took_over_is_not_reported_as_skipped() {
         "library=shedlock&every=10m&lease=60&renew=on&work=120&starts=0,65&abort=on",
         "partition:A-service:1:100",
     );
-    assert_says(&verdict, "Client A did not complete job 1, but B acquired the lock and ran it.");
-    assert!(!verdict.contains("skipped"), "{verdict}");
+    assert_says(&verdict, "Client A aborts");
+    assert_says(&verdict, "Client B acquires the lock and runs job 1.");
+    assert!(!verdict.contains("skip"), "{verdict}");
 }
 
 #[test]
@@ -69,7 +70,7 @@ fn pause_shorter_than_lease_is_explained_by_age_of_lease() {
         "library=redis-py&workload=leader&lease=45&interval=30",
         "pause:A:29:17",
     );
-    assert_says(&verdict, "When the fault began, A’s lease was already 29 s old.");
+    assert_says(&verdict, "Only 16 s of the lease is left when the pause begins");
 }
 
 #[test]
@@ -78,13 +79,14 @@ fn pause_shorter_than_lease_is_explained_by_age_of_renewal() {
         "library=redis-py&workload=leader&lease=45&interval=30",
         "pause:A:59:17",
     );
-    assert_says(&verdict, "A’s last renewal was already 28.9 s old.");
+    assert_says(&verdict, "Only 16.1 s of the lease is left when the pause begins");
 }
 
 #[test]
 fn lost_grant_blocks_every_client() {
     let verdict = verdict_with_faults("service=redis", "lose:service-A:0,lose:A-service:0.1");
-    assert_says(&verdict, "the reply was lost, so the lock blocked every client for 5 s.");
+    assert_says(&verdict, "The network drops the reply granting A the lock.");
+    assert_says(&verdict, "blocks every client until the 5 s lease expires");
     assert!(!verdict.contains("lost the lock"), "{verdict}");
 }
 
@@ -101,7 +103,7 @@ fn unchecked_release_on_kubernetes_clears_holder_of_lease() {
         "library=client-go&lease=22&deadline=20&interval=1&shutdown=release&clients=3",
         "partition:A-service:2.1:25",
     );
-    assert_says(&verdict, "A cleared the holder of C’s Lease");
+    assert_says(&verdict, "it clears the holder of C’s Lease");
     assert!(!verdict.contains("key"), "{verdict}");
 }
 

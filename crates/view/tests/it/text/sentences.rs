@@ -120,7 +120,7 @@ fn log_describes_service_and_network_faults() {
         (
             "service=redis&scenario=failover&token=incr",
             &[
-                "The Redis server fails, and its replica takes over with a replication lag of 0.1 s.",
+                "The Redis primary fails over to its replica with a replication lag of 0.1 s.",
                 "By default, Sentinel waits 30 s before it promotes a replica",
                 "A’s lock is lost. Client A is unaware of this.",
             ],
@@ -178,17 +178,25 @@ fn repeated_disconnections_collapse_to_few_lines() {
 #[test]
 fn log_explains_every_rejection_reason() {
     for (query, in_log, in_verdict) in [
-        ("storage=fencing", "it carries token 33, and storage has already seen 34.", "was stale"),
-        ("storage=conditional", "A read version 0, but the current version is 1.", "late write"),
+        (
+            "storage=fencing",
+            "it carries token 33, and storage has already seen 34.",
+            "already seen 34",
+        ),
+        (
+            "storage=conditional",
+            "A read version 0, but the current version is 1.",
+            "has changed since A read it",
+        ),
         (
             "service=redis&storage=value",
             "another client has since recorded the lock value f761.",
-            "late write",
+            "another lock value",
         ),
         (
             "service=chubby&storage=fencing&sequencer=checked",
             "asks Chubby to validate A’s sequencer. It is no longer valid",
-            "late write",
+            "Chubby reports that A has lost the lock",
         ),
     ] {
         let lines = lines(query);

@@ -4,11 +4,11 @@ use locksim_analysis::Run;
 use locksim_model::event::LockEndReason;
 use locksim_model::trace::SpanKind;
 use locksim_model::{Event, EventKind, OutageMode, Outcome, OutcomeClass, RunEndReason};
-use locksim_params::Keyword;
 use locksim_params::schema::WORK;
+use locksim_params::{Keyword, Params};
 use locksim_test_support::{
-    SimulatedRun, any_setups, find_overlap, has_event, query_string, run, run_query, sample,
-    spans_of, sweep,
+    SimulatedRun, any_setups, find_overlap, has_event, no_lock_is_lost, query_string, run,
+    run_query, sample, spans_of, sweep,
 };
 use locksim_view::diagram::{Scene, export};
 use locksim_view::text::{log_text, run_summary};
@@ -18,46 +18,25 @@ use crate::support::{Analyze as _, verdict_text};
 #[test]
 fn verdict_states_outcome_and_cause() {
     assert_verdicts_contain(&[
-        (
-            "",
-            "B’s write is lost. Client A paused for 8 s, so the 5 s lease expired. Client A read the file before B wrote.",
-        ),
-        ("service=zookeeper", "A paused for 8 s, so the 5 s lease expired"),
-        ("scenario=check-pause", "A paused for 8 s"),
-        ("service=redis&scenario=overrun", "A’s work took 8 s, so the 5 s lease expired."),
-        (
-            "service=redis&scenario=normal&work=300",
-            "The work took 5 min, so the 5 s lease expired.",
-        ),
-        ("scenario=delay", "A’s write was delayed by 8 s"),
-        ("scenario=normal&latency=700&lease=2&renew=off", "Renewal was off"),
-        (
-            "service=redlock&scenario=clock-jump",
-            "A’s write is lost. The clock on redis 3 jumped. Client A held only three of five servers. Clients A and B held the lock at the same time.",
-        ),
-        ("pause=4.95&clients=5", "Client A wrote late, but had read the latest data."),
-        (
-            "pause=5.2",
-            "A’s write is lost. Client A paused for 5.2 s, so the 5 s lease expired. Client B read the file before A wrote.",
-        ),
+        ("service=redis&scenario=normal&work=300", "works for 5 min. Nothing renews the lock"),
+        ("scenario=normal&latency=700&lease=2&renew=off", "Nothing renews the lock"),
+        ("scenario=normal&latency=700&lease=2&renew=off", "network latency is 700 ms"),
+        ("pause=4.95&clients=5", "but by luck, B has not read the file yet."),
+        ("pause=5.2", "Client A writes first. Then B writes its stale copy over A’s line"),
         // Client C reads A's data before B overwrites it, and C writes last.
         (
             "scenario=normal&work=8&clients=3&renew=off",
-            "A’s write was also overwritten, but a later write restored the data",
+            "A’s write is also overwritten, but a later write restores the data",
         ),
         ("scenario=normal&work=20&clients=3&renew=off", "A’s and B’s writes are lost."),
-        ("storage=fencing", "Token 33 was stale"),
-        ("scenario=crash", "B had to wait 5.3 s."),
-        ("scenario=crash&service=redis&clients=5", "E had to wait 4.1 s."),
-        ("abort=on", "A saw that its lease had expired"),
-        ("latency=5000&lease=0.5&abort=on", "B lost its place in the queue."),
-        (
-            "service=redis&latency=5000&lease=0.5",
-            "Clients A and B never use the lock. Each message took 5 s",
-        ),
-        ("scenario=overrun&pause=300&renew=on&clients=5&work=300", "All five writes succeeded."),
-        ("latency=5000", "A wrote late: each message took 5 s and A paused for 8 s"),
-        ("scenario=clock-jump", "etcd preserved the lock despite the fault."),
+        ("scenario=normal&work=20&clients=3&renew=off", "C also overwrites a write from B."),
+        ("scenario=crash&service=redis&clients=5", "After waiting 4.1 s, E acquires the lock"),
+        ("abort=on", "A aborts when it sees that its lease has expired"),
+        ("latency=5000&lease=0.5&abort=on", "B’s session ends before it can use the lock"),
+        ("service=redis&latency=5000&lease=0.5", "Clients A and B never use the lock."),
+        ("service=redis&latency=5000&lease=0.5", "network latency is 5000 ms"),
+        ("scenario=overrun&pause=300&renew=on&clients=5&work=300", "renews the 5 s lease"),
+        ("latency=5000", "Client A writes late, because A pauses for 8 s"),
     ]);
 }
 
@@ -70,9 +49,10 @@ fn conditional_write_is_not_reported_as_luck() {
     assert_eq!(title("pause=4.95&storage=conditional"), "Nothing is lost.");
     // Both clients hold the lock at the same time, but B reads only after A has written.
     let both = "service=redis&scenario=failover&work=0.2&storage=conditional";
-    let reason = Scene::new(run_query(both).resolved).verdict.reason;
+    let reason = Scene::new(run_query(both).resolved).verdict.reason();
     assert!(
-        reason.starts_with("Storage uses compare-and-set, which protects the data. "),
+        reason.contains("Storage uses compare-and-set, which protects the data")
+            && !reason.contains("luck"),
         "{reason}"
     );
 }
@@ -93,25 +73,14 @@ fn verdict_omits_writes_if_nobody_wrote() {
 #[test]
 fn verdict_names_failed_service_and_failure() {
     assert_verdicts_contain(&[
-        ("service=redis&scenario=failover", "Redis failed over and lost A’s lock."),
-        ("service=redis&scenario=failover&token=incr&storage=fencing", "the same token (33)"),
-        ("service=redlock&scenario=failover", "Redis 3 lost its keys."),
-        (
-            "service=redis&scenario=failover&storage=conditional",
-            "at the same time: Redis failed over",
-        ),
-        (
-            "service=redis&scenario=clock-jump&clock=slew",
-            "Redis preserved the lock despite the fault.",
-        ),
-        ("scenario=failover", "etcd preserved the lock despite the fault."),
-        ("scenario=partition", "A was partitioned from etcd for 8 s"),
-        ("scenario=partition&abort=on", "A saw that its lease had expired"),
-        ("service=zookeeper&scenario=partition&abort=on", "was disconnected from ZooKeeper"),
-        ("service=chubby&lock-delay=10", "Chubby had not granted the lock again"),
+        ("service=redis&scenario=failover&token=incr&storage=fencing", "a reused token (33)"),
+        ("service=redis&scenario=failover&storage=conditional", "no record of A’s lock"),
+        ("service=redis&scenario=clock-jump&clock=slew", "is not enough to expire"),
+        ("scenario=partition&abort=on", "A aborts when it sees that its lease has expired"),
+        ("service=zookeeper&scenario=partition&abort=on", "is disconnected from ZooKeeper"),
         (
             "scenario=custom&renew=on&work=15&recheck=off&faults=pause:B:1:10",
-            "did not check that its own key still existed",
+            "do not check that their key still exists",
         ),
     ]);
 }
@@ -119,31 +88,28 @@ fn verdict_names_failed_service_and_failure() {
 #[test]
 fn verdict_blames_fault_that_caused_violation_not_earliest_fault() {
     for (faults, part) in [
-        ("faults=pause:A:0:0.1,pause:A:work~0.25:8", "A paused for 8 s"),
-        ("faults=pause:A:work:1,pause:A:work~0.5:8", "A paused for 8 s"),
+        ("faults=pause:A:0:0.1,pause:A:work~0.25:8", "pauses for 8 s"),
+        ("faults=pause:A:work:1,pause:A:work~0.5:8", "pauses for 8.5 s"),
         (
             "renew=on&faults=partition:A-service:acquired~0.1:0.2,pause:A:work~0.35:8",
-            "A paused for 8 s",
+            "pauses for 8 s",
         ),
         (
             "renew=on&work=8&faults=partition:A-service:acquired~0.1",
-            "A was partitioned from etcd, so the 5 s lease expired",
+            "A is partitioned from etcd permanently",
         ),
         // The write was sent before the pause.
-        ("faults=pause:A:2:8,delay:A-storage:write:8", "A’s write was delayed by 8 s"),
+        ("faults=pause:A:2:8,delay:A-storage:write:8", "A’s write is delayed by 8 s"),
         (
             "renew=on&work=8&faults=partition:B-service:0.4:2,partition:A-service:0.4:9",
-            "A was partitioned from etcd for 9 s",
+            "A is partitioned from etcd for 9 s",
         ),
-        (
-            "service=redlock&renew=on&faults=partition:A-redis1:0:1,pause:A:work:8",
-            "A paused for 8 s",
-        ),
-        ("service=redis&faults=jump:redis1:0:0.1,failover:service:acquired", "Redis failed over"),
+        ("service=redlock&renew=on&faults=partition:A-redis1:0:1,pause:A:work:8", "pauses for 8 s"),
+        ("service=redis&faults=jump:redis1:0:0.1,failover:service:acquired", "primary fails over"),
         (
             "service=redlock&faults=partition:A-redis4:0,partition:A-redis5:0,partition:B-redis1:0,\
              jump:redis3:acquired:6",
-            "A held only three of five servers",
+            "A can reach exactly three",
         ),
     ] {
         let verdict = verdict_text(&run_query(&format!("scenario=custom&{faults}")));
@@ -154,9 +120,9 @@ fn verdict_blames_fault_that_caused_violation_not_earliest_fault() {
 #[test]
 fn verdict_reports_no_wait_if_crash_blocked_nobody() {
     for (query, part) in [
-        ("scenario=custom&faults=crash:A:write~0.045", "had to wait"),
-        ("clients=3&work=2&scenario=custom&faults=pause:A:work:6.3,crash:A:6.8", "had to wait"),
-        ("service=redlock&scenario=custom&faults=crash:redis3:0.3:0.1", "had to wait"),
+        ("scenario=custom&faults=crash:A:write~0.045", "fter waiting"),
+        ("clients=3&work=2&scenario=custom&faults=pause:A:work:6.3,crash:A:6.8", "fter waiting"),
+        ("service=redlock&scenario=custom&faults=crash:redis3:0.3:0.1", "fter waiting"),
     ] {
         let verdict = verdict_text(&run_query(query));
         assert!(!verdict.contains(part), "{query}: {verdict}");
@@ -185,25 +151,25 @@ fn verdict_is_accurate_in_corner_cases() {
     assert_verdicts_contain(&[
         (
             "service=redis&lease=10&work=12&clients=3&release=naive&scenario=normal",
-            "A deleted C’s key and let B acquire the lock",
+            "so it deletes C’s key. Client B acquires the lock",
         ),
         (
             "retry-work=on&scenario=custom&faults=pause:A:write~0.01:8",
-            "Both writes succeeded. Client A lost the lock, but only after writing.",
+            "Client A sends its write, then pauses",
         ),
         (
             "service=zookeeper&lease=30&work=5&abort=on&scenario=custom&faults=failover:service:1",
-            "A was disconnected from ZooKeeper with 29 s left on its lease",
+            "A still holds the lock, but aborts when it is disconnected from ZooKeeper",
         ),
         (
             "service=redis&scenario=custom&faults=pause:A:work:4.3,pause:A:write:0.5",
-            "4.3 s, so the 5 s lease expired. Client B read the file before A wrote. Also, A paused for 0.5 s.",
+            "Another cause: A pauses for 0.5 s.",
         ),
-        ("service=redis&work=4.8&pause=0.4", "Also, the work took 4.8 s."),
-        ("scenario=delay", "Also, renewals stopped when the write was sent."),
+        ("service=redis&work=4.8&pause=0.4", "The pause plus 4.88 s of work"),
+        ("scenario=delay", "stops renewing when it sends its write"),
         (
             "storage=conditional&scenario=custom&faults=pause:B:3:9,pause:A:0.5:8",
-            "B paused for 9 s.",
+            "B pauses for 9 s.",
         ),
         (
             "work=2&lease=11&clients=4&starts=0,0.1,0.6,0.8&scenario=custom&faults=pause:C:4.22:8",
@@ -211,14 +177,14 @@ fn verdict_is_accurate_in_corner_cases() {
         ),
         (
             "service=redis&work=30&storage=value&retry-work=on&scenario=normal",
-            "Client A failed to write in three attempts. In total, five writes were rejected.",
+            "Client A fails to write in three attempts. In total, five writes are rejected.",
         ),
-        ("service=redis&renew=on&extend=naive", "Client A recreated its expired key."),
+        ("service=redis&renew=on&extend=naive", "A’s renewal recreates its expired key."),
         (
             "service=redis&storage=conditional&retry-work=on&scenario=failover",
-            "Client B retried successfully.",
+            "Client B retries and succeeds.",
         ),
-        ("scenario=normal&work=300&clients=3", "Nothing is lost. All three writes succeeded."),
+        ("scenario=normal&work=300&clients=3", "Nothing is lost. Client A acquires"),
     ]);
     let checked = run_query("service=redis&work=7&scenario=normal&storage=conditional");
     assert_eq!(checked.outcome.class(), OutcomeClass::Protected);
@@ -272,23 +238,28 @@ fn verdict_agrees_with_trace_table_and_json_export() {
                 query_string(&params)
             )
         };
-        claim("overlapped for", !outcome.work_overlap.is_zero());
+        claim("overlap for", !outcome.work_overlap.is_zero());
         claim(
             "lock at the same time",
             find_overlap(&spans_of(&trace, SpanKind::LocalLease)).is_some(),
         );
-        claim("by luck", outcome.late_accepted > 0 && !outcome.is_protected);
+        let has_lost_lock = !no_lock_is_lost(&trace)
+            || outcome.late_accepted > 0
+            || params.unlock != Params::default().unlock;
+        claim("by luck", (outcome.is_unsafe() || has_lost_lock) && !outcome.is_protected);
+        claim("only by luck", outcome.is_unsafe());
         claim("protects the data", outcome.is_protected);
-        claim("wrote late", outcome.late_accepted > 0);
+        claim("writes late", outcome.late_accepted > 0);
         claim("email is sent", outcome.duplicates > 0);
         claim("arrives once", outcome.duplicates + outcome.missed == 0 && outcome.accepted > 1);
-        claim("did not run", outcome.missed > 0);
-        claim("stepped down", outcome.stepdowns > 0);
+        claim("does not run", outcome.missed > 0);
+        claim("down while healthy", outcome.stepdowns > 0);
+        claim("still holds the lock, but steps down", outcome.stepdowns > 0);
         claim("never runs again", outcome.ending == RunEndReason::Deadlock);
         claim("No leader can make progress", outcome.ending == RunEndReason::Deadlock);
         let had_outage = has_event(&trace, |kind| matches!(kind, EventKind::OutageBegan { .. }));
-        claim("was down", had_outage);
-        claim("was unavailable", had_outage);
+        claim("while it is down", had_outage);
+        claim("during the outage", had_outage);
         claim("remains leader", outcome.waits.len() == 1);
         claim(
             "TCP keepalive",
@@ -301,28 +272,27 @@ fn verdict_agrees_with_trace_table_and_json_export() {
             has_event(&trace, |kind| matches!(kind, EventKind::LockDelayBegan { .. })),
         );
         claim(
-            "had to expire",
+            "stays held until the",
             has_event(&trace, |kind| {
                 matches!(kind, EventKind::LockEnded { reason: LockEndReason::Expired, .. })
             }),
         );
-        claim("never expires", params.resolve().setup().granted_lease().finite().is_none());
+        claim("lock never expires", params.resolve().setup().granted_lease().finite().is_none());
         assert_eq!(
-            verdict.contains("was truncated"),
+            verdict.contains("is truncated"),
             outcome.ending == RunEndReason::Truncated,
             "{}",
             query_string(&params)
         );
-        claim("Storage rejected", outcome.rejected > 0);
-        claim("were rejected", outcome.rejected > 0);
+        claim("Storage rejects", outcome.rejected > 0);
+        claim("are rejected", outcome.rejected > 0);
         claim(
-            "refused requests",
+            "refuses requests",
             has_event(
                 &trace,
                 |kind| matches!(kind, EventKind::OutageBegan { mode } if mode != OutageMode::Hang),
             ),
         );
-        claim("took turns", outcome.accepted == u32::from(params.clients));
         claim("is safe", outcome.lost_updates == 0);
         claim("are safe", outcome.lost_updates == 0);
         claim("Nothing is lost", outcome.lost_updates == 0);
@@ -335,26 +305,29 @@ fn verdict_agrees_with_trace_table_and_json_export() {
             };
             let wrote = did(|kind| kind == EventKind::WriteReplyReceived { accepted: true });
             claim(
-                &format!("{client} paused"),
+                &format!("Client {client} pauses"),
                 did(|kind| matches!(kind, EventKind::Paused { .. })),
             );
-            claim(&format!("{client}’s work hung"), did(|kind| kind == EventKind::Hung));
+            claim(&format!("{client}’s work hangs forever"), did(|kind| kind == EventKind::Hung));
             claim(
-                &format!("{client} was shut down"),
+                &format!("{client} releases the lock as it exits"),
                 did(|kind| matches!(kind, EventKind::ShutDown { .. })),
             );
-            claim(&format!("{client} crashed"), did(|kind| kind == EventKind::Crashed));
             claim(
-                &format!("{client} saw that its lease had expired"),
+                &format!("{client} reads the file, then crashes"),
+                did(|kind| kind == EventKind::Crashed),
+            );
+            claim(
+                &format!("{client} aborts when it sees that its lease has expired"),
                 trace.events.iter().any(|it| {
                     it.client() == Some(client)
                         && matches!(it.kind, EventKind::Aborted { .. })
                         && has_lease_expired(&trace, it)
                 }),
             );
-            claim(&format!("{client} retried"), did(|kind| kind == EventKind::Retrying));
+            claim(&format!("{client} retries"), did(|kind| kind == EventKind::Retrying));
             claim(&format!("{client} must retry"), !wrote);
-            claim(&format!("{client} crashed before any of its writes was accepted"), !wrote);
+            claim(&format!("{client} fails to write"), !wrote);
         }
         if trace.events.len() < 100 {
             assert_table_and_json_agree_with_verdict(trace.resolved);
@@ -371,7 +344,7 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
     assert_eq!(json["outcome"]["headline"], class.keyword());
     assert_eq!(
         json["verdict"],
-        serde_json::json!({ "title": page.title, "reason": page.reason, "causes": page.causes })
+        serde_json::json!({ "title": page.title, "steps": page.steps, "notes": page.notes, "reason": page.reason(), "causes": page.causes })
     );
     assert_eq!(page.is_failure, class.is_violation());
 }
@@ -387,15 +360,15 @@ fn verdict_mentions_expired_lease_delayed_write_and_long_hold() {
     assert_verdicts_contain(&[
         (
             "scenario=custom&service=chubby&work=40&faults=outage:service:1:30",
-            "A’s lease expired, but",
+            "expires no lease while it is down",
         ),
         (
             "scenario=custom&service=consul&lease=15&work=40&faults=outage:service:5:30",
-            "A’s lease expired, but",
+            "expires no lease while it is down",
         ),
         (
             "scenario=custom&faults=pause:A:work:1,delay:A-storage:write:9",
-            "The delayed write arrived",
+            "delays by 9 s. A’s library renews",
         ),
         (
             "scenario=custom&library=shedlock&lease=30m&work=20m&every=60",
@@ -403,7 +376,7 @@ fn verdict_mentions_expired_lease_delayed_write_and_long_hold() {
         ),
         (
             "scenario=custom&library=shedlock&lease=30m&hold=20m&every=60",
-            "The minimum hold was 20 min",
+            "a minimum hold of 20 min",
         ),
     ]);
 }
@@ -411,17 +384,17 @@ fn verdict_mentions_expired_lease_delayed_write_and_long_hold() {
 #[test]
 fn verdict_counts_faults_and_lost_writes_correctly() {
     assert_verdicts_contain(&[
-        ("scenario=custom&work=20&faults=pause:A:1:8,pause:A:12:30", "A paused for 8 s"),
-        ("scenario=custom&work=20&faults=pause:A:1:8,partition:A-service:1:8", "A paused for 8 s"),
-        ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "A paused for 8 s twice"),
+        ("scenario=custom&work=20&faults=pause:A:1:8,pause:A:12:30", "pauses for 8 s"),
+        ("scenario=custom&work=20&faults=pause:A:1:8,partition:A-service:1:8", "pauses for 8 s"),
+        ("scenario=custom&faults=pause:A:0.3:8,pause:A:write:8", "Another cause: A pauses for 8 s"),
         ("clients=3&work=4", "A’s write is lost."),
-        ("clients=3&work=4", "B’s write was also overwritten, but a later write restored the data"),
+        ("clients=3&work=4", "B’s write is also overwritten, but a later write restores the data"),
         ("library=client-go", "No progress for 8 s."),
-        ("service=shedlock&scenario=clock-jump&db-time=on", "The database’s clock jumped"),
+        ("service=shedlock&scenario=clock-jump&db-time=on", "The wall clock on the database jumps"),
     ]);
 }
 
 #[test]
 fn verdict_explains_why_fencing_accepted_late_write() {
-    assert_verdicts_contain(&[("storage=fencing&pause=5.2", "Storage had not seen token 34 yet")]);
+    assert_verdicts_contain(&[("storage=fencing&pause=5.2", "Storage has not seen 34 yet")]);
 }

@@ -91,7 +91,7 @@ fn each_option_value_has_distinct_description() {
 fn verdict_describes_run_even_without_faults() {
     assert!(
         verdict_text(&run_query("workload=leader&scenario=normal"))
-            .starts_with("Client A remains leader. Nothing interrupted its work")
+            .starts_with("Client A remains leader. A’s library renews")
     );
 }
 
@@ -109,5 +109,5 @@ fn log_columns_align_for_every_service() {
 #[test]
 fn pause_of_another_client_is_not_why_the_lease_expired() {
     let query = "library=laravel&every=1h&once=on&work=70m&lease=65m&scenario=custom&faults=pause:B:3599:360";
-    assert!(!verdict_text(&run_query(query)).contains(", so the"));
+    assert!(!verdict_text(&run_query(query)).contains("paused client"));
 }

@@ -1,0 +1,478 @@
+//! Chooses the tenure that decides a run, and puts the steps about it together.
+
+use locksim_model::event::{AbortReason, LockEndReason, RejectReason, Write};
+use locksim_model::{ClientId, EventKind, FaultKind, OutcomeClass, Property, Time};
+
+use super::downtime::Downtime;
+use super::ending::{self, is_sent_in, sender, unread_writes};
+use super::faults::ObservedFault;
+use super::holder::{Fate, Holder};
+use super::rival::{self, Succession};
+use super::step::{Ending, Missed, Rival, RivalAction, Step, StepKind, Takeover};
+use crate::diagnosis::{Cause, Diagnosis, Finding};
+use crate::run::{AcceptedWrite, ClientAttempt, NEVER, RejectedWrite, Run, Tenure};
+
+/// The steps that lead to the outcome of a run.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Chain {
+    /// At most [`Chain::MAX_STEPS`] steps, in the order of their events.
+    pub steps: Vec<Step>,
+    /// The index in [`Run::tenures`] of the tenure that the steps follow, if they follow one.
+    pub tenure: Option<usize>,
+    /// Whether the run is too unusual for a causal chain. The steps then only list the faults that
+    /// matter and the event that proves the outcome.
+    pub is_fallback: bool,
+}
+
+impl Chain {
+    /// The largest number of steps in a chain.
+    pub const MAX_STEPS: usize = 4;
+
+    fn new(steps: impl IntoIterator<Item = Option<Step>>, tenure: Option<usize>) -> Chain {
+        let mut steps: Vec<Step> = steps.into_iter().flatten().collect();
+        steps.sort_by_key(|step| step.event);
+        Chain { steps, tenure, is_fallback: false }
+    }
+
+    /// Returns whether the kind of some step satisfies `matches`.
+    pub fn has(&self, matches: impl Fn(&StepKind) -> bool) -> bool {
+        self.steps.iter().any(|step| matches(&step.kind))
+    }
+
+    /// Returns how the next client acquires the lock, if that is a step.
+    pub fn takeover(&self) -> Option<&Takeover> {
+        self.steps.iter().find_map(|step| match &step.kind {
+            StepKind::Rival(_, Rival::Takeover(takeover)) => Some(takeover),
+            _ => None,
+        })
+    }
+}
+
+/// What is known about a run before its chain is built.
+pub(super) struct ChainBuilder<'a> {
+    pub run: &'a Run,
+    pub diagnosis: &'a Diagnosis,
+    pub downtime: Option<&'a Downtime>,
+    pub faults: Vec<ObservedFault>,
+    /// The causes and conditions of the most severe violation, or the faults behind a leader's downtime.
+    causes: Vec<Cause>,
+}
+
+impl<'a> ChainBuilder<'a> {
+    pub fn new(run: &'a Run, diagnosis: &'a Diagnosis, downtime: Option<&'a Downtime>) -> Self {
+        let causes = match (diagnosis.decisive_finding(), downtime) {
+            (Some(finding), _) => [&finding.causes[..], &finding.conditions].concat(),
+            (None, Some(downtime)) if run.workload().is_leader() => {
+                downtime.faults.iter().copied().map(Cause::Fault).collect()
+            }
+            (None, _) => diagnosis.causes(),
+        };
+        ChainBuilder { run, diagnosis, downtime, faults: ObservedFault::all(run), causes }
+    }
+
+    /// Returns the chain that explains the most severe violation, or why there is none.
+    pub fn chain(&self) -> Chain {
+        let chain = match self.diagnosis.decisive_finding() {
+            Some(finding) => self.violation(finding),
+            None if self.diagnosis.class == OutcomeClass::Incomplete => Some(Chain::new([], None)),
+            None => self.safe_run(),
+        };
+        chain.unwrap_or_else(|| self.fallback(None))
+    }
+
+    /// Lists the faults that matter, and `proof`.
+    fn fallback(&self, proof: Option<Step>) -> Chain {
+        let matters = |observed: &&ObservedFault| {
+            self.diagnosis.findings.is_empty()
+                || self.causes.contains(&Cause::Fault(observed.fault))
+        };
+        let faults = self.faults.iter().filter(matters).take(Chain::MAX_STEPS - 1).map(fault_step);
+        Chain { is_fallback: true, ..Chain::new(faults.map(Some).chain([proof]), None) }
+    }
+
+    pub fn holder(&self, index: usize) -> Holder<'a> {
+        Holder::new(self.run, index, &self.faults, &self.causes)
+    }
+
+    fn violation(&self, finding: &Finding) -> Option<Chain> {
+        let run = self.run;
+        match finding.property {
+            Property::LostUpdate => {
+                let (accepted, victim) = self.lost_update(finding)?;
+                let ending = ending::overwrite(run, accepted, victim);
+                Some(
+                    self.conflict(
+                        [sender(run, &accepted.write), sender(run, &victim.write)],
+                        ending,
+                    ),
+                )
+            }
+            Property::Duplicate => {
+                let second = run.accepted_writes.iter().find(|email| email.is_duplicate)?;
+                let first = self.first_email(&second.write)?;
+                Some(
+                    self.conflict(
+                        [first, sender(run, &second.write)],
+                        ending::duplicate(run, second),
+                    ),
+                )
+            }
+            Property::WorkOverlap => {
+                let ([first, next], ending) = self.work_overlap()?;
+                Some(self.follow(first.tenure?, Some(next), ending))
+            }
+            Property::LeaseOverlap => {
+                let overlap = run.lease_overlap.as_ref()?;
+                let [first, next] = self.first_and_last(&overlap.clients, overlap.span.from)?;
+                Some(self.follow(first.tenure?, Some(next), self.ending(first)))
+            }
+            Property::LateWrite => {
+                let late = run.accepted_writes.iter().find(|accepted| accepted.is_late)?;
+                let ending = Some(ending::harmless_write(run, late));
+                Some(match sender(run, &late.write).tenure {
+                    Some(index) => self.follow(index, None, ending),
+                    None => self.fallback(ending),
+                })
+            }
+            Property::Stepdown => {
+                let attempt = run.attempts().filter(|attempt| {
+                    attempt.aborted.is_some_and(|(at, reason)| {
+                        reason == AbortReason::SteppedDown && run.holds_lock(attempt.id, at)
+                    })
+                });
+                let first = attempt.min_by_key(|attempt| attempt.hold_ended_at)?;
+                Some(self.follow(first.tenure?, None, ending::abort(run, first)))
+            }
+            Property::MissedJob => self.missed_jobs(),
+            Property::Stuck => self.stuck(),
+            Property::Overwritten
+            | Property::BeliefOverlap
+            | Property::HeldByDead
+            | Property::LateRejection
+            | Property::Conflict
+            | Property::Fenced => None,
+        }
+    }
+
+    /// Returns the first write that replaces data which then stays lost, and the replaced write.
+    fn lost_update(&self, finding: &Finding) -> Option<(&'a AcceptedWrite, &'a AcceptedWrite)> {
+        let run = self.run;
+        let lost = lost_clients(run, finding);
+        let mut losses = run.accepted_writes.iter().flat_map(|accepted| {
+            unread_writes(run, accepted).iter().rev().map(move |victim| (accepted, victim))
+        });
+        let first = losses.clone().next();
+        losses.find(|(_, victim)| lost.contains(&victim.write.client)).or(first)
+    }
+
+    fn first_email(&self, email: &Write) -> Option<&'a ClientAttempt> {
+        let mut emails = self.run.accepted_writes.iter();
+        Some(sender(self.run, &emails.find(|first| first.write.period == email.period)?.write))
+    }
+
+    /// Returns the attempts of `clients` at `at` that acquired the lock first and last.
+    fn first_and_last(&self, clients: &[ClientId], at: Time) -> Option<[&'a ClientAttempt; 2]> {
+        let attempts = clients.iter().map(|&client| self.run.attempt_at(client, at));
+        let holders =
+            attempts.filter(|attempt| attempt.acquired_at.is_some_and(|acquired| acquired <= at));
+        let first = holders.clone().min_by_key(|attempt| attempt.tenure)?;
+        let last = holders.max_by_key(|attempt| attempt.tenure)?;
+        (first.tenure < last.tenure).then_some([first, last])
+    }
+
+    /// Returns the clients of the longest overlap, and the step in which the first keeps working.
+    pub fn work_overlap(&self) -> Option<([&'a ClientAttempt; 2], Option<Step>)> {
+        let overlap = self.run.longest_work_overlap()?;
+        let [first, next] = self.first_and_last(&overlap.clients, overlap.span.from)?;
+        Some(([first, next], ending::keeps_working(self.run, first, overlap.span.from)))
+    }
+
+    /// Explains a collision of the writes of two attempts by the tenure of the earlier one.
+    fn conflict(&self, mut attempts: [&'a ClientAttempt; 2], ending: Step) -> Chain {
+        attempts.sort_by_key(|attempt| attempt.tenure);
+        let [first, next] = attempts;
+        let Some((index, later)) = first.tenure.zip(next.tenure).filter(|(a, b)| a < b) else {
+            return self.fallback(Some(ending));
+        };
+        let (tenure, setup) = (&self.run.tenures[index], self.run.setup());
+        // After an ordinary release, only a job can collide, because its lock forgets that it ran.
+        let ends_early = tenure.end_reason != Some(LockEndReason::Released)
+            || setup.workload.releases_early()
+            || first.aborted.is_some()
+            || first.shut_down_at.is_some()
+            || first.period.is_some();
+        if ends_early && tenure.span.to <= self.run.tenures[later].span.from {
+            self.follow(index, Some(next), Some(ending))
+        } else {
+            self.fallback(Some(ending))
+        }
+    }
+
+    /// Builds the chain for the tenure at `index`. `next` is the rival, by default the next holder.
+    fn follow(&self, index: usize, next: Option<&ClientAttempt>, ending: Option<Step>) -> Chain {
+        let (run, holder) = (self.run, self.holder(index));
+        let Fate { mut disruption, mut lock } = holder.fate();
+        let period = holder.attempt.period;
+        let successors = run.attempts().filter(|other| other.tenure > Some(index));
+        let next = next.or_else(|| {
+            successors.min_by_key(|other| other.tenure).filter(|other| other.period == period)
+        });
+        let downtime = self.downtime.filter(|_| {
+            !run.trace.outcome.is_unsafe()
+                && !lock.as_ref().is_some_and(|step| step.kind.is_expiry_after_outage())
+        });
+        let rival = match next {
+            Some(next) => {
+                let (ending, rejection) = (ending.as_ref(), self.own_rejection(holder.attempt));
+                let collides = |step: &&Step| {
+                    matches!(
+                        step.kind,
+                        StepKind::Ending(_, Ending::Overwrite { .. } | Ending::Rejection(..))
+                    )
+                };
+                let conflict = ending.filter(collides).or(rejection.as_ref());
+                Succession { run, holder: &holder, next, ending, conflict, downtime }.step()
+            }
+            None => rival::skip(run, holder.tenure.event, Missed::None, |skipped| {
+                Some(skipped) == period
+            }),
+        };
+        let repeats_job = rival.as_ref().is_some_and(|step| {
+            matches!(
+                step.kind,
+                StepKind::Rival(
+                    _,
+                    Rival::Takeover(Takeover { action: RivalAction::RepeatsJob { .. }, .. })
+                )
+            )
+        });
+        if !matches!(lock, Some(Step { kind: StepKind::LockEnd(..), .. })) {
+            let abort =
+                ending::abort(run, holder.attempt).filter(|step| Some(step) != ending.as_ref());
+            if abort.is_some() {
+                lock = abort;
+            } else if repeats_job
+                || [&disruption, &lock, &rival, &ending].iter().all(|step| step.is_none())
+            {
+                (disruption, lock) = (None, holder.release());
+            }
+        }
+        Chain::new([disruption, lock, rival, ending], Some(index))
+    }
+
+    /// Returns the step for the first write of an attempt that storage rejects.
+    fn own_rejection(&self, attempt: &ClientAttempt) -> Option<Step> {
+        let mut rejections = self.run.rejected_writes.iter();
+        let rejected =
+            rejections.find(|rejected| is_sent_in(self.run, &rejected.write, attempt))?;
+        Some(ending::rejection(self.run, rejected))
+    }
+
+    /// Returns how an attempt ends in a run without a lost update or a duplicate.
+    fn ending(&self, attempt: &ClientAttempt) -> Option<Step> {
+        let run = self.run;
+        let end = run.tenures[attempt.tenure?].span.to;
+        let is_own = |write| is_sent_in(run, write, attempt);
+
+        let stops_it = |observed: &&ObservedFault| {
+            [FaultKind::Crash, FaultKind::Shutdown].contains(&observed.fault.kind)
+                && observed.fault.target.client() == Some(attempt.id)
+                && (end < observed.span.from && observed.span.from == attempt.hold_ended_at)
+        };
+        let late = || {
+            run.accepted_writes
+                .iter()
+                .find(|late| (late.at > end || late.is_late) && is_own(&late.write))
+        };
+        self.own_rejection(attempt)
+            .or_else(|| late().map(|late| ending::harmless_write(run, late)))
+            .or_else(|| ending::abort(run, attempt))
+            .or_else(|| self.faults.iter().find(stops_it).map(fault_step))
+    }
+
+    fn follow_to_end(&self, index: usize) -> Chain {
+        let attempt = self.run.attempts().find(|attempt| attempt.tenure == Some(index));
+        self.follow(index, None, attempt.and_then(|attempt| self.ending(attempt)))
+    }
+
+    fn safe_run(&self) -> Option<Chain> {
+        let run = self.run;
+        if let Some(downtime) = self.downtime.filter(|_| run.workload().is_leader()) {
+            let leaders =
+                run.attempts().filter(|attempt| attempt.acquired_at <= Some(downtime.span.from));
+            let holder = self.holder(leaders.filter_map(|leader| leader.tenure).max()?);
+            if holder.tenure.span.to.min(holder.attempt.hold_ended_at) <= downtime.span.to {
+                return Some(self.follow_to_end(holder.index));
+            }
+            let Fate { disruption, lock } = holder.survival();
+            return Some(Chain::new([disruption, lock], Some(holder.index)));
+        }
+        match run.first_holder_rejection().or(run.rejected_writes.first()) {
+            Some(rejected) => Some(self.rejection(rejected)),
+            None => self.most_eventful_tenure().map(|index| self.follow_to_end(index)),
+        }
+    }
+
+    /// Returns the first tenure that is lost or aborted, or else the first that a fault threatens,
+    /// or else the first of all.
+    fn most_eventful_tenure(&self) -> Option<usize> {
+        let run = self.run;
+        let aborted = run.attempts().filter_map(|attempt| attempt.aborted.and(attempt.tenure));
+        let lost = run.tenures.iter().position(|tenure| {
+            tenure.end_reason.is_some_and(|reason| reason != LockEndReason::Released)
+        });
+        let mut tenures = 0..run.tenures.len();
+        (aborted.chain(lost).min())
+            .or_else(|| {
+                tenures
+                    .clone()
+                    .find(|&index| !self.faults.is_empty() && self.holder(index).is_disrupted())
+            })
+            .or_else(|| tenures.next())
+    }
+
+    fn rejection(&self, rejected: &RejectedWrite) -> Chain {
+        let run = self.run;
+        let (attempt, ending) = (sender(run, &rejected.write), ending::rejection(run, rejected));
+        let last_writer = || {
+            let last = run.accepted_writes.iter().rfind(|last| last.event < rejected.event)?;
+            Some(sender(run, &last.write))
+        };
+        let other = match rejected.reason {
+            RejectReason::Duplicate => self.first_email(&rejected.write),
+            RejectReason::VersionMismatch { .. } => last_writer(),
+            RejectReason::StaleToken { highest } => run.attempts().find(|other| {
+                other.tenure.is_some_and(|index| run.tenures[index].token == Some(highest))
+            }),
+            RejectReason::LockValueMismatch { .. } => (run.attempts())
+                .filter(|other| {
+                    other.tenure != attempt.tenure && other.acquired_at < Some(rejected.at)
+                })
+                .max_by_key(|other| other.acquired_at),
+            // These checks ask the service, so they need no other client.
+            RejectReason::InvalidSequencer | RejectReason::TransactionAborted => None,
+        };
+        match (other, attempt.tenure) {
+            (Some(other), _) => self.conflict([attempt, other], ending),
+            (None, Some(index)) if rejected.is_late || attempt.lock_lost_at.is_some() => {
+                self.follow(index, None, Some(ending))
+            }
+            (None, _) => self.fallback(Some(ending)),
+        }
+    }
+
+    fn missed_jobs(&self) -> Option<Chain> {
+        let (run, streak) = (self.run, self.run.longest_missed_streak());
+        let periods = streak.first()?.period..=streak.last()?.period;
+        let blocks_all = |tenure: &Tenure| {
+            let later = if tenure.span.from > streak[0].due { &streak[1..] } else { streak };
+            later.iter().all(|job| tenure.span.contains(job.due))
+        };
+        let blocker = run.tenures.iter().find(|tenure| blocks_all(tenure));
+        let missed = blocker.map_or(Missed::None, |_| Missed::Streak(streak.len()));
+        // The last job that is due and over while the lock is held shows the whole series.
+        let period = run.setup().workload.period().unwrap_or_default();
+        let last = streak
+            .iter()
+            .rfind(|job| blocker.is_some_and(|tenure| job.due + period <= tenure.span.to));
+        let skip =
+            rival::skip(run, 0, missed, |period| last.is_some_and(|job| job.period == period))
+                .or_else(|| rival::skip(run, 0, missed, |period| periods.contains(&period)));
+        let failed = run.attempts().filter(|attempt| attempt.period == Some(*periods.start()));
+        let blocking = || {
+            let at = run.trace.events[skip.as_ref()?.event].at;
+            run.tenures.iter().position(|tenure| tenure.span.contains(at))
+        };
+        let Some(index) = failed.filter_map(|attempt| attempt.tenure).min().or_else(blocking)
+        else {
+            return self.waiter(skip?, None);
+        };
+        let holder = self.holder(index);
+        let Fate { disruption, lock } = holder.fate();
+        let ending =
+            self.ending(holder.attempt).filter(|_| holder.attempt.period == Some(*periods.start()));
+        Some(Chain::new([disruption, lock, skip, ending], Some(index)))
+    }
+
+    fn stuck(&self) -> Option<Chain> {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        if let Some(&client) = outcome.dropped.first() {
+            return self.dropped_waiter(run.attempt_at(client, NEVER));
+        }
+        let last = run.tenures.len().checked_sub(1);
+        if let Some(index) = last
+            && let holder = self.holder(index)
+            && let Fate {
+                disruption,
+                lock: Some(lock @ Step { kind: StepKind::LockStuck(..), .. }),
+            } = holder.fate()
+            && (disruption.is_some()
+                || holder.attempt.hold_ended_at != NEVER
+                || !run.setup().profile().expires())
+        {
+            let skip = rival::skip(run, lock.event, Missed::Forever, |period| {
+                Some(period) > holder.attempt.period
+            });
+            return Some(Chain::new([disruption, Some(lock), skip], Some(index)));
+        }
+        if let Some(&client) = outcome.waiting.first() {
+            let event = run.trace.events.iter().rposition(|event| {
+                event.client() == Some(client) && event.kind == EventKind::LockRequested
+            })?;
+            let kind = StepKind::Rival(client, Rival::WaitsForever);
+            return self.waiter(Step { event, kind }, None);
+        }
+        let last_used = run.attempts().filter_map(|attempt| attempt.tenure).max();
+        last_used.map(|index| self.follow_to_end(index))
+    }
+
+    fn dropped_waiter(&self, waiter: &ClientAttempt) -> Option<Chain> {
+        let (run, gives_up) = (self.run, rival::gives_up(self.run, waiter)?);
+        let at = run.trace.events[gives_up.event].at;
+        let blocking = run
+            .tenures
+            .iter()
+            .position(|tenure| tenure.span.contains(at) && tenure.client != waiter.id);
+        if let Some(index) = blocking
+            && matches!(gives_up.kind, StepKind::Rival(_, Rival::StopsPolling(_)))
+        {
+            let Fate { disruption, lock } = self.holder(index).fate();
+            let earlier =
+                [disruption, lock].map(|step| step.filter(|step| step.event < gives_up.event));
+            return Some(Chain::new(earlier.into_iter().chain([Some(gives_up)]), Some(index)));
+        }
+        let grant =
+            run.tenures.iter().find(|tenure| tenure.client == waiter.id && tenure.span.from >= at);
+        let unused = grant.map(|tenure| Step {
+            event: tenure.event,
+            kind: StepKind::Rival(waiter.id, Rival::UnusedGrant),
+        });
+        self.waiter(gives_up, unused)
+    }
+
+    /// Builds the chain for a client that never gets the lock, although no holder is to blame.
+    fn waiter(&self, failure: Step, aftermath: Option<Step>) -> Option<Chain> {
+        let waiter = self.run.trace.events[failure.event].client()?;
+        let matters = |observed: &&ObservedFault| {
+            self.causes.contains(&Cause::Fault(observed.fault))
+                && observed.affects(waiter, self.run)
+        };
+        let room = Chain::MAX_STEPS - 1 - usize::from(aftermath.is_some());
+        let faults = self.faults.iter().filter(matters).take(room).map(fault_step);
+        Some(Chain::new(faults.map(Some).chain([Some(failure), aftermath]), None))
+    }
+}
+
+fn fault_step(observed: &ObservedFault) -> Step {
+    Step { event: observed.event, kind: StepKind::Fault(*observed) }
+}
+
+/// Returns the clients of a lost update whose data no later write restores.
+pub(super) fn lost_clients(run: &Run, finding: &Finding) -> Vec<ClientId> {
+    // A leader writes many times, so finding it in `authors` does not prove that its lost write was
+    // restored.
+    let last = run.accepted_writes.last().filter(|_| !run.is_recurring());
+    let mut lost = finding.affected_clients.clone();
+    lost.retain(|client| last.is_none_or(|last| !last.authors.contains(client)));
+    if lost.is_empty() { finding.affected_clients.clone() } else { lost }
+}

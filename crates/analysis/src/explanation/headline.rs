@@ -1,0 +1,154 @@
+//! The outcome of a run, as the title of its verdict states it.
+
+use locksim_model::{ClientId, Duration, OutcomeClass, Property};
+
+use super::chain::{Chain, lost_clients};
+use super::downtime::Downtime;
+use super::step::{Ending, NearMissReason, StepKind};
+use crate::diagnosis::{Cause, Diagnosis, Finding};
+use crate::run::{NEVER, Overlap, Run};
+
+/// The outcome of a run, or one of its violations.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Headline {
+    /// The writes of these clients are lost.
+    LostUpdate(Vec<ClientId>),
+    /// An email is delivered this many times.
+    Duplicate(usize),
+    /// Two jobs or leaders work at the same time. Contains the longest overlap.
+    WorkOverlap(Overlap),
+    /// These clients have a valid local lease at the same time.
+    LeaseOverlap(Vec<ClientId>),
+    /// Storage accepts a late write from these clients.
+    LateWrite(Vec<ClientId>),
+    /// A late write does no damage, and is the only violation.
+    NearMiss(NearMissReason),
+    /// No client will ever do the remaining work. Contains the clients that wait or have given up.
+    Stuck(Vec<ClientId>),
+    /// A job that succeeds holds the lock for this long, so the next ones are missed.
+    JobsBlocked(Duration),
+    /// Every job is missed for this long.
+    JobsMissed(Duration),
+    /// These leaders step down while they hold the lock.
+    Stepdown {
+        /// The leaders.
+        clients: Vec<ClientId>,
+        /// Whether none of them ever paused or hung.
+        were_healthy: bool,
+    },
+    /// There is no leader for this long.
+    NoLeader(Duration),
+    /// The leader does no work for this long, and then continues.
+    NoProgress(Duration),
+    /// This client becomes leader without any downtime.
+    LeaderChanges(ClientId),
+    /// This client is the only leader.
+    LeaderRemains(ClientId),
+    /// Every job runs exactly once.
+    JobsDone,
+    /// A write is rejected or aborted, and the writes of these clients are intact.
+    DataSafe(Vec<ClientId>),
+    /// No write is lost.
+    NothingLost,
+    /// The simulation stopped before the outcome was decided.
+    Unknown,
+}
+
+impl Headline {
+    pub(super) fn of(
+        run: &Run,
+        diagnosis: &Diagnosis,
+        downtime: Option<&Downtime>,
+        chain: &Chain,
+    ) -> Headline {
+        let ending = chain.steps.iter().rev().find_map(|step| match step.kind {
+            StepKind::Ending(_, ending) => Some(ending),
+            _ => None,
+        });
+        let Some(finding) = diagnosis.decisive_finding() else {
+            return match (run.accepted_writes.last(), ending) {
+                _ if diagnosis.class == OutcomeClass::Incomplete => Headline::Unknown,
+                _ if run.workload().is_scheduled() => Headline::JobsDone,
+                _ if run.workload().is_leader() => Headline::of_leadership(run, downtime),
+                (Some(last), Some(Ending::Rejection(..) | Ending::Abort { .. })) => {
+                    Headline::DataSafe(last.authors.clone())
+                }
+                _ => Headline::NothingLost,
+            };
+        };
+        let is_due_to_stepdown = |downtime: &&Downtime| {
+            let is_cause = |fault| finding.depends_on(Cause::Fault(fault));
+            downtime.is_mostly_explained && downtime.faults.iter().copied().all(is_cause)
+        };
+        match (finding.property, ending, downtime.filter(is_due_to_stepdown)) {
+            (Property::LateWrite, Some(Ending::HarmlessWrite(_, reason)), _)
+                if !run.workload().is_scheduled() =>
+            {
+                Headline::NearMiss(reason)
+            }
+            // The time without a leader matters more than the step-down that caused it.
+            (Property::Stepdown, _, Some(downtime)) => Headline::NoLeader(downtime.span.duration()),
+            _ => Headline::of_violation(run, finding),
+        }
+    }
+
+    pub(super) fn of_violation(run: &Run, finding: &Finding) -> Headline {
+        let clients = finding.affected_clients.clone();
+        match finding.property {
+            Property::LostUpdate => Headline::LostUpdate(lost_clients(run, finding)),
+            Property::Duplicate => {
+                Headline::Duplicate(run.jobs.iter().map(|job| job.deliveries).max().unwrap_or(0))
+            }
+            Property::WorkOverlap => match run.longest_work_overlap() {
+                Some(overlap) => Headline::WorkOverlap(overlap.clone()),
+                None => Headline::LeaseOverlap(clients),
+            },
+            Property::LeaseOverlap => Headline::LeaseOverlap(clients),
+            Property::LateWrite => Headline::LateWrite(clients),
+            Property::Stuck => Headline::Stuck(clients),
+            Property::MissedJob => Headline::of_missed_jobs(run),
+            Property::Stepdown => {
+                let mut attempts = run.attempts().filter(|attempt| clients.contains(&attempt.id));
+                let were_healthy =
+                    attempts.all(|attempt| attempt.pauses.is_empty() && attempt.hangs.is_empty());
+                Headline::Stepdown { clients, were_healthy }
+            }
+            // A diagnosis never reports these.
+            Property::Overwritten
+            | Property::BeliefOverlap
+            | Property::HeldByDead
+            | Property::LateRejection
+            | Property::Conflict
+            | Property::Fenced => Headline::Unknown,
+        }
+    }
+
+    fn of_missed_jobs(run: &Run) -> Headline {
+        let streak = run.longest_missed_streak();
+        let blocking = run.tenures.iter().find(|tenure| {
+            streak.last().is_some_and(|job| tenure.span.contains(job.due))
+                && tenure.span.to != NEVER
+                && run.attempt_at(tenure.client, tenure.span.from).write_sent_at.is_some()
+        });
+        let period = run.setup().workload.period().unwrap_or_default();
+        match blocking {
+            Some(tenure) => Headline::JobsBlocked(tenure.span.duration()),
+            None => Headline::JobsMissed(period * streak.len() as u64),
+        }
+    }
+
+    fn of_leadership(run: &Run, downtime: Option<&Downtime>) -> Headline {
+        let mut terms: Vec<_> =
+            run.attempts().filter_map(|attempt| Some((attempt.acquired_at?, attempt.id))).collect();
+        terms.sort_unstable();
+        match (downtime.map(|downtime| downtime.span), terms.as_slice()) {
+            (Some(span), _) if terms.iter().any(|(at, _)| span.from < *at && *at <= span.to) => {
+                Headline::NoLeader(span.duration())
+            }
+            (Some(span), _) => Headline::NoProgress(span.duration()),
+            (None, [_, (_, successor), ..]) => Headline::LeaderChanges(*successor),
+            (None, [(_, leader)]) => Headline::LeaderRemains(*leader),
+            (None, []) => Headline::NothingLost,
+        }
+    }
+}

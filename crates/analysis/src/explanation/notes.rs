@@ -1,0 +1,529 @@
+//! Collects what matters about a run but is not part of the chain that explains its headline.
+
+use locksim_model::engine::{StepBudget, WhatIf};
+use locksim_model::event::{AbortReason, LockEndReason};
+use locksim_model::protocol::{Protocol, RenewMode};
+use locksim_model::{
+    ClientId, Duration, EventKind, FaultKind, OutcomeClass, Property, RunEndReason, Target,
+};
+use locksim_params::{RenewalChoice, schema};
+
+use super::chain::{Chain, ChainBuilder, lost_clients};
+use super::downtime::DowntimeCause;
+use super::ending::unread_writes;
+use super::faults::ObservedFault;
+use super::headline::Headline;
+use super::step::{
+    Ending, ExpiryCause, LockEnd, NearMissReason, Protection, Step, StepKind, StopReason,
+    TakeoverDelay,
+};
+use crate::diagnosis::{Cause, Finding};
+use crate::run::{AcceptedWrite, ClientAttempt, NEVER, Overlap, RejectedWrite, Run};
+
+/// A fact that is reported apart from the chain.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Note {
+    /// Causes of the headline that no step states.
+    Causes(Vec<Cause>),
+    /// Faults that never took effect, but would cause the same violation without the others.
+    MaskedFaults(Vec<Cause>),
+    /// Another violation, with those of its causes that are not stated yet.
+    Violation(Headline, Vec<Cause>),
+    /// Why this client keeps the lock forever.
+    LockStuck(ClientId, Protection),
+    /// A further lost update.
+    Overwrite {
+        /// The client that writes.
+        writer: ClientId,
+        /// The client whose write it replaces.
+        victim: ClientId,
+    },
+    /// Two leaders overlap, until this client stops for this reason.
+    OverlapUntil(Overlap, ClientId, StopReason),
+    /// The data of these clients was overwritten too, but a later write restored it.
+    Restored(Vec<ClientId>),
+    /// A client released a lock that belonged to another client.
+    DeletedOtherKey {
+        /// The releasing client.
+        by: ClientId,
+        /// The holder.
+        holder: ClientId,
+    },
+    /// This many writes replace data that their sender has not read.
+    LostUpdates(u32),
+    /// This client stops waiting for the lock, and later asks again.
+    WaiterRetries(ClientId),
+    /// A client renewed a key that belonged to another client.
+    RenewedOtherKey {
+        /// The renewing client.
+        by: ClientId,
+        /// The owner of the key.
+        holder: ClientId,
+    },
+    /// This client recreated its key after the key had expired.
+    RecreatedKey(ClientId),
+    /// This client's library acquired the lock again without telling it.
+    Reacquired(ClientId),
+    /// What a client does after its attempt has failed.
+    Retry(ClientId, RetryOutcome),
+    /// Nothing is lost, and this is the first write that storage rejects.
+    Rejection(RejectedWrite),
+    /// Storage rejects this many writes.
+    Rejections(usize),
+    /// The lock failed, and the storage check would have rejected a conflicting write.
+    Protected,
+    /// The lock failed and nothing protects the data, but the writes happen not to collide.
+    LuckyTiming,
+    /// The pool happened to hand out the right connections.
+    LuckyPool,
+    /// This fault affects no client while it holds the lock.
+    MissesHolders(ObservedFault),
+    /// Several clients work on their single update at the same time.
+    ConcurrentWork(Overlap),
+    /// Jobs are missed again and again, without any fault.
+    RecurringMisses,
+    /// This many jobs are missed, and not all in a row.
+    MissedJobs(u32),
+    /// What it achieves that a leader steps down.
+    Stepdown(StepdownEffect),
+    /// Every client has stepped down for good or exited, so none campaigns for leadership.
+    NoCandidates,
+    /// This client becomes leader, at a time that the chain does not cover.
+    LeaderChanges(ClientId),
+    /// The longest downtime, with the reasons for it that are not stated yet.
+    Downtime {
+        /// Its duration, or `None` if that is already stated.
+        duration: Option<Duration>,
+        /// The responsible faults.
+        faults: Vec<Cause>,
+        /// The mechanisms that prolong it.
+        causes: Vec<DowntimeCause>,
+        /// Whether there are further reasons, which are already stated.
+        is_partial: bool,
+    },
+    /// The simulation was stopped before the run had ended.
+    Truncated,
+}
+
+/// What a client does after a failed attempt.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RetryOutcome {
+    /// The client does not retry in this run.
+    NotRetried,
+    /// The client cannot tell whether its write was accepted, and does not retry.
+    InDoubt,
+    /// The client retries, and its write is accepted.
+    Succeeded,
+    /// None of the client's writes is accepted, in this many attempts.
+    Failed(usize),
+}
+
+/// The effect of a leader stepping down.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StepdownEffect {
+    /// The run would also have been safe if the leader had continued.
+    Unnecessary,
+    /// The leader stepped down long after its lease had expired.
+    TooLate,
+    /// The run would have been unsafe if the leader had continued.
+    PreservedSafety,
+}
+
+/// Returns the notes on a run, most important first.
+pub(super) fn collect(
+    builder: &ChainBuilder,
+    chain: &Chain,
+    headline: &Headline,
+    budget: &StepBudget,
+) -> Vec<Note> {
+    let run = builder.run;
+    let mut notes = Notes { run, builder, chain, noted: Vec::new(), list: Vec::new() };
+    let decisive = builder.diagnosis.decisive_finding();
+    notes.add_unchecked_requests();
+    if let Some(finding) = decisive {
+        notes.add_causes(finding);
+        notes.add_details(finding, budget);
+    }
+    for finding in builder.diagnosis.findings.iter().filter(|other| Some(*other) != decisive) {
+        notes.add_violation(finding);
+    }
+    notes.add_storage_results(headline);
+    let reacquired = run.tenures.iter().find(|tenure| run.is_reacquired_by_renewal(tenure));
+    notes.list.extend(reacquired.map(|tenure| Note::Reacquired(tenure.client)));
+    let gave_up = run.first_attempts.iter().find(|first| {
+        first.aborted.is_some_and(|(_, reason)| reason.was_waiting())
+            && !run.is_recurring()
+            && run.later_attempts.iter().any(|later| later.id == first.id)
+    });
+    notes.list.extend(gave_up.map(|waiter| Note::WaiterRetries(waiter.id)));
+    notes.add_downtime(headline);
+    if let Headline::NoProgress(_) = headline {
+        let second = run
+            .attempts()
+            .filter(|attempt| attempt.tenure > Some(0))
+            .min_by_key(|attempt| attempt.tenure);
+        notes.list.extend(second.map(|leader| Note::LeaderChanges(leader.id)));
+    }
+    // Overlapping updates are no violation, so they are mentioned only where the rest hides them.
+    if !run.is_recurring() && (decisive.is_none() || run.stale_holder().is_some()) {
+        notes.list.extend(run.longest_update_overlap().map(Note::ConcurrentWork));
+    }
+    if builder.diagnosis.class == OutcomeClass::Safe {
+        notes.add_idle_fault();
+        notes.list.extend(run.setup().profile().is_pooled().then_some(Note::LuckyPool));
+    }
+    if run.trace.outcome.ending == RunEndReason::Truncated {
+        notes.list.push(Note::Truncated);
+    }
+    notes.list
+}
+
+struct Notes<'a> {
+    run: &'a Run,
+    builder: &'a ChainBuilder<'a>,
+    chain: &'a Chain,
+    /// The causes that a note has stated.
+    noted: Vec<Cause>,
+    list: Vec<Note>,
+}
+
+impl Notes<'_> {
+    /// Returns those of `causes` that neither a step nor a note states, and counts them as noted.
+    fn take_unstated(&mut self, causes: impl IntoIterator<Item = Cause>) -> Vec<Cause> {
+        let mut unstated: Vec<Cause> = causes.into_iter().collect();
+        for step in &self.chain.steps {
+            // Two faults can be equal, and then one step stands for only one of them.
+            let own = step.fault().map(Cause::Fault);
+            if let Some(index) = unstated.iter().position(|cause| own == Some(*cause)) {
+                unstated.remove(index);
+            }
+            unstated.retain(|cause| !step.implies(*cause));
+        }
+        unstated.retain(|cause| !self.noted.contains(cause));
+        self.noted.extend(&unstated);
+        unstated
+    }
+
+    /// Adds the first release and the first renewal of a lock that belongs to another client.
+    fn add_unchecked_requests(&mut self) {
+        let deletion = self.run.tenures.iter().find_map(|tenure| match tenure.end_reason {
+            Some(LockEndReason::Deleted { by }) => {
+                Some(Note::DeletedOtherKey { by, holder: tenure.client })
+            }
+            _ => None,
+        });
+        let is_in_chain =
+            self.chain.has(|kind| matches!(kind, StepKind::LockEnd(_, LockEnd::DeletedBy(_))));
+        let notes = [
+            (deletion.filter(|_| !is_in_chain), &schema::RELEASE),
+            (unchecked_renewal(self.run), &schema::EXTEND),
+        ];
+        for (note, key) in notes {
+            self.noted.extend(note.as_ref().map(|_| Cause::Setting(key)));
+            self.list.extend(note);
+        }
+    }
+
+    fn add_causes(&mut self, finding: &Finding) {
+        let run = self.run;
+        let conditions = finding
+            .conditions
+            .iter()
+            .filter(|condition| is_notable(run, finding.property, condition));
+        let mut causes = self.take_unstated(finding.causes.iter().chain(conditions).copied());
+        let mut masked = Vec::new();
+        causes.retain(|cause| match *cause {
+            Cause::Fault(fault)
+                if finding.causes.len() > 1
+                    && finding.causes.contains(cause)
+                    && self.builder.faults.iter().all(|observed| observed.fault != fault) =>
+            {
+                masked.push(*cause);
+                false
+            }
+            Cause::Fault(_) | Cause::Setting(_) => true,
+        });
+        self.list.extend((!causes.is_empty()).then_some(Note::Causes(causes)));
+        self.list.extend((!masked.is_empty()).then_some(Note::MaskedFaults(masked)));
+    }
+
+    /// Adds what the chain leaves out about the violation that it explains.
+    fn add_details(&mut self, finding: &Finding, budget: &StepBudget) {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        match finding.property {
+            Property::LostUpdate => self.add_other_overwrites(finding),
+            Property::MissedJob
+                if !finding.causes.iter().chain(&finding.conditions).any(Cause::is_fault) =>
+            {
+                self.list.push(Note::RecurringMisses)
+            }
+            Property::MissedJob if outcome.missed as usize > run.longest_missed_streak().len() => {
+                self.list.push(Note::MissedJobs(outcome.missed))
+            }
+            Property::Stepdown if !outcome.is_unsafe() => {
+                self.list.push(Note::Stepdown(stepdown_effect(run, budget)))
+            }
+            Property::Stuck => {
+                self.list.extend(has_no_candidates(run).then_some(Note::NoCandidates))
+            }
+            _ => {}
+        }
+    }
+
+    /// Says who overwrites each further client whose write is lost.
+    fn add_other_overwrites(&mut self, finding: &Finding) {
+        let (run, lost) = (self.run, lost_clients(self.run, finding));
+        for &client in &lost {
+            let is_victim = |kind: &StepKind| matches!(kind, StepKind::Ending(_, Ending::Overwrite { victim, .. }) if *victim == client);
+            let replaces = |accepted: &&AcceptedWrite| {
+                unread_writes(run, accepted).iter().any(|unread| unread.write.client == client)
+            };
+            if let Some(loss) = run.accepted_writes.iter().find(replaces)
+                && !self.chain.has(is_victim)
+            {
+                self.list.push(Note::Overwrite { writer: loss.write.client, victim: client });
+            }
+        }
+        let count = run.trace.outcome.lost_updates;
+        self.list.extend(
+            (count as usize > finding.affected_clients.len()).then_some(Note::LostUpdates(count)),
+        );
+        let mut restored = finding.affected_clients.clone();
+        restored.retain(|client| !lost.contains(client));
+        self.list.extend((!restored.is_empty()).then_some(Note::Restored(restored)));
+    }
+
+    fn add_violation(&mut self, finding: &Finding) {
+        let (run, diagnosis) = (self.run, self.builder.diagnosis);
+        let causes = self.take_unstated(finding.causes.iter().copied());
+        let has = |property| diagnosis.findings.iter().any(|other| other.property == property);
+        let is_obvious = match finding.property {
+            Property::LateWrite => !diagnosis.class.is_violation(),
+            Property::LeaseOverlap => {
+                has(Property::WorkOverlap)
+                    || self.chain.takeover().is_some_and(|takeover| takeover.overlaps)
+            }
+            _ => false,
+        };
+        let headline = Headline::of_violation(run, finding);
+        if let Headline::WorkOverlap(overlap) = &headline
+            && let Some((_, Some(Step { kind, .. }))) = self.builder.work_overlap()
+            && let StepKind::Ending(client, Ending::KeepsWorking { until: Some(reason), .. }) = kind
+            && causes.is_empty()
+        {
+            self.list.push(Note::OverlapUntil(overlap.clone(), client, reason));
+        } else if !is_obvious || !causes.is_empty() {
+            self.list.push(Note::Violation(headline, causes));
+        }
+        if [Property::Stuck, Property::MissedJob].contains(&finding.property) {
+            self.list.extend(self.deadlock());
+        }
+    }
+
+    /// Returns why no client will ever make progress, if that is so.
+    fn deadlock(&self) -> Option<Note> {
+        if has_no_candidates(self.run) {
+            return Some(Note::NoCandidates);
+        }
+        let last = self.builder.holder(self.run.tenures.len().checked_sub(1)?);
+        match last.fate().lock.map(|step| step.kind) {
+            Some(StepKind::LockStuck(client, why)) => Some(Note::LockStuck(client, why)),
+            _ => (self.run.setup().profile().is_pooled() && last.tenure.span.to == NEVER)
+                .then_some(Note::LockStuck(last.client, Protection::Pool)),
+        }
+    }
+
+    /// Adds what storage did about a failure of the lock, and what the client did next.
+    fn add_storage_results(&mut self, headline: &Headline) {
+        let (run, outcome) = (self.run, &self.run.trace.outcome);
+        if outcome.lost_updates + outcome.duplicates > 0 {
+            return;
+        }
+        let has_ending = |matches: fn(&Ending) -> bool| {
+            self.chain.has(|kind| matches!(kind, StepKind::Ending(_, ending) if matches(ending)))
+        };
+        let is_explained =
+            has_ending(|ending| matches!(ending, Ending::HarmlessWrite(..) | Ending::Abort { .. }));
+        if let Some(rejected) = run.rejected_writes.first() {
+            if !has_ending(|ending| matches!(ending, Ending::Rejection(..))) {
+                self.list.push(Note::Rejection(*rejected));
+            }
+        } else if self.builder.diagnosis.class == OutcomeClass::Protected {
+            self.list.push(Note::Protected);
+        } else if outcome.is_unsafe() && !is_explained {
+            self.list.push(Note::LuckyTiming);
+        }
+        let failed = self.chain.steps.iter().find_map(|step| match step.kind {
+            StepKind::Ending(client, Ending::Rejection(..) | Ending::Abort { .. }) => Some(client),
+            _ => None,
+        });
+        if let Some(client) = failed.filter(|_| matches!(headline, Headline::DataSafe(_))) {
+            self.list.push(Note::Retry(client, retry_outcome(run, client)));
+        }
+        if run.rejected_writes.len() > 1 {
+            self.list.push(Note::Rejections(run.rejected_writes.len()));
+        }
+    }
+
+    fn add_downtime(&mut self, headline: &Headline) {
+        let Some(downtime) = self.builder.downtime else { return };
+        let is_followed =
+            downtime.last_tenure.is_some() && downtime.last_tenure == self.chain.tenure;
+        let mut faults = self.take_unstated(downtime.faults.iter().copied().map(Cause::Fault));
+        let mut causes = downtime.causes.clone();
+        causes.retain(|cause| !(is_followed && self.states_delay(*cause)));
+        let is_partial =
+            faults.len() + causes.len() < downtime.faults.len() + downtime.causes.len();
+        let is_stated = matches!(headline, Headline::NoLeader(_) | Headline::NoProgress(_))
+            || is_followed && self.chain.takeover().is_some_and(|takeover| takeover.wait.is_some());
+        // A fraction of a second matters only where the wait is the point of the run.
+        causes.retain(|cause| is_stated || *cause != DowntimeCause::LateExpiry);
+        if is_stated && !faults.is_empty() {
+            self.list.push(Note::Causes(std::mem::take(&mut faults)));
+        }
+        // Waiting for a client that is merely paused is not worth reporting.
+        let has_news = !causes.is_empty() || !faults.is_empty() && !downtime.causes.is_empty();
+        if has_news || self.run.workload().is_leader() && !is_stated {
+            let duration = Some(downtime.span.duration()).filter(|_| !is_stated);
+            self.list.push(Note::Downtime { duration, faults, causes, is_partial });
+        }
+    }
+
+    fn states_delay(&self, cause: DowntimeCause) -> bool {
+        let delay = self.chain.takeover().and_then(|takeover| takeover.delay);
+        let has = |matches: fn(&StepKind) -> bool| self.chain.has(matches);
+        match cause {
+            DowntimeCause::Expiry | DowntimeCause::NoRelease | DowntimeCause::SessionGrace => {
+                has(|kind| {
+                    matches!(
+                        kind,
+                        StepKind::LockEnd(_, LockEnd::Expired { .. })
+                            | StepKind::LockKept(_, Protection::NotRevoked { .. })
+                    )
+                })
+            }
+            DowntimeCause::LateExpiry => {
+                has(|kind| matches!(kind, StepKind::LockKept(_, Protection::NotRevoked { .. })))
+            }
+            DowntimeCause::Keepalive => {
+                has(|kind| matches!(kind, StepKind::LockEnd(_, LockEnd::KeepaliveTimeout)))
+            }
+            DowntimeCause::MinimumHold => has(|kind| {
+                matches!(
+                    kind,
+                    StepKind::LockKept(_, Protection::MinimumHold)
+                        | StepKind::LockEnd(
+                            _,
+                            LockEnd::Expired { cause: ExpiryCause::MinimumHold, .. }
+                        )
+                )
+            }),
+            DowntimeCause::LockDelay => {
+                delay == Some(TakeoverDelay::LockDelay)
+                    || has(|kind| {
+                        matches!(
+                            kind,
+                            StepKind::Ending(
+                                _,
+                                Ending::HarmlessWrite(_, NearMissReason::LockDelay)
+                            )
+                        )
+                    })
+            }
+            DowntimeCause::Polling => {
+                delay == Some(TakeoverDelay::Polling) || has(StepKind::is_expiry_after_outage)
+            }
+        }
+    }
+
+    /// Says why the first fault of a safe run is harmless, if it has missed every holder.
+    fn add_idle_fault(&mut self) {
+        let is_stated = self.chain.steps.iter().any(|step| step.fault().is_some());
+        let misses_holders = |observed: &&ObservedFault| {
+            !self.noted.contains(&Cause::Fault(observed.fault))
+                && observed.fault.kind != FaultKind::ReleaseFailure
+                && self.run.tenures.iter().all(|tenure| {
+                    !observed.affects(tenure.client, self.run)
+                        || !observed.overlaps(tenure.span.from, tenure.span.to)
+                })
+        };
+        let fault = self.builder.faults.iter().find(misses_holders).filter(|_| !is_stated);
+        self.list.extend(fault.copied().map(Note::MissesHolders));
+    }
+}
+
+/// Returns whether omitting a condition would mislead the user. Every violation also depends on the
+/// lease, for example.
+fn is_notable(run: &Run, property: Property, condition: &Cause) -> bool {
+    match *condition {
+        Cause::Fault(fault) => !matches!(fault.target, Target::Connection(_, Some(_))),
+        Cause::Setting(key) if key == &schema::RENEW => matches!(
+            run.resolved.to_custom().params().renew,
+            RenewalChoice::Off | RenewalChoice::DuringWork
+        ),
+        // Shorter work would prevent a liveness violation only by finishing before the fault starts.
+        Cause::Setting(key) if key == &schema::WORK => !property.is_liveness(),
+        Cause::Setting(key) => [&schema::LATENCY, &schema::DEADLINE, &schema::HOLD].contains(&key),
+    }
+}
+
+fn retry_outcome(run: &Run, client: ClientId) -> RetryOutcome {
+    let has_written = run.accepted_writes.iter().any(|accepted| accepted.write.client == client);
+    let aborted = run.first_attempt(client).aborted.map(|(_, reason)| reason);
+    match run.attempts().filter(|attempt| attempt.id == client).count() {
+        1 if aborted == Some(AbortReason::StorageTimeout) => RetryOutcome::InDoubt,
+        1 => RetryOutcome::NotRetried,
+        _ if has_written => RetryOutcome::Succeeded,
+        attempts => RetryOutcome::Failed(attempts),
+    }
+}
+
+/// Returns the first renewal of a lock key that the renewing client no longer owned.
+fn unchecked_renewal(run: &Run) -> Option<Note> {
+    let protocol = run.setup().profile().protocol;
+    let recreates =
+        matches!(protocol, Protocol::Keys(rules) if rules.renew_mode == RenewMode::Naive);
+    run.trace.events.iter().find_map(|event| match event.kind {
+        EventKind::RenewedByOther { client, by } => {
+            Some(Note::RenewedOtherKey { by, holder: client })
+        }
+        EventKind::Granted { client, .. } if recreates => {
+            let attempt = run.attempt_at(client, event.at);
+            (attempt.lock_lost_at? < event.at && event.at < attempt.hold_ended_at)
+                .then_some(Note::RecreatedKey(client))
+        }
+        _ => None,
+    })
+}
+
+fn stepdown_effect(run: &Run, budget: &StepBudget) -> StepdownEffect {
+    // Libraries check their timers about once a second, so allow some slack.
+    let is_late = run.attempts().any(|attempt| {
+        attempt.aborted.is_some_and(|(at, reason)| {
+            let deadline = run.local_deadline(attempt.id, at);
+            reason == AbortReason::SteppedDown
+                && deadline.is_some_and(|end| at.since(end) > Duration::from_secs(2))
+        })
+    });
+    let setup = *run.setup();
+    let until =
+        run.trace.end + setup.profile().lease().unwrap_or_default() + setup.handover_delay();
+    let continued = WhatIf::NoEarlyAbort.build_world(setup);
+    if is_late && !run.trace.outcome.is_protected {
+        StepdownEffect::TooLate
+    } else if continued.is_some_and(|world| world.outcome_at(until, budget).is_unsafe()) {
+        StepdownEffect::PreservedSafety
+    } else {
+        StepdownEffect::Unnecessary
+    }
+}
+
+fn has_no_candidates(run: &Run) -> bool {
+    let last_attempts = || run.setup().client_ids().map(|id| run.attempt_at(id, NEVER));
+    let has_exited =
+        |attempt: &ClientAttempt| attempt.crashed_at.or(attempt.shut_down_at).is_some();
+    let has_stepped_down =
+        |attempt: &ClientAttempt| matches!(attempt.aborted, Some((_, AbortReason::SteppedDown)));
+    last_attempts().all(|attempt| has_stepped_down(attempt) || has_exited(attempt))
+        && !last_attempts().all(has_exited)
+}

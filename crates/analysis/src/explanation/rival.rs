@@ -1,0 +1,235 @@
+//! The step of a causal chain that says what another client does meanwhile.
+
+use locksim_model::event::{AbortReason, LockEndReason, Period, SkipReason};
+use locksim_model::{ClientId, Duration, Event, EventKind, StorageCheck, Time};
+
+use super::downtime::{Downtime, DowntimeCause};
+use super::ending::is_sent_in;
+use super::holder::Holder;
+use super::step::{
+    Blocker, Missed, Rival, RivalAction, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
+};
+use crate::run::{AcceptedWrite, ClientAttempt, Run, ServiceFault, ServiceFaultKind, Tenure};
+
+/// A holder and the client that acquires the lock after it.
+pub(super) struct Succession<'a> {
+    pub run: &'a Run,
+    pub holder: &'a Holder<'a>,
+    pub next: &'a ClientAttempt,
+    /// The last step of the chain.
+    pub ending: Option<&'a Step>,
+    /// The step in which the writes of the two clients collide, even if the chain has no room for it.
+    pub conflict: Option<&'a Step>,
+    /// The downtime of the run, if that is what the chain explains.
+    pub downtime: Option<&'a Downtime>,
+}
+
+impl Succession<'_> {
+    /// Returns the step in which the next client acquires and uses the lock.
+    pub fn step(&self) -> Option<Step> {
+        let Succession { run, holder, next, .. } = *self;
+        let tenure = &run.tenures[next.tenure?];
+        let acquired = run.next_event(tenure.event, |event| {
+            event.client() == Some(next.id) && matches!(event.kind, EventKind::Acquired { .. })
+        })?;
+        let (action, write) = self.action(acquired);
+        let delay = self.delay(tenure.span.from);
+        let has_waited = self.waiting_since()? < holder.tenure.span.to;
+        let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
+        let is_routine = is_released
+            && !matches!(delay, Some(TakeoverDelay::Outage | TakeoverDelay::BlockedRelease));
+        if is_routine && has_waited && action == RivalAction::Follows && self.ending.is_none() {
+            let kind = StepKind::Rival(next.id, Rival::AwaitsRelease(holder.client));
+            return Some(Step { event: acquired, kind });
+        }
+        let wait = next.acquired_at?.since(self.waiting_since()?);
+        let costs_only_time = self.ending.is_none() && !is_routine && !run.workload().is_leader();
+        let keys = run.keys.iter().filter(|key| {
+            key.client == next.id && key.span.contains(run.trace.events[acquired].at)
+        });
+        let mut servers: Vec<_> = keys.map(|key| key.server).collect();
+        servers.sort();
+        if servers.len() == run.setup().servers().into() || !self.overlaps() {
+            servers.clear();
+        }
+        let compares_tokens = matches!(
+            run.setup().check,
+            StorageCheck::Fencing { validates_with_service: false, .. }
+        );
+        let tokens = holder.tenure.token.zip(tenure.token);
+        let takeover = Takeover {
+            predecessor: holder.client,
+            delay,
+            wait: Some(wait).filter(|_| has_waited && costs_only_time),
+            servers,
+            tokens: (tokens.filter(|_| compares_tokens && self.conflict.is_some()))
+                .map(|(earlier, later)| TokenPair { earlier, later }),
+            overlaps: self.overlaps(),
+            action,
+        };
+        let event = write.filter(|_| self.conflict.is_some()).map_or(acquired, |write| write.event);
+        Some(Step { event, kind: StepKind::Rival(next.id, Rival::Takeover(takeover)) })
+    }
+
+    /// Returns when the next client began to wait, including earlier attempts in which it gave up.
+    fn waiting_since(&self) -> Option<Time> {
+        let Succession { run, next, .. } = *self;
+        let earlier = run.attempts().filter(|attempt| {
+            (attempt.id, attempt.period) == (next.id, next.period)
+                && attempt.started_at <= next.started_at
+        });
+        let attempts: Vec<&ClientAttempt> = earlier.collect();
+        let failed =
+            attempts.iter().rev().skip(1).take_while(|attempt| attempt.acquired_at.is_none());
+        failed.last().map_or(next.requested_at, |first| first.requested_at)
+    }
+
+    fn overlaps(&self) -> bool {
+        self.run.lease_overlap.as_ref().is_some_and(|overlap| {
+            Some(overlap.span.from) == self.next.acquired_at
+                && overlap.clients.contains(&self.holder.client)
+                && overlap.clients.contains(&self.next.id)
+        })
+    }
+
+    fn writes_of(&self, attempt: &ClientAttempt) -> impl Iterator<Item = &AcceptedWrite> {
+        let writes = self.run.accepted_writes.iter();
+        writes.filter(move |accepted| is_sent_in(self.run, &accepted.write, attempt))
+    }
+
+    /// Returns what the next client does after the event `acquired`, and its write if that is the point.
+    fn action(&self, acquired: usize) -> (RivalAction, Option<&AcceptedWrite>) {
+        let Succession { run, holder, next, .. } = *self;
+        if let Some(period) = next.period {
+            let is_repeat =
+                holder.attempt.period == Some(period) && holder.attempt.write_sent_at.is_some();
+            let due = |client: ClientId| {
+                let is_due = |event: &&Event| event.kind == EventKind::JobDue { period };
+                let mut events = run.trace.events.iter().filter(is_due);
+                events.find(|event| event.client() == Some(client)).map_or(Time::ZERO, |due| due.at)
+            };
+            let skew = Some(due(next.id).since(due(holder.client))).filter(|skew| {
+                *skew > Duration::ZERO
+                    && due(next.id) >= holder.attempt.hold_ended_at.max(holder.tenure.span.to)
+            });
+            let repeat = RivalAction::RepeatsJob { period, skew };
+            return (if is_repeat { repeat } else { RivalAction::RunsJob(period) }, None);
+        }
+        let write = self.writes_of(next).next();
+        let action = match (self.conflict, write) {
+            (Some(conflict), Some(write)) if write.event < conflict.event => RivalAction::Writes,
+            (Some(conflict), _) if next.acquired_at < Some(run.trace.events[conflict.event].at) => {
+                if next.read_at.is_some() {
+                    RivalAction::Reads
+                } else {
+                    RivalAction::Nothing
+                }
+            }
+            (_, Some(_)) if run.workload().is_leader() => RivalAction::Nothing,
+            // The step must not run ahead of the one after it.
+            (_, Some(write))
+                if self
+                    .ending
+                    .is_some_and(|last| (acquired..write.event).contains(&last.event)) =>
+            {
+                RivalAction::Nothing
+            }
+            (_, Some(write))
+                if write.authors.contains(&holder.client) && holder.client != next.id =>
+            {
+                RivalAction::Follows
+            }
+            (_, Some(_)) => RivalAction::Writes,
+            (_, None) => RivalAction::Nothing,
+        };
+        (action, write.filter(|_| action == RivalAction::Writes))
+    }
+
+    /// Returns what kept the next client from the lock until `granted_at`.
+    fn delay(&self, granted_at: Time) -> Option<TakeoverDelay> {
+        let Succession { run, holder, next, .. } = *self;
+        let (end, requested_at) = (holder.tenure.span.to, self.waiting_since()?);
+        let is_released = holder.tenure.end_reason == Some(LockEndReason::Released);
+        let free_from = if is_released { holder.attempt.hold_ended_at.min(end) } else { end };
+        let is_waited_for = |to: Time| free_from.max(requested_at) < to && to <= granted_at;
+        let is_outage = |fault: &ServiceFault| {
+            let is_restart = fault.kind == ServiceFaultKind::Restarted && !self.overlaps();
+            (fault.kind == ServiceFaultKind::Outage || is_restart && run.setup().servers() == 1)
+                && is_waited_for(fault.span.to)
+        };
+        let polls = |downtime: &Downtime| {
+            downtime.causes.contains(&DowntimeCause::Polling)
+                && Some(downtime.span.to) == next.acquired_at
+        };
+        if run.lock_delays.iter().any(|delay| is_waited_for(delay.to)) {
+            Some(TakeoverDelay::LockDelay)
+        } else if self.downtime.is_some_and(polls) {
+            Some(TakeoverDelay::Polling)
+        } else {
+            let outage = run.service_faults.iter().rfind(|fault| is_outage(fault))?;
+            let blocks_release = is_released && outage.span.to <= end;
+            Some(if blocks_release { TakeoverDelay::BlockedRelease } else { TakeoverDelay::Outage })
+        }
+    }
+}
+
+/// Returns the step for a skipped job: the first from the event `from` on that satisfies `matches`.
+/// A client that asked for the lock is preferred to one that was busy.
+pub(super) fn skip(
+    run: &Run,
+    from: usize,
+    missed: Missed,
+    matches: impl Fn(Period) -> bool,
+) -> Option<Step> {
+    let find = |reasons: &[SkipReason]| {
+        run.next_event(from, |event| {
+            matches!(event.kind, EventKind::JobSkipped { period, reason }
+                if matches(period) && reasons.contains(&reason))
+        })
+    };
+    let event = find(&[SkipReason::LockDenied, SkipReason::ServiceUnavailable])
+        .or_else(|| find(&[SkipReason::Busy, SkipReason::LockLeaked]))?;
+    let skipped = run.trace.events[event];
+    let EventKind::JobSkipped { period, reason } = skipped.kind else { return None };
+    let client = skipped.client()?;
+    let asked_at = run.attempt_at(client, skipped.at).requested_at.unwrap_or(skipped.at);
+    let holds = |tenure: &&Tenure| tenure.span.from <= skipped.at && asked_at < tenure.span.to;
+    let in_lock_delay = run.lock_delays.iter().any(|delay| delay.contains(asked_at));
+    let blocker = (run.tenures.iter().find(holds))
+        .map(|tenure| {
+            if tenure.span.contains(skipped.at) {
+                Blocker::Holder(tenure.client)
+            } else {
+                Blocker::FormerHolder(tenure.client)
+            }
+        })
+        .or(in_lock_delay.then_some(Blocker::LockDelay));
+    // Only a holder can be said to block a whole series of jobs.
+    let missed = match (missed, blocker) {
+        (Missed::Streak(1), _) | (_, Some(Blocker::Holder(_))) => missed,
+        _ => Missed::None,
+    };
+    let kind = StepKind::Rival(client, Rival::Skips { period, reason, blocker, missed });
+    Some(Step { event, kind })
+}
+
+/// Returns the step in which a waiter gives up.
+pub(super) fn gives_up(run: &Run, attempt: &ClientAttempt) -> Option<Step> {
+    let (client, (at, reason)) = (attempt.id, attempt.aborted?);
+    let event = run.next_event(0, |event| {
+        (event.at, event.client(), event.kind) == (at, Some(client), EventKind::Aborted { reason })
+    })?;
+    let was_removed = run.trace.events[..event].iter().any(|earlier| {
+        earlier.at >= attempt.started_at
+            && matches!(earlier.kind,
+                EventKind::WaiterRemoved { client: id, .. } | EventKind::LockEnded { client: id, .. }
+                if id == client)
+    });
+    let rival = match reason {
+        AbortReason::AttemptsExhausted => Rival::StopsPolling(
+            run.tenure_at(at).map(|tenure| tenure.client).filter(|holder| *holder != client),
+        ),
+        _ => Rival::LosesSession { is_assumed: !was_removed },
+    };
+    Some(Step { event, kind: StepKind::Rival(client, rival) })
+}

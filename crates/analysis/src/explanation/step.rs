@@ -1,0 +1,486 @@
+//! The steps of a causal chain. Each type answers one question about the client whose lock decides
+//! the run: what happened to it, why its lock ended or survived, what its rival did, and how it
+//! ended.
+
+use locksim_model::event::{Period, SkipReason, Token};
+use locksim_model::{ClientId, Duration, Fault, FaultKind, ServerId};
+use locksim_params::schema::name;
+
+use super::faults::ObservedFault;
+use crate::diagnosis::Cause;
+use crate::run::RejectedWrite;
+
+/// One link of a causal chain.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Step {
+    /// The index in the trace of the event that the step describes.
+    pub event: usize,
+    /// What happened, and by which mechanism.
+    pub kind: StepKind,
+}
+
+/// The question that a step answers, the client that it is about, and the answer.
+#[derive(Clone, PartialEq, Debug)]
+pub enum StepKind {
+    /// A fault that is not tied to a holder.
+    Fault(ObservedFault),
+    /// What happened to the holder.
+    Disruption(ClientId, Disruption),
+    /// Why the holder's lock ended.
+    LockEnd(ClientId, LockEnd),
+    /// Why the holder kept its lock.
+    LockKept(ClientId, Protection),
+    /// Why the holder keeps its lock forever, although it does no work.
+    LockStuck(ClientId, Protection),
+    /// What a client that competes for the lock did.
+    Rival(ClientId, Rival),
+    /// How a client's work ended, and what storage did with it.
+    Ending(ClientId, Ending),
+}
+
+/// Something that endangers a holder's lock.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Disruption {
+    /// An injected fault.
+    Fault {
+        /// The fault.
+        fault: ObservedFault,
+        /// How far the holder had got when the fault began.
+        progress: Progress,
+        /// Whether the fault keeps the holder from renewing its lease.
+        stops_renewals: bool,
+        /// What was left of the lease, if no other step says why so short a fault outlasts it.
+        lease_left: Option<Duration>,
+    },
+    /// The holder's work takes this long.
+    LongWork(Duration),
+    /// The holder reaches only as many servers as a majority needs.
+    BareMajority,
+    /// A promoted replica has missed the release, and restores the lock.
+    RestoredLock,
+}
+
+/// The last thing that a holder did.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Progress {
+    /// It requested the lock.
+    Requested,
+    /// It learned that it holds the lock.
+    Acquired,
+    /// It read the file, or started its job.
+    Working,
+    /// It checked its lease and found it valid.
+    Checked,
+    /// It sent its write.
+    Wrote,
+}
+
+/// The mechanism that ended a lock.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum LockEnd {
+    /// The whole lease passed without a renewal.
+    Expired {
+        /// Why the holder neither renewed nor released the lock.
+        cause: ExpiryCause,
+        /// Whether the lock has several servers, and expired on all of them.
+        on_all_servers: bool,
+    },
+    /// The server's clock was set forward, so the lease expired early.
+    ServerClock,
+    /// The lease had expired according to this client's clock, but not according to the holder's.
+    RivalClock(ClientId),
+    /// The minimum hold was over according to this client's clock.
+    HoldOverByClock(ClientId),
+    /// A fault of one server removed a key that the holder needed for its majority.
+    KeyLost(ObservedFault),
+    /// The grant had not reached the replica that took over.
+    NotReplicated,
+    /// The latest renewals had not reached the replica that took over.
+    CopyExpired,
+    /// The lock did not survive a restart of the service.
+    NotPersisted,
+    /// The lock was revoked, by this fault.
+    Revoked(Option<ObservedFault>),
+    /// The connection that held the lock was closed.
+    ConnectionClosed,
+    /// TCP keepalive timed out on the connection that held the lock.
+    KeepaliveTimeout,
+    /// A pool handed the connection that held the lock to another client.
+    ConnectionReused,
+    /// This client released the lock without checking its owner.
+    DeletedBy(ClientId),
+    /// The holder finished its work, and released the lock after this time.
+    Released(Duration),
+    /// The holder released the lock before its write was committed.
+    ReleasedEarly,
+    /// The holder released the lock when it was shut down.
+    ReleasedAtShutdown,
+}
+
+/// The reason why a holder neither renewed nor released its lock in time.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum ExpiryCause {
+    /// A fault of this kind silenced the holder for at least a whole lease.
+    Silenced(FaultKind),
+    /// A fault that is shorter than the lease outlasted what was left of it.
+    Remainder(FaultKind, Duration),
+    /// Nothing renews the lease, and the work outlasts it.
+    NotRenewed,
+    /// A fault that is shorter than the lease outlasts it together with the work.
+    FaultPlusWork {
+        /// The kind of fault.
+        kind: FaultKind,
+        /// The time from the grant until the write arrives, apart from the fault.
+        rest: Duration,
+        /// Whether the holder could have renewed the lease in time, but nothing does.
+        could_renew: bool,
+    },
+    /// The holder has stopped renewing, and its write is still in flight.
+    WriteInFlight,
+    /// The holder renews, but no renewal succeeds in time.
+    RenewalsFailed,
+    /// The holder has crashed.
+    Dead,
+    /// The holder has stopped without trying to release the lock.
+    NotReleased,
+    /// The holder's release has not reached the service.
+    ReleaseLost {
+        /// Whether the holder had written before a network fault or an outage blocked the release.
+        has_written: bool,
+    },
+    /// The holder is done, and its minimum hold is longer than the lease.
+    MinimumHold,
+    /// The holder has stopped, and the lease expires during an outage, so nobody waits for it.
+    DuringOutage,
+    /// The holder has stopped, and its lease is counted from the end of an outage.
+    AfterOutage {
+        /// Whether the holder has stopped without trying to release the lock.
+        keeps_lock: bool,
+    },
+    /// The holder never learned of the grant in time.
+    Unused,
+}
+
+/// The mechanism by which a holder keeps its lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Protection {
+    /// The lease outlasts a fault.
+    LongerLease {
+        /// The kind of fault.
+        kind: FaultKind,
+        /// Whether the holder also needs a renewal after the fault.
+        needs_renewal: bool,
+    },
+    /// Nothing happens to a leader, and the run ends before its first renewal.
+    Undisturbed,
+    /// The holder is done within one lease.
+    DoneInTime {
+        /// Whether it has renewed the lease anyway.
+        has_renewed: bool,
+    },
+    /// The holder renews its lease.
+    Renewal,
+    /// The lease has expired by the holder's clock, but the service has not revoked it.
+    NotRevoked {
+        /// Whether that is within the time that the service normally takes to do so.
+        is_routine: bool,
+        /// Whether its only write arrives in that time.
+        covers_write: bool,
+    },
+    /// No lease expires while the service has no leader.
+    NoExpiryWithoutLeader,
+    /// The lease is not timed by the server's wall clock.
+    OtherClock,
+    /// The clock that times the lease is not off by enough to expire it.
+    SmallClockError,
+    /// The lease is timed by the service, so a client's clock does not matter.
+    ServiceClock,
+    /// A majority of servers had stored the lock before it was granted.
+    Consensus,
+    /// The lock had reached the replica before the failover.
+    Replicated,
+    /// The holder still has its key on a majority of servers.
+    Majority,
+    /// The lock has no lease, and its connection stays open.
+    Connection,
+    /// The release has failed, and the holder's library keeps the lock.
+    Leaked,
+    /// A pooled connection holds the lock.
+    Pool,
+    /// The lock was acquired without an expiry.
+    NoExpiry,
+    /// The holder is done, but has a minimum hold time.
+    MinimumHold,
+}
+
+/// What a client that competes for the lock does.
+#[derive(Clone, PartialEq, Debug)]
+pub enum Rival {
+    /// It waits until this holder releases the lock, and reads what the holder wrote.
+    AwaitsRelease(ClientId),
+    /// It acquires the lock in any other way.
+    Takeover(Takeover),
+    /// It skips a scheduled job.
+    Skips {
+        /// The job that it skips.
+        period: Period,
+        /// Why it cannot run the job.
+        reason: SkipReason,
+        /// What keeps it from the lock, if its request is denied.
+        blocker: Option<Blocker>,
+        /// The consequence.
+        missed: Missed,
+    },
+    /// It has no attempts or time left to acquire the lock, which this client holds.
+    StopsPolling(Option<ClientId>),
+    /// It stops waiting because its session has ended.
+    LosesSession {
+        /// Whether its library only assumes that, so its entry stays in the queue.
+        is_assumed: bool,
+    },
+    /// It is granted the lock after it has stopped waiting.
+    UnusedGrant,
+    /// It requests the lock, and never acquires it.
+    WaitsForever,
+}
+
+/// What makes the lock unavailable.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Blocker {
+    /// This client holds it.
+    Holder(ClientId),
+    /// This client held it when the request arrived, and has lost it since.
+    FormerHolder(ClientId),
+    /// The service withholds it after its holder has failed.
+    LockDelay,
+}
+
+/// The jobs that nobody runs because a client skips them.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Missed {
+    /// None, or the skip is not their only reason.
+    None,
+    /// This many jobs in a row, for which the same holder blocks the lock.
+    Streak(usize),
+    /// All remaining jobs.
+    Forever,
+}
+
+/// The details of how the next client acquires the lock.
+#[derive(Clone, PartialEq, Debug)]
+pub struct Takeover {
+    /// The previous holder.
+    pub predecessor: ClientId,
+    /// What the client had to wait for after the previous lock had ended.
+    pub delay: Option<TakeoverDelay>,
+    /// The time from its request until it acquired the lock, if that is all that the fault cost.
+    pub wait: Option<Duration>,
+    /// The servers on which it set its key, if it did not get all servers of a multi-server lock.
+    pub servers: Vec<ServerId>,
+    /// Its fencing token and its predecessor's, if storage compares them.
+    pub tokens: Option<TokenPair>,
+    /// Whether its predecessor still had a valid local lease.
+    pub overlaps: bool,
+    /// What it does with the lock.
+    pub action: RivalAction,
+}
+
+/// The fencing tokens of two successive holders, or of two successive writes.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct TokenPair {
+    /// The token of the first.
+    pub earlier: Token,
+    /// The token of the second.
+    pub later: Token,
+}
+
+/// Something that keeps a waiter from acquiring a lock that its holder no longer has.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum TakeoverDelay {
+    /// The service withholds the lock after its holder has failed.
+    LockDelay,
+    /// The service is unavailable.
+    Outage,
+    /// The service is unavailable, so the holder's release cannot reach it.
+    BlockedRelease,
+    /// The waiter notices only when it next polls.
+    Polling,
+}
+
+/// What the next holder does with the lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum RivalAction {
+    /// Nothing that decides the run.
+    Nothing,
+    /// It reads before its predecessor's write arrives.
+    Reads,
+    /// It writes, without having read a write of its predecessor.
+    Writes,
+    /// It reads its predecessor's write, and adds its own.
+    Follows,
+    /// It runs a job whose email its predecessor also sends.
+    RepeatsJob {
+        /// The job.
+        period: Period,
+        /// How much later its timer fired.
+        skew: Option<Duration>,
+    },
+    /// It runs a job whose email its predecessor does not send.
+    RunsJob(Period),
+}
+
+/// How a client's work ends.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub enum Ending {
+    /// Its write replaces one that it has not read.
+    Overwrite {
+        /// Why the client writes.
+        writer: WriterState,
+        /// The sender of the replaced write, which may be the client itself.
+        victim: ClientId,
+        /// The tokens of the two writes, if storage checks them.
+        tokens: Option<TokenPair>,
+    },
+    /// Storage rejects its write, or the receiver drops its email.
+    Rejection(WriterState, RejectedWrite),
+    /// The receiver accepts its email, which was already sent.
+    Duplicate(WriterState),
+    /// It writes without the lock, but that does no damage.
+    HarmlessWrite(WriterState, NearMissReason),
+    /// It keeps working beside the next holder.
+    KeepsWorking {
+        /// Whether it was paused when it lost the lock.
+        was_paused: bool,
+        /// What stops it, or `None` if it finishes or never stops by itself.
+        until: Option<StopReason>,
+    },
+    /// It aborts its work, or steps down.
+    Abort {
+        /// What stops it.
+        reason: StopReason,
+        /// Whether it still holds the lock, according to the service.
+        has_lock: bool,
+    },
+}
+
+/// The situation of a client when its write arrives.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum WriterState {
+    /// It holds the lock, or has no way to know that it does not.
+    Unaware,
+    /// It is the later of two holders, and this earlier one has written since its read.
+    Successor(ClientId),
+    /// It lost the lock while it was paused.
+    Resumed,
+    /// Its lease has expired by its own clock, which it does not check.
+    IgnoresExpiry,
+    /// The write was delayed in flight.
+    Delayed,
+}
+
+/// The reason why a write without the lock causes no lost update or duplicate.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum NearMissReason {
+    /// It arrives during the lock-delay.
+    LockDelay,
+    /// It arrives while a server is down, and before anyone else has acquired the lock.
+    ServerDown,
+    /// It happens to arrive before this next holder reads.
+    BeforeRead(ClientId),
+    /// No other client happens to write in between, or to send the same email.
+    NoConflict,
+}
+
+/// The way in which a holder comes to stop its work.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum StopReason {
+    /// Its lease has expired by its own clock.
+    LocalExpiry,
+    /// No renewal has succeeded within its renewal deadline.
+    RenewalDeadline,
+    /// Its library has not heard from the service, and assumes that the lock is lost.
+    Timeout,
+    /// The service tells it that the lock is lost.
+    Notified,
+    /// Its library reports that it is disconnected.
+    Disconnected,
+    /// Storage does not reply to its write.
+    NoReply,
+}
+
+impl StepKind {
+    /// Returns whether the step says that a lease is counted from the end of an outage. That already
+    /// accounts for the polling of a waiter that times the lease.
+    pub(super) fn is_expiry_after_outage(&self) -> bool {
+        matches!(
+            self,
+            StepKind::LockEnd(_, LockEnd::Expired { cause: ExpiryCause::AfterOutage { .. }, .. })
+        )
+    }
+}
+
+impl Step {
+    /// Returns the injected fault that the step names.
+    pub fn fault(&self) -> Option<Fault> {
+        match self.kind {
+            StepKind::Fault(observed)
+            | StepKind::Disruption(_, Disruption::Fault { fault: observed, .. })
+            | StepKind::LockEnd(_, LockEnd::KeyLost(observed) | LockEnd::Revoked(Some(observed))) => {
+                Some(observed.fault)
+            }
+            _ => None,
+        }
+    }
+
+    /// Returns whether the step states a cause other than its own [fault](Self::fault), so that no
+    /// note has to.
+    pub(super) fn implies(&self, cause: Cause) -> bool {
+        use ExpiryCause::{FaultPlusWork, NotRenewed, WriteInFlight};
+        let key = match cause {
+            Cause::Setting(key) => key.name,
+            Cause::Fault(fault) => {
+                let is_bare =
+                    matches!(self.kind, StepKind::Disruption(_, Disruption::BareMajority));
+                let is_partial =
+                    fault.kind == FaultKind::Partition && fault.target.server().is_some();
+                return is_bare && is_partial;
+            }
+        };
+        let keys: &[&str] = match self.kind {
+            StepKind::Disruption(_, Disruption::Fault { fault, stops_renewals: true, .. })
+                if fault.fault.target.writer().is_some() =>
+            {
+                &[name::RENEW]
+            }
+            StepKind::Disruption(_, Disruption::LongWork(_)) => &[name::WORK, name::CLIENT_A],
+            StepKind::LockEnd(_, LockEnd::Expired { cause, .. }) => match cause {
+                FaultPlusWork { could_renew: true, .. } => &[name::LEASE, name::RENEW, name::WORK],
+                FaultPlusWork { .. } => &[name::LEASE, name::WORK],
+                NotRenewed | WriteInFlight => &[name::LEASE, name::RENEW],
+                ExpiryCause::MinimumHold => &[name::LEASE, name::HOLD],
+                _ => &[name::LEASE],
+            },
+            StepKind::LockEnd(_, LockEnd::ConnectionReused)
+            | StepKind::LockStuck(_, Protection::Pool) => &[name::POOL],
+            StepKind::LockEnd(_, LockEnd::DeletedBy(_)) => &[name::RELEASE],
+            StepKind::LockEnd(_, LockEnd::ReleasedEarly) => &[name::UNLOCK],
+            StepKind::LockEnd(_, LockEnd::HoldOverByClock(_))
+            | StepKind::LockKept(_, Protection::MinimumHold) => &[name::HOLD],
+            StepKind::LockStuck(_, Protection::NoExpiry) => &[name::LEASE],
+            StepKind::LockStuck(_, Protection::Renewal | Protection::Leaked) => &[name::RENEW],
+            StepKind::Rival(_, Rival::StopsPolling(_)) => &[name::TRIES, name::MAX_WAIT],
+            StepKind::Rival(
+                _,
+                Rival::Takeover(Takeover {
+                    action: RivalAction::RepeatsJob { skew: Some(_), .. },
+                    ..
+                }),
+            ) => &[name::STARTS],
+            StepKind::Ending(_, Ending::Abort { reason: StopReason::RenewalDeadline, .. }) => {
+                &[name::DEADLINE]
+            }
+            _ => &[],
+        };
+        keys.contains(&key)
+    }
+}

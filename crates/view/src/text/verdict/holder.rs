@@ -1,0 +1,503 @@
+//! The steps that say what happens to a holder, and why its lock ends or survives. Each function
+//! returns text that still needs its initial capital and its final period.
+
+use locksim_analysis::explanation::{
+    Disruption, ExpiryCause, LockEnd, ObservedFault, Progress, Protection,
+};
+use locksim_analysis::run::NEVER;
+use locksim_model::protocol::{Protocol, RecordRules};
+use locksim_model::{ClientId, Extent, FaultKind, Target};
+
+use super::VerdictWriter;
+use crate::text::faults::{fault_clause, message_name};
+use crate::text::names::{format_exact, format_thousands, nowrap_duration, server_name};
+use crate::text::phrases::{format_approx, format_duration, spell_number};
+use crate::text::services::{ReleaseText, clock_clause, release_text};
+
+impl VerdictWriter<'_> {
+    /// Describes a fault as it turned out, which is more specific than how it was configured.
+    pub(super) fn observed_fault(&self, observed: &ObservedFault) -> String {
+        let ObservedFault { mut fault, span, topic, .. } = *observed;
+        let amount = format_duration(fault.extent.amount().unwrap_or_default());
+        if let (Target::Message(client, route), Some(topic)) = (fault.target, topic) {
+            let message = message_name(client, route, topic, self.setup);
+            return match fault.extent {
+                Extent::For(_) => format!("{message} is delayed by {amount}"),
+                Extent::Forever | Extent::Instant | Extent::By(_) => {
+                    format!("the network drops {message}")
+                }
+            };
+        }
+        match (fault.kind, fault.target, self.setup.slew) {
+            (FaultKind::Failover, ..) => self.service.mechanisms.failover.into(),
+            (FaultKind::ClockJump, Target::Server(_), Some(rate)) => format!(
+                "the clock on {} starts to run {} ppm fast",
+                self.server(observed),
+                format_thousands(rate.get().into())
+            ),
+            (FaultKind::ClockJump, Target::Server(_), None) => {
+                format!("the wall clock on {} jumps ahead by {amount}", self.server(observed))
+            }
+            (FaultKind::ReleaseFailure, Target::Client(client), _) => {
+                format!("{client}’s release fails")
+            }
+            (FaultKind::Restart, ..) if span.to != NEVER => {
+                format!(
+                    "{} crashes and is down for {}",
+                    self.server(observed),
+                    format_duration(span.duration())
+                )
+            }
+            (FaultKind::Hang, Target::Client(client), _) if span.to == NEVER => {
+                format!("{client}’s work hangs forever")
+            }
+            (kind, ..) => {
+                if kind != FaultKind::Delay && fault.extent.duration().is_some() {
+                    fault = fault.with_amount(span.duration());
+                }
+                fault_clause(&fault, self.setup)
+            }
+        }
+    }
+
+    fn server(&self, observed: &ObservedFault) -> String {
+        match observed.fault.target.server() {
+            Some(server) if self.setup.servers() > 1 => server_name(server, self.setup),
+            _ if self.service.backend.starts_with("the ") => self.service.backend.into(),
+            _ => format!("the {} server", self.service.backend),
+        }
+    }
+
+    fn has_grace_period(&self) -> bool {
+        matches!(self.setup.profile().protocol, Protocol::Sessions(rules) if !rules.grace_period.is_zero())
+    }
+
+    fn lease(&self) -> String {
+        format_duration(self.setup.granted_lease())
+    }
+
+    /// Returns the subject of the first step, which introduces the holder and what it has done.
+    fn holder_that(&self, holder: ClientId, progress: Progress) -> String {
+        let workload = self.run.workload();
+        let (start, write) = if workload.is_scheduled() {
+            ("starts its job", "sends its email")
+        } else {
+            ("reads the file", "sends its write")
+        };
+        match progress {
+            _ if workload.is_leader() => format!("Leader {holder}"),
+            Progress::Requested => format!("{holder} requests the lock, then"),
+            Progress::Acquired => format!("{holder} acquires the lock, then"),
+            Progress::Working | Progress::Checked => format!("{holder} {start}, then"),
+            Progress::Wrote => format!("{holder} {write}, then"),
+        }
+    }
+
+    pub(super) fn disruption(&self, holder: ClientId, disruption: Disruption) -> String {
+        let profile = self.setup.profile();
+        match disruption {
+            Disruption::Fault { fault, progress, stops_renewals, lease_left } => {
+                let left = lease_left
+                    .map(|left| format!(". Only {} of the lease is left", format_duration(left)));
+                self.fault_of_holder(holder, &fault, progress, stops_renewals)
+                    + &left.unwrap_or_default()
+            }
+            Disruption::LongWork(work) if self.run.workload().is_scheduled() => {
+                format!("{holder} acquires the lock for a job that takes {}", format_duration(work))
+            }
+            Disruption::LongWork(work) => {
+                format!(
+                    "{holder} acquires the lock, reads the file and works for {}",
+                    format_duration(work)
+                )
+            }
+            Disruption::BareMajority => format!(
+                "the lock needs a key on {0} of {1} servers, and {holder} can reach exactly {0}",
+                spell_number(profile.majority().into()),
+                spell_number(profile.servers.into())
+            ),
+            Disruption::RestoredLock => format!(
+                "{}, which still has {holder}’s lock because it missed the release",
+                self.service.mechanisms.failover
+            ),
+        }
+    }
+
+    fn fault_of_holder(
+        &self,
+        holder: ClientId,
+        observed: &ObservedFault,
+        progress: Progress,
+        stops_renewals: bool,
+    ) -> String {
+        let (fault, subject) = (self.observed_fault(observed), self.holder_that(holder, progress));
+        let duration = nowrap_duration(&format_exact(observed.span.duration()));
+        let renewal = |text: &str| if stops_renewals { text.to_string() } else { String::new() };
+        let has_lease = self.setup.profile().has_lease();
+        let is_own = observed.fault.target.client() == Some(holder);
+        match observed.fault.kind {
+            FaultKind::Pause if progress == Progress::Checked => {
+                let check = if has_lease {
+                    "finds its lease valid"
+                } else {
+                    "checks that it holds the lock"
+                };
+                format!(
+                    "{holder} {check}, but pauses for {duration} between that check and its write"
+                )
+            }
+            FaultKind::Pause => {
+                format!("{subject} pauses for {duration}{}", renewal(" and cannot renew its lease"))
+            }
+            FaultKind::Crash
+                if self.run.workload().is_scheduled() && progress != Progress::Wrote =>
+            {
+                format!("{subject} crashes before it has sent the email")
+            }
+            FaultKind::Crash
+                if progress == Progress::Working && !self.run.workload().is_leader() =>
+            {
+                format!("{subject} crashes without writing or releasing the lock")
+            }
+            FaultKind::Crash if progress == Progress::Requested => format!("{subject} crashes"),
+            FaultKind::Crash => format!("{subject} crashes while it holds the lock"),
+            FaultKind::Shutdown => format!("{subject} is shut down"),
+            FaultKind::Partition
+                if stops_renewals
+                    && (self.run.workload().is_leader()
+                        || matches!(progress, Progress::Acquired | Progress::Working)) =>
+            {
+                format!("{fault}. It keeps working, but cannot renew its lease")
+            }
+            FaultKind::Delay if observed.fault.target.writer().is_some() => format!(
+                "{holder} {}sends its {}, which the network delays by {}",
+                renewal("stops renewing when it "),
+                if self.run.workload().is_scheduled() { "email" } else { "write" },
+                format_duration(observed.fault.duration())
+            ),
+            FaultKind::SplitBrain
+                if !is_own || !stops_renewals && progress == Progress::Acquired =>
+            {
+                format!("{} while {holder} holds the lock", self.service.mechanisms.failover)
+            }
+            FaultKind::SplitBrain => fault,
+            _ if stops_renewals => format!("{fault}, so {holder} cannot renew its lease"),
+            FaultKind::ClockJump | FaultKind::ClockRollback
+                if observed.fault.target.client().is_some() =>
+            {
+                fault
+            }
+            FaultKind::Delay
+            | FaultKind::MessageLoss
+            | FaultKind::ReleaseFailure
+            | FaultKind::Revoke => fault,
+            _ if progress == Progress::Requested => fault,
+            _ if is_own => format!("{fault} while it holds the lock"),
+            _ if progress == Progress::Acquired => {
+                format!("{fault} just after {holder} acquires the lock")
+            }
+            _ => format!("{fault} while {holder} holds the lock"),
+        }
+    }
+
+    pub(super) fn lock_end(&self, holder: ClientId, end: LockEnd) -> String {
+        let (mechanisms, backend) = (&self.service.mechanisms, self.service.backend);
+        let (clock, lease) = (clock_clause(self.setup), self.lease());
+        match end {
+            LockEnd::Expired { cause, on_all_servers } => {
+                self.expiry(holder, cause, on_all_servers)
+            }
+            LockEnd::ServerClock => format!("{clock}, so {holder}’s {lease} lease expires early"),
+            LockEnd::RivalClock(rival) => {
+                format!("{clock}, so to {rival}, {holder}’s {lease} lease has already expired")
+            }
+            LockEnd::HoldOverByClock(rival) => format!(
+                "{holder} keeps the lock for a minimum hold of {}, but by {rival}’s clock, that hold is already over",
+                format_duration(self.setup.workload.min_hold())
+            ),
+            LockEnd::KeyLost(observed) if observed.fault.kind == FaultKind::Restart => format!(
+                "{} crashes and has not persisted {holder}’s key, so {holder} loses its majority",
+                self.server(&observed)
+            ),
+            LockEnd::KeyLost(observed) => {
+                format!("{}, so {holder}’s key expires there early", self.observed_fault(&observed))
+            }
+            LockEnd::NotReplicated => {
+                format!(
+                    "{}, so the new primary has no record of {holder}’s lock",
+                    mechanisms.replication
+                )
+            }
+            LockEnd::CopyExpired => format!(
+                "{}, so the new primary has missed {holder}’s renewals, and the lock has expired there",
+                mechanisms.replication
+            ),
+            LockEnd::NotPersisted => {
+                format!("{backend} has not persisted {holder}’s lock, so the restart erases it")
+            }
+            LockEnd::Revoked(_) if self.setup.profile().notifies_holder() => {
+                format!("{holder}’s lock is revoked, say by an operator")
+            }
+            LockEnd::Revoked(_) => {
+                format!("{holder}’s lock is revoked, say by an operator, and nobody tells {holder}")
+            }
+            LockEnd::ConnectionClosed => format!(
+                "{holder}’s connection closes. An advisory lock lasts only as long as its connection, so {backend} frees it immediately"
+            ),
+            LockEnd::KeepaliveTimeout => format!(
+                "an advisory lock has no lease, so it stays held until TCP keepalive closes the connection after {}",
+                format_duration(self.setup.profile().keepalive())
+            ),
+            LockEnd::ConnectionReused => {
+                format!(
+                    "the lock belongs to a pooled connection, which the pool hands from {holder} to another client"
+                )
+            }
+            LockEnd::DeletedBy(other) => {
+                let ReleaseText { verb, object } = release_text(self.setup.service.kind());
+                format!(
+                    "{other} releases the lock without checking its owner, so it {verb} {holder}’s {object}"
+                )
+            }
+            LockEnd::Released(held) => {
+                let work =
+                    if self.run.workload().is_scheduled() { "sends the email" } else { "writes" };
+                format!(
+                    "{holder} acquires the lock, {work} and releases the lock after {}",
+                    format_approx(held)
+                )
+            }
+            LockEnd::ReleasedEarly => {
+                format!("{holder} releases the lock before its write is committed")
+            }
+            LockEnd::ReleasedAtShutdown if self.setup.profile().expires() => {
+                format!(
+                    "{holder} releases the lock as it exits, so nobody has to wait for its lease to expire"
+                )
+            }
+            LockEnd::ReleasedAtShutdown => format!("{holder} releases the lock as it exits"),
+        }
+    }
+
+    fn expiry(&self, holder: ClientId, cause: ExpiryCause, on_all_servers: bool) -> String {
+        let mut expires = (self.service.mechanisms.expiry)(self.setup.granted_lease());
+        if on_all_servers {
+            expires += &format!(" on all {} servers", spell_number(self.setup.servers().into()));
+        }
+        let judge = if self.setup.profile().is_timed_by_waiters() {
+            "the waiting client"
+        } else {
+            self.service.name
+        };
+        match cause {
+            ExpiryCause::Silenced(FaultKind::Pause) => {
+                format!("{judge} cannot tell a paused client from a dead one, so {expires}")
+            }
+            ExpiryCause::Silenced(FaultKind::Partition) => {
+                format!("{judge} cannot tell a partitioned client from a dead one, so {expires}")
+            }
+            ExpiryCause::Silenced(FaultKind::SplitBrain) => {
+                format!("{holder}’s renewals do not reach the new primary, so {expires}")
+            }
+            ExpiryCause::Silenced(_) | ExpiryCause::RenewalsFailed => {
+                format!("no renewal from {holder} succeeds in time, so {expires}")
+            }
+            ExpiryCause::Remainder(kind, left) => format!(
+                "only {} of the lease is left when the {} begins, so {expires}",
+                format_duration(left),
+                fault_noun(kind)
+            ),
+            ExpiryCause::NotRenewed => {
+                format!("nothing renews the lock, and {holder} is not done when {expires}")
+            }
+            ExpiryCause::FaultPlusWork { kind, rest, could_renew } => format!(
+                "the {} plus {} of work and messages outlasts the {} lease{}",
+                fault_noun(kind),
+                format_duration(rest),
+                self.lease(),
+                if could_renew { ", which nothing renews" } else { "" }
+            ),
+            ExpiryCause::WriteInFlight => {
+                format!("nothing renews the lock while the write is in flight, so {expires}")
+            }
+            ExpiryCause::Dead => {
+                format!(
+                    "{judge} cannot tell a dead client from a slow one, and waits until {expires}"
+                )
+            }
+            ExpiryCause::NotReleased => {
+                format!("{holder} does not release the lock, so it stays held until {expires}")
+            }
+            ExpiryCause::ReleaseLost { has_written: true } => format!(
+                "{holder} writes in time, but its release is lost, so the lock stays held until {expires}"
+            ),
+            ExpiryCause::MinimumHold => format!(
+                "{holder} defers its release for a minimum hold of {}, and before that {expires}",
+                format_duration(self.setup.workload.min_hold())
+            ),
+            ExpiryCause::ReleaseLost { has_written: false } => {
+                format!("no release arrives in time, so the lock stays held until {expires}")
+            }
+            ExpiryCause::DuringOutage => {
+                format!(
+                    "{holder} cannot release the lock, but that delays nobody: during the outage, {expires}"
+                )
+            }
+            ExpiryCause::AfterOutage { keeps_lock } => {
+                let release = if keeps_lock {
+                    format!("{holder} does not release the lock. ")
+                } else {
+                    String::new()
+                };
+                let timer = if self.setup.profile().is_timed_by_waiters() {
+                    format!(
+                        "The waiting client sees the last renewal only after the outage, and counts {} from then",
+                        self.lease()
+                    )
+                } else {
+                    format!(
+                        "{judge} restarts every lease after the outage, so the lock stays held until {expires}"
+                    )
+                };
+                release + &timer
+            }
+            ExpiryCause::Unused => format!(
+                "{holder} does not learn in time that it has the lock, which blocks every client until {expires}"
+            ),
+        }
+    }
+
+    pub(super) fn lock_kept(&self, holder: ClientId, protection: Protection) -> String {
+        let mechanism = self.protection(holder, protection);
+        match protection {
+            Protection::DoneInTime { .. } | Protection::MinimumHold => mechanism,
+            Protection::NotRevoked { covers_write: true, .. } => {
+                // Only a grace period is long enough to be more than a matter of timing.
+                let is_certain = self.has_grace_period() || self.run.trace.outcome.is_protected;
+                let writer = if is_certain {
+                    format!("Client {holder}")
+                } else {
+                    format!("By luck, {holder}")
+                };
+                let end = if self.setup.profile().is_timed_by_waiters() {
+                    "taken over"
+                } else {
+                    "revoked"
+                };
+                format!("{mechanism}. {writer} writes before the lock is {end}")
+            }
+            Protection::Consensus | Protection::Replicated => {
+                format!("{mechanism}, so it survives the failover")
+            }
+            _ => format!("{mechanism}, so {holder} keeps the lock"),
+        }
+    }
+
+    pub(super) fn lock_stuck(&self, holder: ClientId, protection: Protection) -> String {
+        format!(
+            "{}, so nobody else can ever acquire it",
+            match protection {
+                Protection::Renewal =>
+                    format!("{holder}’s library keeps renewing the lock in the background"),
+                _ => self.protection(holder, protection),
+            }
+        )
+    }
+
+    fn protection(&self, holder: ClientId, protection: Protection) -> String {
+        let (mechanisms, backend) = (&self.service.mechanisms, self.service.backend);
+        let (clock, lease) = (clock_clause(self.setup), self.lease());
+        match protection {
+            Protection::LongerLease { kind, needs_renewal } => {
+                let fault = fault_noun(kind);
+                if needs_renewal {
+                    format!("the {lease} lease outlasts the {fault}, and {holder} then renews it")
+                } else {
+                    format!("the {lease} lease outlasts both the {fault} and the work")
+                }
+            }
+            Protection::Undisturbed => format!("nothing interrupts {holder}’s work"),
+            Protection::DoneInTime { has_renewed } => {
+                let renewal = if has_renewed { ", which its library also renews" } else { "" };
+                format!("{holder} finishes its work within the {lease} lease{renewal}")
+            }
+            Protection::Renewal => {
+                format!("{holder}’s library renews the {lease} lease in the background")
+            }
+            Protection::NotRevoked { is_routine, .. } => {
+                match mechanisms.late_expiry.filter(|_| is_routine) {
+                    Some(delay) => format!("the {lease} lease expires, but {delay}"),
+                    None => format!(
+                        "the lease expires by {holder}’s clock, but {backend} has not ended it yet"
+                    ),
+                }
+            }
+            Protection::NoExpiryWithoutLeader => {
+                format!("{backend} expires no lease while it is down")
+            }
+            Protection::OtherClock => clock.into(),
+            Protection::SmallClockError => {
+                format!("that is not enough to expire the {lease} lease")
+            }
+            Protection::ServiceClock => "the lease is not timed by that clock".into(),
+            Protection::Consensus => mechanisms.replication.into(),
+            Protection::Replicated => "the lock had already reached the replica".into(),
+            Protection::Majority => {
+                format!("{holder} still has its key on a majority of the servers")
+            }
+            Protection::Connection => {
+                format!("an advisory lock has no lease, and {holder}’s connection stays open")
+            }
+            Protection::Leaked => {
+                format!("{holder}’s library holds the lock for as long as {holder} is running")
+            }
+            Protection::Pool => {
+                "the lock stays with a pooled connection until the pool closes that".into()
+            }
+            Protection::NoExpiry => "the lock never expires".into(),
+            Protection::MinimumHold => format!(
+                "{holder} finishes, but keeps the lock for a minimum hold of {}",
+                format_duration(self.setup.workload.min_hold())
+            ),
+        }
+    }
+
+    /// Returns how often a waiter asks for the lock, such as "every 2 s to 4.4 s".
+    pub(super) fn polling_interval(&self) -> String {
+        let (min, max) = match self.setup.profile().protocol {
+            Protocol::Sessions(rules) => {
+                (rules.lock_delay_retry_interval, rules.lock_delay_retry_interval)
+            }
+            Protocol::Keys(rules) => (rules.polling.retry_delay, rules.polling.retry_delay * 5 / 4),
+            Protocol::Record(_) | Protocol::Connection(_) => {
+                let interval = self.setup.renewal_interval();
+                (interval, interval + RecordRules::max_jitter(interval))
+            }
+        };
+        let range =
+            if min == max { String::new() } else { format!(" to {}", format_duration(max)) };
+        format!("every {}{range}", format_duration(min))
+    }
+}
+
+/// Returns the noun for a fault that lasts for some time, as in "the lease outlasts the *pause*".
+fn fault_noun(kind: FaultKind) -> &'static str {
+    match kind {
+        FaultKind::Pause => "pause",
+        FaultKind::Hang => "hang",
+        FaultKind::Delay => "delay",
+        FaultKind::Partition | FaultKind::SplitBrain => "partition",
+        FaultKind::Failover => "failover",
+        FaultKind::Restart
+        | FaultKind::Outage
+        | FaultKind::RefusingOutage
+        | FaultKind::StateLossOutage => "outage",
+        FaultKind::Crash
+        | FaultKind::ClockJump
+        | FaultKind::ClockRollback
+        | FaultKind::MessageLoss
+        | FaultKind::Shutdown
+        | FaultKind::Revoke
+        | FaultKind::ReleaseFailure => "fault",
+    }
+}

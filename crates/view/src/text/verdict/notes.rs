@@ -1,0 +1,234 @@
+//! The notes of a verdict.
+
+use locksim_analysis::diagnosis::Cause;
+use locksim_analysis::explanation::{
+    DowntimeCause, Headline, LockEnd, Note, RetryOutcome, StepdownEffect,
+};
+use locksim_model::{ClientId, Duration, Time};
+use locksim_params::schema::name;
+use locksim_params::{ClientABehavior, Key};
+
+use super::headline::{clients_do, writes_are};
+use super::{VerdictWriter, sentence};
+use crate::text::faults::fault_clause;
+use crate::text::names::{join_with_and, storage_check_predicate};
+use crate::text::phrases::{
+    describe_rejection, format_approx, format_duration, format_times, spell_number,
+};
+use crate::text::settings::describe_setting;
+
+impl VerdictWriter<'_> {
+    pub(super) fn note(&self, note: &Note) -> String {
+        sentence(&match note {
+            Note::Causes(causes) => {
+                let heading = if causes.len() == 1 { "another cause" } else { "other causes" };
+                format!("{heading}: {}", self.causes(causes))
+            }
+            Note::MaskedFaults(faults) => {
+                format!(
+                    "without the other causes, a fault that this run never reaches would still break it: {}",
+                    self.causes(faults)
+                )
+            }
+            Note::Violation(headline, causes) if causes.is_empty() => self.headline(headline),
+            Note::Violation(headline, causes) => {
+                format!("{}, because {}", self.headline(headline), self.causes(causes))
+            }
+            Note::LockStuck(holder, protection) => self.lock_stuck(*holder, *protection),
+            Note::Overwrite { writer, victim } => {
+                format!("{writer} also overwrites a write from {victim}")
+            }
+            Note::OverlapUntil(overlap, client, reason) => format!(
+                "{}, because {client} stops only when {}",
+                self.headline(&Headline::WorkOverlap(overlap.clone())),
+                self.stop_reason(*reason)
+            ),
+            Note::Rejection(rejected) => {
+                let result = if rejected.write.period.is_some() {
+                    "no email arrives twice"
+                } else {
+                    "nothing is lost"
+                };
+                format!(
+                    "{result}. {}",
+                    describe_rejection(&rejected.write, rejected.reason, self.setup)
+                )
+            }
+            Note::Restored(clients) => {
+                format!(
+                    "{} also overwritten, but a later write restores the data",
+                    writes_are(clients)
+                )
+            }
+            Note::DeletedOtherKey { by, holder } => self.lock_end(*holder, LockEnd::DeletedBy(*by)),
+            Note::LostUpdates(count) => format!(
+                "in total, {} writes replace data that their sender has not read",
+                spell_number(*count as usize)
+            ),
+            Note::WaiterRetries(client) => {
+                format!("{client} gives up waiting, and later asks for the lock again")
+            }
+            Note::Rejections(count) if self.run.workload().is_scheduled() => {
+                format!("in total, {} emails are dropped", spell_number(*count))
+            }
+            Note::RenewedOtherKey { by, holder } => {
+                format!("{by} renews {holder}’s key as its own")
+            }
+            Note::RecreatedKey(client) => format!("{client}’s renewal recreates its expired key"),
+            Note::Reacquired(client) => format!(
+                "{client}’s library acquires the lock again, without telling {client} that it had lost the lock"
+            ),
+            Note::Retry(client, outcome) => retry_clause(*client, *outcome),
+            Note::Rejections(count) => {
+                format!("in total, {} writes are rejected", spell_number(*count))
+            }
+            Note::Protected => format!(
+                "storage {}, which protects the data at any timing",
+                storage_check_predicate(self.setup.check.kind())
+            ),
+            Note::LuckyTiming if self.run.workload().is_scheduled() => {
+                "this time, no email arrives twice".into()
+            }
+            Note::LuckyTiming => "nothing is lost, but only by luck".into(),
+            Note::LuckyPool => {
+                "this is luck: it depends on which connections the pool picks. Try another seed"
+                    .into()
+            }
+            Note::MissesHolders(fault) => {
+                format!("{}, but no holder is affected", self.observed_fault(fault))
+            }
+            Note::ConcurrentWork(overlap) => format!(
+                "{} at the same time for {}",
+                clients_do(&overlap.clients, "work"),
+                format_approx(overlap.span.duration())
+            ),
+            Note::RecurringMisses => "jobs keep being missed, even without a fault".into(),
+            Note::MissedJobs(count) => {
+                format!("in total, {} jobs are missed", spell_number(*count as usize))
+            }
+            Note::Stepdown(StepdownEffect::Unnecessary) => {
+                "continuing would have been safe this time, but a leader cannot know that".into()
+            }
+            Note::Stepdown(StepdownEffect::TooLate) => {
+                "the leader steps down only after its lease has expired, too late to be safe".into()
+            }
+            Note::Stepdown(StepdownEffect::PreservedSafety) => {
+                "stepping down trades availability for safety".into()
+            }
+            Note::NoCandidates => {
+                "a leader that steps down does not campaign again, so no candidate is left".into()
+            }
+            Note::Downtime { duration, faults, causes, is_partial } => {
+                self.downtime(*duration, faults, causes, *is_partial)
+            }
+            Note::LeaderChanges(leader) => {
+                format!("at another time, {leader} takes over as leader")
+            }
+            Note::Truncated => format!(
+                "the run is truncated after {}",
+                format_duration(self.run.trace.end.since(Time::ZERO))
+            ),
+        })
+    }
+
+    /// Lists causes. Equal ones are merged, as in "A pauses for 8 s twice".
+    fn causes(&self, causes: &[Cause]) -> String {
+        let describe = |cause: &Cause| match cause {
+            Cause::Fault(fault) => fault_clause(fault, self.setup),
+            Cause::Setting(key) => self.setting(key),
+        };
+        let clauses: Vec<String> = causes.iter().map(describe).collect();
+        let merge = |group: &[String]| match group.len() {
+            1 => group[0].clone(),
+            count => format!("{} {}", group[0], format_times(count)),
+        };
+        join_with_and(&clauses.chunk_by(String::eq).map(merge).collect::<Vec<String>>())
+    }
+
+    fn setting(&self, key: &Key) -> String {
+        let (run, setup) = (self.run.resolved.to_custom(), self.setup);
+        match key.name {
+            name::CLIENT_A if run.params().client_a == ClientABehavior::ChecksLease => {
+                "A checks its lease".into()
+            }
+            name::CLIENT_A => {
+                format!("A’s work takes {}", format_duration(setup.clients[ClientId::A].work))
+            }
+            name::STARTS if setup.workload.kind().is_scheduled() => {
+                format!(
+                    "the scheduler skew is {}",
+                    format_duration(setup.last_start().since(setup.first_start()))
+                )
+            }
+            name::LEASE if !setup.profile().expires() => "the lock never expires".into(),
+            name::LEASE => format!("the lease is {}", format_duration(setup.granted_lease())),
+            _ => lowercase_first_word(&describe_setting(key, &run)),
+        }
+    }
+
+    fn downtime(
+        &self,
+        duration: Option<Duration>,
+        faults: &[Cause],
+        causes: &[DowntimeCause],
+        is_partial: bool,
+    ) -> String {
+        let (setup, profile) = (self.setup, self.setup.profile());
+        let describe = |cause: &DowntimeCause| {
+            Some(match cause {
+                DowntimeCause::Expiry => format!(
+                    "waiters are blocked until {}",
+                    (self.service.mechanisms.expiry)(setup.granted_lease())
+                ),
+                // The service's wording of the expiry includes it.
+                DowntimeCause::SessionGrace if causes.contains(&DowntimeCause::Expiry) => {
+                    return None;
+                }
+                DowntimeCause::SessionGrace | DowntimeCause::LateExpiry => {
+                    self.service.mechanisms.late_expiry?.into()
+                }
+                DowntimeCause::NoRelease => "the holder does not release the lock".into(),
+                DowntimeCause::MinimumHold => {
+                    format!("the minimum hold is {}", format_duration(setup.workload.min_hold()))
+                }
+                DowntimeCause::Keepalive => format!(
+                    "TCP keepalive takes {} to detect the unresponsive host",
+                    format_duration(profile.keepalive())
+                ),
+                DowntimeCause::LockDelay => {
+                    format!("the lock-delay is {}", format_duration(profile.lock_delay()))
+                }
+                DowntimeCause::Polling => format!("waiters poll only {}", self.polling_interval()),
+            })
+        };
+        let faults = faults.iter().map(|fault| self.causes(&[*fault]));
+        let reasons: Vec<String> = faults.chain(causes.iter().filter_map(describe)).collect();
+        let subject =
+            if self.run.workload().is_leader() { "there is no leader" } else { "no work is done" };
+        let (reasons, partly) = (join_with_and(&reasons), if is_partial { "partly " } else { "" });
+        match duration.map(format_approx) {
+            None => format!("the wait is longer because {reasons}"),
+            Some(duration) if reasons.is_empty() => format!("{subject} for {duration}"),
+            Some(duration) => format!("{subject} for {duration}, {partly}because {reasons}"),
+        }
+    }
+}
+
+fn retry_clause(client: ClientId, outcome: RetryOutcome) -> String {
+    match outcome {
+        RetryOutcome::NotRetried => format!("{client} must retry"),
+        RetryOutcome::InDoubt => format!("{client} must check whether its write succeeded"),
+        RetryOutcome::Succeeded => format!("{client} retries and succeeds"),
+        RetryOutcome::Failed(attempts) => {
+            format!("{client} fails to write in {} attempts", spell_number(attempts))
+        }
+    }
+}
+
+/// Turns the start of a sentence into the start of a clause. A name such as "ZooKeeper", which has
+/// a second capital, keeps its spelling.
+fn lowercase_first_word(sentence: &str) -> String {
+    let (word, rest) = sentence.split_once(' ').unwrap_or((sentence, ""));
+    let is_name = word.chars().skip(1).any(char::is_uppercase);
+    format!("{} {rest}", if is_name { word.into() } else { word.to_lowercase() })
+}

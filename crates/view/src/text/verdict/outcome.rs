@@ -1,0 +1,357 @@
+//! The steps that say what the next client does, and what storage does with each write. Each
+//! function returns text that still needs its initial capital and its final period.
+
+use locksim_analysis::explanation::{
+    Blocker, Ending, Missed, NearMissReason, Rival, RivalAction, StopReason, Takeover,
+    TakeoverDelay, TokenPair, WriterState,
+};
+use locksim_model::event::SkipReason;
+use locksim_model::{ClientId, Duration, StorageCheckKind};
+
+use super::{VerdictWriter, sentence};
+use crate::text::names::join_with_and;
+use crate::text::phrases::{
+    describe_rejection, format_approx, format_duration, next_token_suffix, spell_number,
+};
+
+impl VerdictWriter<'_> {
+    pub(super) fn rival(&self, client: ClientId, rival: &Rival) -> String {
+        let (backend, profile) = (self.service.backend, self.setup.profile());
+        match *rival {
+            Rival::AwaitsRelease(holder) => format!(
+                "{client} waits until {holder} releases the lock, so it reads {holder}’s line before adding its own"
+            ),
+            Rival::Takeover(ref takeover) => self.takeover(client, takeover),
+            Rival::Skips { period, reason, blocker, missed } => {
+                let cause = match (reason, blocker) {
+                    (SkipReason::LockDenied, Some(Blocker::Holder(holder))) if holder == client => {
+                        "its own lock is still held".into()
+                    }
+                    (SkipReason::LockDenied, Some(Blocker::Holder(holder))) => {
+                        format!("{holder} still holds the lock")
+                    }
+                    (SkipReason::LockDenied, Some(Blocker::FormerHolder(holder))) => {
+                        format!("{holder} held the lock when {client} asked")
+                    }
+                    (SkipReason::LockDenied, Some(Blocker::LockDelay)) => {
+                        "the lock-delay is not over".into()
+                    }
+                    (SkipReason::LockDenied, None) if profile.is_once_per_period() => {
+                        "the lock records that the job has already run".into()
+                    }
+                    (SkipReason::LockDenied, None) => "it cannot acquire the lock".into(),
+                    (SkipReason::ServiceUnavailable, _) => format!("it cannot reach {backend}"),
+                    (SkipReason::Busy | SkipReason::FixedDelay, _) => {
+                        "its previous job has not finished".into()
+                    }
+                    (SkipReason::LockLeaked, _) => "it has never released the lock".into(),
+                };
+                match missed {
+                    Missed::None
+                        if matches!(
+                            (reason, blocker),
+                            (SkipReason::LockDenied, Some(Blocker::Holder(_)))
+                        ) =>
+                    {
+                        format!(
+                            "{client} skips job {period}, because {cause} when {client}’s timer fires"
+                        )
+                    }
+                    Missed::None => format!("{client} skips job {period}, because {cause}"),
+                    Missed::Streak(1) => format!(
+                        "{client} skips job {period} because {cause}, and nobody retries a skipped job"
+                    ),
+                    Missed::Streak(count) => format!(
+                        "{client} keeps skipping its job because {cause}. In all, {} jobs in a row are missed",
+                        spell_number(count)
+                    ),
+                    Missed::Forever => {
+                        format!("{client} skips job {period} and every later one, because {cause}")
+                    }
+                }
+            }
+            Rival::StopsPolling(holder) => {
+                let effort = match (profile.max_wait(), profile.max_attempts()) {
+                    (None, Some(1)) => " after one attempt".into(),
+                    (None, Some(attempts)) => format!(" after {attempts} attempts"),
+                    (Some(wait), None) => format!(" after {}", format_duration(wait)),
+                    _ => String::new(),
+                };
+                let state = holder.map(|holder| format!(", while {holder} still holds it"));
+                format!("{client} stops asking for the lock{effort}{}", state.unwrap_or_default())
+            }
+            Rival::LosesSession { is_assumed: true } => {
+                format!(
+                    "{client} hears nothing from {backend}, so it assumes that its session is lost and stops waiting"
+                )
+            }
+            Rival::LosesSession { is_assumed: false } => {
+                format!("{client}’s session ends before it can use the lock, so it stops waiting")
+            }
+            Rival::UnusedGrant => {
+                format!(
+                    "{client}’s entry is still in the queue, so {backend} grants the lock to a client that has given up"
+                )
+            }
+            Rival::WaitsForever => format!("{client} requests the lock, but never succeeds"),
+        }
+    }
+
+    fn takeover(&self, client: ClientId, takeover: &Takeover) -> String {
+        let Takeover { predecessor, delay, wait, ref servers, tokens, overlaps, action } =
+            *takeover;
+        let is_leader = self.run.workload().is_leader();
+        if let RivalAction::RepeatsJob { period, skew: Some(skew) } = action
+            && delay.is_none()
+            && !overlaps
+        {
+            return format!(
+                "{client}’s timer fires {} after {predecessor}’s. The lock is free, and does not record that job {period} has run",
+                format_approx(skew)
+            );
+        }
+        let subject = self.waiter(client, delay, wait);
+        let acquires = match servers.as_slice() {
+            [] if client == predecessor => "acquires the lock again".into(),
+            [] if is_leader => "takes over as leader".into(),
+            [] => "acquires the lock".into(),
+            _ => {
+                let numbers: Vec<String> =
+                    servers.iter().map(|server| server.number().to_string()).collect();
+                format!("locks a majority (servers {})", join_with_and(&numbers))
+            }
+        };
+        let token = tokens.map(|pair| match pair {
+            TokenPair { earlier, later } if later < earlier => {
+                format!(" with a lower token ({later})")
+            }
+            TokenPair { earlier, later } => next_token_suffix(later, later == earlier),
+        });
+        let remembers = tokens.is_some_and(|pair| pair.later > pair.earlier);
+        let (deed, remark) = match action {
+            RivalAction::Nothing => (String::new(), ""),
+            RivalAction::Reads if remembers && self.setup.check.fences_reads() => {
+                (" and reads".into(), ". Storage remembers that token")
+            }
+            RivalAction::Reads if remembers => (" and reads".into(), ". Only writes carry a token"),
+            RivalAction::Reads
+                if overlaps || self.setup.check.kind() == StorageCheckKind::LockValue =>
+            {
+                (" and reads the file".into(), "")
+            }
+            RivalAction::Reads => (
+                format!(" and reads the file, still without {predecessor}’s {}", self.data_noun()),
+                "",
+            ),
+            RivalAction::Writes if remembers => {
+                (" and writes".into(), ". Storage remembers that token")
+            }
+            RivalAction::Writes if is_leader => (" and writes".into(), ""),
+            RivalAction::Writes => (" and adds its line".into(), ""),
+            RivalAction::Follows => (format!(", reads {predecessor}’s line and adds its own"), ""),
+            RivalAction::RepeatsJob { period, .. } => (format!(" and runs job {period} too"), ""),
+            RivalAction::RunsJob(period) => (format!(" and runs job {period}"), ""),
+        };
+        let remark = if overlaps {
+            format!(", while {predecessor} still believes that it holds the lock")
+        } else {
+            remark.into()
+        };
+        format!("{subject} {acquires}{}{deed}{remark}", token.unwrap_or_default())
+    }
+
+    /// Returns the start of a sentence about a client that acquires the lock after a delay.
+    fn waiter(
+        &self,
+        client: ClientId,
+        delay: Option<TakeoverDelay>,
+        wait: Option<Duration>,
+    ) -> String {
+        let lock_delay = format_duration(self.setup.profile().lock_delay());
+        let (backend, interval) = (self.service.backend, self.polling_interval());
+        match (delay, wait.map(format_approx)) {
+            (None, None) => client.to_string(),
+            (None, Some(wait)) => format!("after waiting {wait}, {client}"),
+            (Some(TakeoverDelay::LockDelay), None) => {
+                format!("after the {lock_delay} lock-delay, {client}")
+            }
+            (Some(TakeoverDelay::LockDelay), Some(wait)) => {
+                format!(
+                    "a lock-delay of {lock_delay} follows. After waiting {wait} in all, {client}"
+                )
+            }
+            (Some(TakeoverDelay::Outage), None) => format!("once {backend} is back, {client}"),
+            (Some(TakeoverDelay::Outage), Some(wait)) => {
+                format!("{client} waits {wait}, until {backend} is back. Then it")
+            }
+            (Some(TakeoverDelay::BlockedRelease), None) => {
+                format!("once {backend} is back, the release gets through, and {client}")
+            }
+            (Some(TakeoverDelay::BlockedRelease), Some(wait)) => format!(
+                "the release gets through when {backend} is back. After waiting {wait}, {client}"
+            ),
+            (Some(TakeoverDelay::Polling), None) => {
+                format!("{client} polls only {interval}. At its next poll, it")
+            }
+            (Some(TakeoverDelay::Polling), Some(wait)) => {
+                format!("{client} polls only {interval}. After waiting {wait}, it")
+            }
+        }
+    }
+
+    pub(super) fn ending(&self, client: ClientId, ending: Ending) -> String {
+        let is_job = self.run.workload().is_scheduled();
+        match ending {
+            Ending::Overwrite { writer, victim, tokens } => {
+                self.overwrite(client, writer, victim, tokens)
+            }
+            Ending::Rejection(writer, rejected) => {
+                let rejection = describe_rejection(&rejected.write, rejected.reason, self.setup);
+                let action = if is_job { "sends the email" } else { "writes" };
+                match writer {
+                    WriterState::Unaware => rejection,
+                    WriterState::Successor(first) => format!("{first} writes first. {rejection}"),
+                    _ => format!("{} {rejection}", sentence(&self.acts(client, writer, action))),
+                }
+            }
+            Ending::Duplicate(writer) => {
+                let check = if self.setup.check.kind() == StorageCheckKind::Fencing {
+                    "Its token is valid, and fencing does not detect duplicates"
+                } else {
+                    "The receiver accepts the duplicate, because it checks no idempotency key"
+                };
+                format!("{}. {check}", self.acts(client, writer, "sends the email too"))
+            }
+            Ending::HarmlessWrite(writer, reason) => self.harmless_write(client, writer, reason),
+            Ending::KeepsWorking { was_paused, until } => {
+                let resumes = if was_paused { " resumes and" } else { "" };
+                let work = if is_job { "keeps running its job" } else { "keeps acting as leader" };
+                let end = until.map_or(", unaware that it has lost the lock".into(), |reason| {
+                    format!(" until {}", self.stop_reason(reason))
+                });
+                format!("{client}{resumes} {work}{end}")
+            }
+            Ending::Abort { reason, has_lock } => {
+                let stops = if self.run.workload().is_leader() { "steps down" } else { "aborts" };
+                let holds = if has_lock
+                    && ![StopReason::NoReply, StopReason::LocalExpiry].contains(&reason)
+                {
+                    " still holds the lock, but"
+                } else {
+                    ""
+                };
+                format!("{client}{holds} {stops} when {}", self.stop_reason(reason))
+            }
+        }
+    }
+
+    /// Returns what a client adds to the file.
+    fn data_noun(&self) -> &'static str {
+        if self.run.workload().is_leader() { "update" } else { "line" }
+    }
+
+    /// Says that `client` does `action`, such as "writes", and why it still does.
+    fn acts(&self, client: ClientId, state: WriterState, action: &str) -> String {
+        let write = if self.run.workload().is_scheduled() { "email" } else { "write" };
+        match state {
+            WriterState::Unaware | WriterState::Successor(_) => format!("{client} {action}"),
+            WriterState::Resumed => format!("{client} resumes and {action}"),
+            WriterState::IgnoresExpiry => format!("{client} ignores the expiry and {action}"),
+            WriterState::Delayed => format!("{client}’s delayed {write} arrives"),
+        }
+    }
+
+    fn overwrite(
+        &self,
+        client: ClientId,
+        writer: WriterState,
+        victim: ClientId,
+        tokens: Option<TokenPair>,
+    ) -> String {
+        let data = self.data_noun();
+        let lost = if victim == client {
+            format!("its own {data}")
+        } else {
+            format!("{victim}’s {data}")
+        };
+        let overwrites = format!("writes its stale copy over {lost}");
+        let check = match self.setup.check.kind() {
+            StorageCheckKind::Unchecked => "storage checks nothing",
+            _ => "storage’s check does not detect that",
+        };
+        match (tokens, writer) {
+            (Some(TokenPair { earlier, later }), _) if earlier < later => format!(
+                "storage has not seen {later} yet, so it accepts {victim}’s token {earlier}. Then {client} overwrites {lost}"
+            ),
+            (Some(_), _) => format!(
+                "storage accepts both writes, because their tokens are equal, and {client} overwrites {lost}"
+            ),
+            (None, WriterState::Successor(_)) => {
+                format!("{victim} writes first. Then {client} {overwrites}, because {check}")
+            }
+            (None, WriterState::Delayed) => {
+                format!("{} and overwrites {lost}, because {check}", self.acts(client, writer, ""))
+            }
+            (None, _) => format!("{}, because {check}", self.acts(client, writer, &overwrites)),
+        }
+    }
+
+    fn harmless_write(
+        &self,
+        client: ClientId,
+        writer: WriterState,
+        reason: NearMissReason,
+    ) -> String {
+        let is_job = self.run.workload().is_scheduled();
+        let write = self.acts(
+            client,
+            writer,
+            if is_job { "sends the email without the lock" } else { "writes without the lock" },
+        );
+        let luck = if self.run.trace.outcome.is_protected { "" } else { "by luck, " };
+        match reason {
+            NearMissReason::LockDelay => format!(
+                "{write}, but the {} lock-delay still keeps other clients out",
+                format_duration(self.setup.profile().lock_delay())
+            ),
+            NearMissReason::ServerDown => {
+                format!("{write}, but nobody else has acquired it, because a server is still down")
+            }
+            NearMissReason::BeforeRead(reader) => {
+                format!("{write}, but {luck}{reader} has not read the file yet")
+            }
+            NearMissReason::NoConflict if is_job => {
+                format!("{write}, but {luck}no other client sends it")
+            }
+            NearMissReason::NoConflict => {
+                format!("{write}, but {luck}nobody has written since {client} read")
+            }
+        }
+    }
+
+    pub(super) fn stop_reason(&self, reason: StopReason) -> String {
+        let backend = self.service.backend;
+        match (reason, self.setup.renewal_deadline()) {
+            (StopReason::LocalExpiry, _) => "it sees that its lease has expired".into(),
+            (StopReason::RenewalDeadline, Some(deadline)) => {
+                let request =
+                    if self.setup.profile().has_lease() { "renewal" } else { "check of the lock" };
+                format!("its next {request} misses its {} deadline", format_duration(deadline))
+            }
+            (StopReason::RenewalDeadline | StopReason::Timeout, _) => {
+                "its library times out and assumes that the lock is lost".into()
+            }
+            (StopReason::Notified, _) if self.setup.profile().notifies_holder() => {
+                format!("{backend} notifies it through its watch on the lock")
+            }
+            (StopReason::Notified, _) if !self.setup.profile().has_lease() => {
+                "its next periodic check shows that the lock is lost".into()
+            }
+            (StopReason::Notified, _) => {
+                format!("its next request to {backend} shows that the lock is lost")
+            }
+            (StopReason::Disconnected, _) => format!("it is disconnected from {backend}"),
+            (StopReason::NoReply, _) => "storage does not reply to its write".into(),
+        }
+    }
+}

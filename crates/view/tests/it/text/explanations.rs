@@ -1,0 +1,384 @@
+//! Tests that an explanation names the right mechanism, and leaves out no cause or violation.
+
+use locksim_analysis::diagnosis::Cause;
+use locksim_analysis::explanation::{Ending, StepKind};
+use locksim_analysis::{Run, explain};
+use locksim_model::{FaultKind, Property, StorageCheckKind};
+use locksim_params::schema::name;
+use locksim_test_support::{any_setups, query_string, resolve_query, sample, sweep};
+use locksim_view::text::settings::describe_setting;
+use locksim_view::text::{run_summary, verdict};
+
+use crate::support::verdict_of;
+
+/// Asserts that the verdict on a run has each of `phrases`, in that order, and none of `wrong`.
+#[track_caller]
+fn assert_explains(query: &str, phrases: &[&str], wrong: &[&str]) {
+    let text = verdict_of(&Run::of(&resolve_query(query))).to_string().replace('\u{a0}', " ");
+    let mut rest = text.as_str();
+    for phrase in phrases {
+        let (_, after) =
+            rest.split_once(phrase).unwrap_or_else(|| panic!("no “{phrase}” in {text}"));
+        rest = after;
+    }
+    for phrase in wrong {
+        assert!(!text.contains(phrase), "“{phrase}” in {text}");
+    }
+}
+
+#[test]
+fn etcd_survives_clock_jump_by_its_monotonic_clock() {
+    assert_explains("scenario=clock-jump", &["wall clock", "monotonic clock"], &[]);
+}
+
+#[test]
+fn etcd_survives_failover_because_a_majority_stored_the_lock() {
+    assert_explains("scenario=failover", &["loses its leader", "majority", "stored the lock"], &[]);
+}
+
+#[test]
+fn redlock_clock_jump_expires_the_key_that_the_next_client_needs() {
+    assert_explains(
+        "service=redlock&scenario=clock-jump",
+        &[
+            "A can reach exactly three",
+            "redis 3",
+            "key expires there",
+            "majority (servers 3, 4 and 5)",
+        ],
+        &[],
+    );
+}
+
+#[test]
+fn redlock_pause_expires_all_keys_and_quorum_is_irrelevant() {
+    assert_explains("service=redlock", &["expires on all five servers"], &["majority", "three"]);
+}
+
+#[test]
+fn advisory_lock_survives_pause_because_it_has_no_lease() {
+    assert_explains("service=postgres", &["has no lease", "connection stays open"], &[]);
+}
+
+#[test]
+fn check_is_told_before_the_pause_and_the_expiry() {
+    assert_explains(
+        "scenario=check-pause",
+        &["finds its lease valid", "between that check and its write", "lease expires"],
+        &[],
+    );
+}
+
+#[test]
+fn pause_shorter_than_lease_expires_it_together_with_the_work() {
+    assert_explains(
+        "service=redis&pause=4.5",
+        &["4.5 s", "pause plus 0.58 s of work", "5 s lease"],
+        &[],
+    );
+}
+
+#[test]
+fn pause_and_work_add_up_to_more_than_the_lease() {
+    assert_explains(
+        "service=redis&pause=4.7",
+        &["pauses for 4.7 s", "plus 0.58 s of work and messages outlasts the 5 s lease"],
+        &[],
+    );
+}
+
+#[test]
+fn expired_lease_that_is_not_yet_revoked_is_told_as_such() {
+    assert_explains(
+        "pause=4.7",
+        &["lease expires, but etcd", "A writes before the lock is revoked"],
+        &[],
+    );
+}
+
+#[test]
+fn lease_that_expires_during_an_outage_delays_nobody() {
+    assert_explains(
+        "service=redis&scenario=outage&pause=60",
+        &["delays nobody: during the outage", "until Redis is back"],
+        &["blocked", "stays held"],
+    );
+}
+
+#[test]
+fn waiter_that_gives_up_stays_in_the_queue() {
+    assert_explains(
+        "scenario=outage",
+        &["stops waiting", "still in the queue", "grants the lock"],
+        &[],
+    );
+}
+
+#[test]
+fn lock_delay_that_outlasts_the_pause_is_not_luck() {
+    assert_explains(
+        "service=chubby&lock-delay=10",
+        &["thanks to the lock-delay", "10 s lock-delay still keeps other clients out"],
+        &["luck"],
+    );
+}
+
+#[test]
+fn fencing_is_named_when_it_rejects_the_writes_of_a_former_leader() {
+    assert_explains(
+        "service=kubernetes&workload=leader&lease=15&pause=30&storage=fencing",
+        &["Nothing is lost", "rejects A’s token 33"],
+        &["luck", "this time"],
+    );
+}
+
+#[test]
+fn shedlock_failover_is_that_of_its_database() {
+    assert_explains(
+        "service=shedlock&scenario=failover",
+        &["The database fails over"],
+        &["ShedLock"],
+    );
+}
+
+#[test]
+fn duplicate_after_late_timer_is_blamed_on_the_skew() {
+    let query = "library=shedlock&scenario=late&pause=2m";
+    assert_explains(query, &["B’s timer fires 2 min after A’s"], &["every"]);
+    assert_eq!(verdict_of(&Run::of(&resolve_query(query))).causes, ["scenario=late"]);
+}
+
+#[test]
+fn minimum_hold_ends_early_by_the_clock_of_the_next_client() {
+    assert_explains(
+        "library=shedlock&hold=2m&starts=0,5&scenario=custom&faults=jump:B:0:3m",
+        &["B’s clock is set ahead", "by B’s clock, that hold is already over"],
+        &["releases"],
+    );
+}
+
+#[test]
+fn summary_does_not_describe_a_release_that_clients_never_make() {
+    let query = "library=client-go&scenario=outage&pause=60";
+    assert_explains(query, &["Client A does not release the lock"], &[]);
+    let summary = |query: &str| run_summary(&Run::of(&resolve_query(query)));
+    assert!(!summary(query).contains("do not own"), "{}", summary(query));
+    assert!(summary(&format!("{query}&shutdown=release")).contains("do not own"));
+}
+
+#[test]
+fn write_just_before_a_late_revocation_is_luck() {
+    assert_explains(
+        "pause=4.88",
+        &["lease expires, but", "By luck, A writes before"],
+        &["release"],
+    );
+}
+
+#[test]
+fn waiter_counts_the_lease_from_when_it_sees_the_last_renewal() {
+    assert_explains(
+        "service=kubernetes&workload=leader&scenario=outage&lease=15&pause=14",
+        &["sees the last renewal only after the outage, and counts 15 s from then"],
+        &["poll"],
+    );
+}
+
+#[test]
+fn series_of_missed_jobs_is_blamed_on_the_holder_and_not_on_the_lock_delay() {
+    assert_explains(
+        "service=consul&workload=cron&scenario=crash&lease=24h&every=10m",
+        &["because A still holds the lock"],
+        &["lock-delay"],
+    );
+}
+
+#[test]
+fn revoked_holder_is_not_said_to_hold_the_lock() {
+    assert_explains(
+        "workload=cron&scenario=revoke",
+        &["is revoked", "A held the lock when B asked"],
+        &[],
+    );
+}
+
+#[test]
+fn lock_without_expiry_survives_a_clock_jump_because_it_never_expires() {
+    assert_explains(
+        "service=redis&lease=none&scenario=clock-jump",
+        &["never expires"],
+        &["by its wall clock"],
+    );
+}
+
+#[test]
+fn wait_includes_the_attempts_in_which_the_waiter_gave_up() {
+    assert_explains(
+        "library=redsync&scenario=partition&pause=6&retry-work=on",
+        &["waiting 7.8 s", "B gives up waiting"],
+        &[],
+    );
+}
+
+#[test]
+fn early_release_is_a_step() {
+    assert_explains(
+        "unlock=early&pause=2",
+        &["1. Client A releases the lock before its write"],
+        &["keeps the lock"],
+    );
+}
+
+#[test]
+fn minimum_hold_beyond_the_lease_is_not_a_missing_release() {
+    assert_explains(
+        "service=redis&scenario=normal&hold=10",
+        &["minimum hold of 10 s"],
+        &["does not release"],
+    );
+}
+
+#[test]
+fn lost_message_is_not_attached_to_a_later_tenure() {
+    assert_explains(
+        "service=redlock&workload=cron&scenario=custom&faults=lose:A-service:7",
+        &["no holder is affected"],
+        &["job 3"],
+    );
+}
+
+#[test]
+fn lease_that_outlasts_the_pause_but_not_the_work_needs_a_renewal() {
+    assert_explains("pause=4.5", &["outlasts the pause, and A then renews it"], &[]);
+}
+
+#[test]
+fn pause_within_the_lease_is_not_credited_to_the_grace_period() {
+    assert_explains("service=consul&lease=15&pause=14", &["15 s lease outlasts"], &["twice"]);
+}
+
+/// Returns the phrases of which a verdict must have one if it names `cause`.
+fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
+    let phrases: &[&str] = match cause {
+        Cause::Fault(fault) => match fault.kind {
+            FaultKind::Pause => &["pauses"],
+            FaultKind::Crash => &["crashes"],
+            FaultKind::Delay => &["is delayed by", "network delays"],
+            FaultKind::MessageLoss => &["never arrives", "network drops"],
+            FaultKind::Partition => &["is partitioned", "can reach exactly"],
+            FaultKind::ClockJump => &["jumps ahead", "set ahead", "ppm fast"],
+            FaultKind::ClockRollback => &["set back"],
+            FaultKind::Restart => &["crashes", "restarts", "goes down"],
+            FaultKind::Failover | FaultKind::SplitBrain => {
+                &["fails over", "loses its leader", "loses its master"]
+            }
+            FaultKind::Outage | FaultKind::StateLossOutage => &["is down"],
+            FaultKind::RefusingOutage => &["refuses requests"],
+            FaultKind::Hang => &["hangs"],
+            FaultKind::Shutdown => &["shut down"],
+            FaultKind::Revoke => &["is revoked"],
+            FaultKind::ReleaseFailure => &["release fails", "releases fail"],
+        },
+        Cause::Setting(key) => match key.name {
+            name::WORK | name::CLIENT_A => &["works for", "takes", "of work", "checks its lease"],
+            name::LEASE => &["s lease", "min lease", "h lease", "the lease", "never expires"],
+            name::RENEW => &["othing renews", "stops renewing", "keeps renewing", "library holds"],
+            name::POOL => &["pooled connection"],
+            name::RELEASE => &["without checking its owner"],
+            name::EXTEND => &["as its own", "recreates its"],
+            name::UNLOCK => &["before its write is committed"],
+            name::HOLD => &["minimum hold"],
+            name::STARTS => &["timer fires", "skew"],
+            name::DEADLINE => &["deadline"],
+            name::TRIES | name::MAX_WAIT => &["stops asking"],
+            _ => &[],
+        },
+    };
+    let setting = match cause {
+        Cause::Setting(key) => {
+            Some(describe_setting(key, &run.resolved.to_custom())[1..].to_string())
+        }
+        Cause::Fault(_) => None,
+    };
+    phrases.iter().map(|phrase| phrase.to_string()).chain(setting).collect()
+}
+
+/// Returns the phrases of which a verdict must have one if it reports a violation of `property`.
+fn phrases_for_violation(property: Property) -> &'static [&'static str] {
+    match property {
+        Property::LostUpdate => &["is lost.", "are lost."],
+        Property::Duplicate => &["The email is sent"],
+        Property::WorkOverlap => &["overlap for"],
+        Property::LeaseOverlap => {
+            &["lock at the same time", "that they hold", "still believes", "overlap for"]
+        }
+        Property::LateWrite => &[" late", "without the lock"],
+        Property::Stuck => &[
+            "never acquire",
+            "never regain",
+            "never use",
+            "never runs",
+            "No leader can make progress",
+            "Nothing is written",
+        ],
+        Property::MissedJob => &["does not run for", "No other job starts"],
+        Property::Stepdown => &["step down", "steps down"],
+        _ => &[],
+    }
+}
+
+#[test]
+fn every_cause_and_violation_is_in_a_step_or_a_note() {
+    let mut causes = 0;
+    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+        let run = Run::of(&params.resolve());
+        let explanation = explain(&run);
+        let text = verdict(&run, &explanation).to_string().replace('\u{a0}', " ");
+        let (diagnosis, query) = (&explanation.diagnosis, query_string(&params));
+        for cause in diagnosis.causes() {
+            let is_named = phrases_for(cause, &run).iter().any(|phrase| text.contains(phrase));
+            assert!(is_named, "{query}\n{cause:?}\n{text}");
+            causes += 1;
+        }
+        for finding in &diagnosis.findings {
+            // Where two leases overlap and nothing worse happens, a late write adds nothing.
+            let is_reported =
+                phrases_for_violation(finding.property).iter().any(|phrase| text.contains(phrase));
+            let is_implied =
+                finding.property == Property::LateWrite && !diagnosis.class.is_violation();
+            assert!(is_reported || is_implied, "{query}\n{finding:?}\n{text}");
+        }
+    }
+    assert!(causes > sweep::min_hits(1_200), "only {causes} causes");
+}
+
+#[test]
+fn lost_write_says_who_overwrote_whom_and_why_storage_accepted_it() {
+    let mut losses = 0;
+    for params in sample(any_setups()).take(sweep::input_count(5_000)) {
+        let run = Run::of(&params.resolve());
+        if run.trace.outcome.lost_updates == 0 {
+            continue;
+        }
+        let explanation = explain(&run);
+        let text = verdict(&run, &explanation).to_string();
+        let overwrite = explanation.chain.steps.iter().find_map(|step| match step.kind {
+            StepKind::Ending(writer, Ending::Overwrite { victim, .. }) => Some((writer, victim)),
+            _ => None,
+        });
+        let (writer, victim) = overwrite.unwrap_or_else(|| panic!("{text}"));
+        let whom = if writer == victim { "its own".into() } else { format!("{victim}’s") };
+        let why: &[&str] = match run.setup().check.kind() {
+            StorageCheckKind::Fencing => &["has not seen", "tokens are equal"],
+            _ => &["storage checks nothing"],
+        };
+        assert!(
+            ["over", "overwrites"].iter().any(|verb| text.contains(&format!("{verb} {whom} ")))
+                && why.iter().any(|reason| text.contains(reason)),
+            "{}\n{text}",
+            query_string(&params)
+        );
+        losses += 1;
+    }
+    assert!(losses > sweep::min_hits(250), "only {losses} lost updates");
+}

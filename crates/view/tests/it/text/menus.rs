@@ -1,0 +1,142 @@
+//! Tests of the explanations that most visitors see: those of the runs that the menus offer.
+
+use std::fmt::Write as _;
+use std::mem::discriminant;
+
+use locksim_analysis::explanation::{Chain, Ending, StepKind};
+use locksim_analysis::{Run, explain};
+use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
+use locksim_params::presets::{ChoiceTracker, UserChoice};
+use locksim_params::{Keyword, Params, Scenario};
+use locksim_test_support::query_string;
+
+use crate::support::verdict_of;
+
+/// The runs of one scenario, with or without fencing, on every service that allows that.
+struct Column {
+    name: String,
+    runs: Vec<Run>,
+}
+
+/// Returns what a visitor reaches by choosing a service, a workload and a scenario, and by then
+/// switching fencing on.
+fn menu_columns() -> Vec<Column> {
+    let mut columns = Vec::new();
+    for &workload in WorkloadKind::ALL {
+        for &scenario in Scenario::for_workload(workload) {
+            for storage in [StorageCheckKind::Unchecked, StorageCheckKind::Fencing] {
+                let choose = |&service: &ServiceKind| {
+                    let mut tracker = ChoiceTracker::default();
+                    let choices = [
+                        UserChoice::Service(service),
+                        UserChoice::Workload(workload),
+                        UserChoice::Scenario(scenario),
+                    ];
+                    let params = (choices.into_iter())
+                        .fold(Params::default(), |params, choice| tracker.apply(&params, choice));
+                    (params.supports_storage_check(storage))
+                        .then(|| Run::of(&Params { storage, ..params }.resolve()))
+                };
+                let name = [workload.keyword(), scenario.keyword(), storage.keyword()].join(", ");
+                columns.push(Column {
+                    name,
+                    runs: ServiceKind::ALL.iter().filter_map(choose).collect(),
+                });
+            }
+        }
+    }
+    columns
+}
+
+pub fn menu_runs() -> impl Iterator<Item = Run> {
+    menu_columns().into_iter().flat_map(|column| column.runs)
+}
+
+/// Runs with the same explanation share an entry, so that a reviewer reads it only once.
+#[test]
+fn explanations_of_all_menu_runs_match_snapshot() {
+    let mut text = String::new();
+    for Column { name, runs } in menu_columns() {
+        let mut entries: Vec<(String, String)> = Vec::new();
+        for run in runs {
+            let query = format!("?{}\n", query_string(run.params()));
+            let verdict = verdict_of(&run).to_string().replace('\u{a0}', " ");
+            match entries.iter_mut().find(|(_, other)| *other == verdict) {
+                Some((queries, _)) => *queries += &query,
+                None => entries.push((query, verdict)),
+            }
+        }
+        let entries: Vec<String> =
+            entries.into_iter().map(|(queries, text)| queries + &text).collect();
+        writeln!(text, "# {name}\n\n{}", entries.join("\n"))
+            .expect("writing to a String cannot fail");
+    }
+    insta::with_settings!({ prepend_module_to_snapshot => false, omit_expression => true }, {
+        insta::assert_snapshot!("menus", text);
+    });
+}
+
+#[test]
+fn every_menu_run_has_one_to_four_steps_and_no_fallback() {
+    for run in menu_runs() {
+        let chain = explain(&run).chain;
+        assert!(
+            (1..=Chain::MAX_STEPS).contains(&chain.steps.len()) && !chain.is_fallback,
+            "{}: {chain:#?}",
+            query_string(run.params())
+        );
+    }
+}
+
+#[test]
+fn safe_menu_run_with_a_fault_names_what_saved_it() {
+    let is_safe = |run: &Run| !run.trace.outcome.class().is_violation();
+    for run in menu_runs().filter(|run| is_safe(run) && !run.setup().faults.is_empty()) {
+        // A holder that has stopped is harmless. What matters then is how its lock ends.
+        let has_stopped =
+            run.attempts().any(|attempt| attempt.crashed_at.or(attempt.shut_down_at).is_some());
+        let saves = |kind: &StepKind| match kind {
+            StepKind::LockKept(..) | StepKind::Ending(..) => true,
+            StepKind::LockEnd(..) => has_stopped,
+            _ => false,
+        };
+        assert!(explain(&run).chain.has(saves), "{}", verdict_of(&run));
+    }
+}
+
+/// Returns whether two steps name the same mechanism, whatever their clients and numbers.
+fn is_same_mechanism(first: &StepKind, second: &StepKind) -> bool {
+    use StepKind::{LockEnd, LockKept};
+    match (first, second) {
+        (LockEnd(_, first), LockEnd(_, second)) => discriminant(first) == discriminant(second),
+        (LockKept(_, first), LockKept(_, second)) => discriminant(first) == discriminant(second),
+        (
+            StepKind::Ending(_, Ending::KeepsWorking { until: first, .. }),
+            StepKind::Ending(_, Ending::KeepsWorking { until: second, .. }),
+        ) => first == second,
+        (StepKind::Ending(_, first), StepKind::Ending(_, second)) => {
+            discriminant(first) == discriminant(second)
+        }
+        _ => discriminant(first) == discriminant(second),
+    }
+}
+
+#[test]
+fn services_that_end_differently_have_different_mechanisms() {
+    let mut pairs = 0;
+    for Column { name, runs } in menu_columns() {
+        let explanations: Vec<_> = runs.iter().map(explain).collect();
+        for (index, first) in explanations.iter().enumerate() {
+            let differs = |other: &&locksim_analysis::explanation::Explanation| {
+                other.diagnosis.class != first.diagnosis.class
+            };
+            for second in explanations[..index].iter().filter(differs) {
+                let is_shared =
+                    |kind: &StepKind| second.chain.has(|other| is_same_mechanism(kind, other));
+                assert!(first.chain.has(|kind| !is_shared(kind)), "{name}: {first:#?} {second:#?}");
+                pairs += 1;
+            }
+        }
+    }
+    assert!(pairs > 100, "only {pairs} pairs of services end differently");
+}
