@@ -15,6 +15,7 @@ use locksim_params::faults::print_fault;
 use locksim_params::{Key, Resolved, schema};
 
 use super::run::work_overlaps;
+use crate::sort::CompactSort as _;
 
 /// The approximate limit on how many events are simulated while searching for the smallest set of
 /// causes of one violation.
@@ -70,7 +71,7 @@ fn affected_clients(property: Property, trace: &Trace) -> Vec<ClientId> {
         Property::Stuck => [&trace.outcome.waiting[..], &trace.outcome.dropped].concat(),
         other => involved_clients(trace, other),
     };
-    clients.sort_unstable();
+    clients.compact_sort();
     clients.dedup();
     clients
 }
@@ -247,7 +248,7 @@ pub fn candidate_causes(run: &Resolved) -> Vec<Cause> {
     let is_changed =
         |key: &&Key| custom.get(key) != key.default_value() && (key.is_relevant)(&custom);
     let mut faults = run.setup().faults.to_vec();
-    faults.sort_by_key(|fault| fault.duration());
+    faults.compact_sort_by_key(|fault| fault.duration());
     (bugs.into_iter().filter(is_changed).map(Cause::Setting))
         .chain(faults.into_iter().rev().map(Cause::Fault))
         .chain(likely.into_iter().chain(others).chain(last).filter(is_changed).map(Cause::Setting))

@@ -25,6 +25,7 @@ mod loss_ranges;
 pub mod quiz;
 mod repetition;
 pub mod run;
+pub mod sort;
 pub mod table;
 
 pub use annotation::annotate;

@@ -1,6 +1,5 @@
 //! Detects repeated events so that the step log and the animation describe them only once.
 
-use std::collections::BTreeMap;
 use std::mem::{Discriminant, discriminant};
 
 use locksim_model::engine::OutcomeTracker;
@@ -74,7 +73,8 @@ impl PartialEq for EventKinds {
 /// An index of the repeated events in a trace.
 pub struct RepetitionIndex {
     is_repeat: Vec<bool>,
-    repetitions: BTreeMap<usize, Repetition>,
+    /// The repetition that starts at each event.
+    repetitions: Vec<Option<Repetition>>,
 }
 
 impl RepetitionIndex {
@@ -83,7 +83,7 @@ impl RepetitionIndex {
     pub fn of(trace: &Trace) -> RepetitionIndex {
         let mut index = RepetitionIndex {
             is_repeat: vec![false; trace.events.len()],
-            repetitions: BTreeMap::new(),
+            repetitions: vec![None; trace.events.len()],
         };
         let workload = trace.setup.workload.kind();
         if workload.is_scheduled() {
@@ -105,7 +105,7 @@ impl RepetitionIndex {
 
     /// Returns the repetition that starts at an event, if any.
     pub fn repetition_starting_at(&self, event: usize) -> Option<Repetition> {
-        self.repetitions.get(&event).copied()
+        self.repetitions.get(event).copied().flatten()
     }
 
     fn find_repeated_periods(&mut self, trace: &Trace) {
@@ -135,10 +135,8 @@ impl RepetitionIndex {
             if matched.is_some() || is_variation {
                 let (event, first, same_as) = current.get_or_insert((start, number, matched));
                 *same_as = same_as.filter(|same_as| Some(*same_as) == matched);
-                self.repetitions.insert(
-                    *event,
-                    Repetition::Jobs { first: *first, last: number, same_as: *same_as },
-                );
+                self.repetitions[*event] =
+                    Some(Repetition::Jobs { first: *first, last: number, same_as: *same_as });
                 self.is_repeat[start..start + period.len()].fill(true);
             } else {
                 current = None;
@@ -160,10 +158,8 @@ impl RepetitionIndex {
             } else {
                 let (first, count) = current.get_or_insert((start, 0));
                 *count += 1;
-                for event in range.clone() {
-                    self.repetitions.remove(&event);
-                }
-                self.repetitions.insert(*first, Repetition::Tenures { count: *count });
+                self.repetitions[range.clone()].fill(None);
+                self.repetitions[*first] = Some(Repetition::Tenures { count: *count });
                 self.is_repeat[range].fill(true);
             }
             start += tenure.len();
@@ -190,8 +186,8 @@ impl RepetitionIndex {
             own.split_inclusive(|&index| events[index].kind == EventKind::Retrying).collect();
         for failures in campaigns.split(|campaign| !has_failed(campaign)) {
             let Some(repeats @ [[first, ..], ..]) = failures.get(1..) else { continue };
-            self.repetitions
-                .insert(*first, Repetition::Campaigns { client: me, count: repeats.len() });
+            self.repetitions[*first] =
+                Some(Repetition::Campaigns { client: me, count: repeats.len() });
             repeats.concat().into_iter().for_each(|event| self.is_repeat[event] = true);
         }
     }
@@ -214,8 +210,8 @@ impl RepetitionIndex {
                     if previous.replace(result) == Some(result) {
                         let (first, count) = current.get_or_insert((update[0], 0));
                         *count += 1;
-                        self.repetitions
-                            .insert(*first, Repetition::Updates { client: me, count: *count });
+                        self.repetitions[*first] =
+                            Some(Repetition::Updates { client: me, count: *count });
                         update.iter().for_each(|&event| self.is_repeat[event] = true);
                     } else {
                         current = None;

@@ -27,9 +27,13 @@ pub fn describe_allowed() -> String {
 
 /// Describes the syntax of a single entry, as a short phrase that can follow "Expected".
 pub(super) fn describe_syntax() -> String {
-    let mut keywords: Vec<&str> = FaultKind::ALL.iter().map(|kind| kind_keyword(*kind)).collect();
-    keywords.sort_unstable();
-    keywords.dedup();
+    // Inserting in order keeps a copy of the sorting algorithm out of the page's first download.
+    let mut keywords: Vec<&str> = Vec::new();
+    for keyword in FaultKind::ALL.iter().map(|kind| kind_keyword(*kind)) {
+        if let Err(index) = keywords.binary_search(&keyword) {
+            keywords.insert(index, keyword);
+        }
+    }
     let sample = example(FaultKind::Pause);
     format!("an entry like {sample}, starting with one of {}", keywords.join(", "))
 }

@@ -21,14 +21,15 @@ const next = (page: Page) => page.locator("#simulator .next-btn:visible");
 const MAX_CONTROLS = 27;
 
 for (const { width, height } of SCREENS) {
-  test(`the sentence, diagram, verdict and next button are above the fold at ${width} x ${height}`, {
+  test(`the sentence, diagram and headline are above the fold at ${width} x ${height}`, {
     tag: "@layout",
   }, async ({ page }) => {
     const errors = collectErrors(page);
     await page.setViewportSize({ width, height });
     await open(page);
     await expect(caption(page)).toHaveText("B’s write is lost.");
-    for (const part of [".sentence", ".diagram", ".cap", ".next-btn"]) {
+    // On a phone, the steps of the explanation come before the next button.
+    for (const part of [".sentence", ".diagram", ".cap", ...(width > 640 ? [".next-btn"] : [])]) {
       const box = await page.locator(part).first().boundingBox();
       expect(box!.y, part).toBeGreaterThanOrEqual(0);
       expect(box!.y + box!.height, part).toBeLessThanOrEqual(height);

@@ -13,7 +13,9 @@ const next = (page: Page) => page.locator("#simulator [data-id=next]");
 const snapshot = (page: Page) =>
   page.evaluate(() => [
     document.querySelector<HTMLCanvasElement>("#simulator canvas")?.toDataURL(),
-    ...[".cap", ".explanation", ".reason", ".bad .cap"].map((it) => document.querySelector(`#simulator ${it}`)?.textContent),
+    ...[".cap", ".explanation", ".reason", ".bad .cap"].map(
+      (it) => document.querySelector(`#simulator ${it}`)?.textContent,
+    ),
   ]);
 
 for (const query of [
@@ -88,7 +90,7 @@ test("a long run shows a pending status until it has been simulated", async ({ p
   await expect(page.getByRole("region", { name: "Steps" })).toBeHidden();
   expect(await axeViolations(page, "#simulator")).toEqual([]);
   unblock();
-  await expect(page.locator("#simulator .explanation")).toContainText("The run is truncated", { timeout: 20_000 });
+  await expect(page.locator("#simulator .reason")).toContainText("The run is truncated", { timeout: 20_000 });
   await expect(page.getByRole("region", { name: "Steps" })).toBeVisible();
   expect(errors).toEqual([]);
 });
@@ -126,7 +128,7 @@ test("Play waits for a long run and then plays it", async ({ page }) => {
 test("a long run is shown even if the worker fails to start", async ({ page }) => {
   await page.route("**/worker.js", (route) => route.abort());
   await open(page, LONG);
-  await expect(page.locator("#simulator .explanation")).toContainText("The run is truncated", { timeout: 20_000 });
+  await expect(page.locator("#simulator .reason")).toContainText("The run is truncated", { timeout: 20_000 });
 });
 
 test("an exercise answer with a long run is graded once the run has been simulated", async ({ page }) => {

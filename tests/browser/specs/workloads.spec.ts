@@ -73,7 +73,7 @@ test("the lease field accepts hours, and none for Redis", async ({ page }) => {
   await lease.fill("2 h");
   await lease.press("Enter");
   await expect(page).toHaveURL(/lease=2h/);
-  await expect(page.locator("#simulator")).toContainText("Client B had to wait 2 h.");
+  await expect(page.locator("#simulator")).toContainText("After waiting 2 h, B acquires the lock");
   await lease.fill("none");
   await lease.press("Enter");
   await expect(caption(page)).toHaveText("Client B never acquires the lock.");

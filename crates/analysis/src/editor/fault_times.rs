@@ -1,5 +1,6 @@
 //! Determines when each fault of a run starts.
 
+use crate::sort::CompactSort as _;
 use locksim_model::engine::World;
 use locksim_model::event::{Node, Observer};
 use locksim_model::{Duration, Event, Extent, Fault, FaultKind, FaultList, Time};
@@ -111,7 +112,7 @@ fn possible_faults(run: &Resolved) -> Vec<Fault> {
     }
     // List client faults before server faults. For each node, list instantaneous faults first: a
     // click on a server's lane adds that server's first fault, and these need no duration.
-    faults.sort_by_key(|fault| {
+    faults.compact_sort_by_key(|fault| {
         let node = fault.target.affected_node();
         (matches!(node, Node::Server(_)), node, fault.extent != Extent::Instant)
     });

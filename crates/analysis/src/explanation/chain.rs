@@ -11,6 +11,7 @@ use super::rival::{self, Succession};
 use super::step::{Ending, Missed, Rival, RivalAction, Step, StepKind, Takeover};
 use crate::diagnosis::{Cause, Diagnosis, Finding};
 use crate::run::{AcceptedWrite, ClientAttempt, NEVER, RejectedWrite, Run, Tenure};
+use crate::sort::CompactSort as _;
 
 /// The steps that lead to the outcome of a run.
 #[derive(Clone, PartialEq, Debug)]
@@ -30,7 +31,7 @@ impl Chain {
 
     fn new(steps: impl IntoIterator<Item = Option<Step>>, tenure: Option<usize>) -> Chain {
         let mut steps: Vec<Step> = steps.into_iter().flatten().collect();
-        steps.sort_by_key(|step| step.event);
+        steps.compact_sort_by_key(|step| step.event);
         Chain { steps, tenure, is_fallback: false }
     }
 
@@ -74,10 +75,12 @@ impl<'a> ChainBuilder<'a> {
     pub fn chain(&self) -> Chain {
         let chain = match self.diagnosis.decisive_finding() {
             Some(finding) => self.violation(finding),
-            None if self.diagnosis.class == OutcomeClass::Incomplete => Some(Chain::new([], None)),
+            None if self.diagnosis.class == OutcomeClass::Incomplete => {
+                return Chain::new([], None);
+            }
             None => self.safe_run(),
         };
-        chain.unwrap_or_else(|| self.fallback(None))
+        chain.filter(|chain| !chain.steps.is_empty()).unwrap_or_else(|| self.fallback(None))
     }
 
     /// Lists the faults that matter, and `proof`.
@@ -188,9 +191,8 @@ impl<'a> ChainBuilder<'a> {
     }
 
     /// Explains a collision of the writes of two attempts by the tenure of the earlier one.
-    fn conflict(&self, mut attempts: [&'a ClientAttempt; 2], ending: Step) -> Chain {
-        attempts.sort_by_key(|attempt| attempt.tenure);
-        let [first, next] = attempts;
+    fn conflict(&self, [one, other]: [&'a ClientAttempt; 2], ending: Step) -> Chain {
+        let [first, next] = if one.tenure <= other.tenure { [one, other] } else { [other, one] };
         let Some((index, later)) = first.tenure.zip(next.tenure).filter(|(a, b)| a < b) else {
             return self.fallback(Some(ending));
         };
@@ -251,10 +253,11 @@ impl<'a> ChainBuilder<'a> {
                 ending::abort(run, holder.attempt).filter(|step| Some(step) != ending.as_ref());
             if abort.is_some() {
                 lock = abort;
-            } else if repeats_job
-                || [&disruption, &lock, &rival, &ending].iter().all(|step| step.is_none())
+            } else if let Some(release) = holder.release()
+                && (repeats_job
+                    || [&disruption, &lock, &rival, &ending].iter().all(|step| step.is_none()))
             {
-                (disruption, lock) = (None, holder.release());
+                (disruption, lock) = (None, Some(release));
             }
         }
         Chain::new([disruption, lock, rival, ending], Some(index))

@@ -8,6 +8,7 @@ use locksim_model::{
 };
 
 use crate::run::{Interval, NEVER, Run, WriteArrival};
+use crate::sort::CompactSort as _;
 
 /// An injected fault that has left an event in the trace.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -29,7 +30,7 @@ impl ObservedFault {
     pub(super) fn all(run: &Run) -> Vec<ObservedFault> {
         let mut faults = run.setup().faults.to_vec();
         // A fault with a fixed time has only one possible event, so it must choose first.
-        faults.sort_by_key(|fault| !matches!(fault.start, Start::At(_)));
+        faults.compact_sort_by_key(|fault| !matches!(fault.start, Start::At(_)));
         let mut all: Vec<ObservedFault> = Vec::new();
         for fault in faults {
             let write = delayed_write(run, &fault);
@@ -45,7 +46,7 @@ impl ObservedFault {
                 all.push(ObservedFault::at(run, fault, event));
             }
         }
-        all.sort_by_key(|observed| observed.event);
+        all.compact_sort_by_key(|observed| observed.event);
         all
     }
 

@@ -7,6 +7,7 @@ use super::downtime::Downtime;
 use super::step::{Ending, NearMissReason, StepKind};
 use crate::diagnosis::{Cause, Diagnosis, Finding};
 use crate::run::{NEVER, Overlap, Run};
+use crate::sort::CompactSort as _;
 
 /// The outcome of a run, or one of its violations.
 #[derive(Clone, PartialEq, Debug)]
@@ -140,7 +141,7 @@ impl Headline {
     fn of_leadership(run: &Run, downtime: Option<&Downtime>) -> Headline {
         let mut terms: Vec<_> =
             run.attempts().filter_map(|attempt| Some((attempt.acquired_at?, attempt.id))).collect();
-        terms.sort_unstable();
+        terms.compact_sort();
         match (downtime.map(|downtime| downtime.span), terms.as_slice()) {
             (Some(span), _) if terms.iter().any(|(at, _)| span.from < *at && *at <= span.to) => {
                 Headline::NoLeader(span.duration())

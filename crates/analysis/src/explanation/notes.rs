@@ -230,21 +230,19 @@ impl Notes<'_> {
             .conditions
             .iter()
             .filter(|condition| is_notable(run, finding.property, condition));
-        let mut causes = self.take_unstated(finding.causes.iter().chain(conditions).copied());
-        let mut masked = Vec::new();
-        causes.retain(|cause| match *cause {
-            Cause::Fault(fault)
-                if finding.causes.len() > 1
-                    && finding.causes.contains(cause)
-                    && self.builder.faults.iter().all(|observed| observed.fault != fault) =>
-            {
-                masked.push(*cause);
-                false
-            }
-            Cause::Fault(_) | Cause::Setting(_) => true,
-        });
+        let unstated = self.take_unstated(finding.causes.iter().chain(conditions).copied());
+        let (masked, causes): (Vec<Cause>, Vec<Cause>) =
+            unstated.into_iter().partition(|cause| self.is_masked(*cause, finding));
         self.list.extend((!causes.is_empty()).then_some(Note::Causes(causes)));
         self.list.extend((!masked.is_empty()).then_some(Note::MaskedFaults(masked)));
+    }
+
+    /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
+    fn is_masked(&self, cause: Cause, finding: &Finding) -> bool {
+        cause.is_fault()
+            && finding.causes.len() > 1
+            && finding.causes.contains(&cause)
+            && self.builder.faults.iter().all(|observed| Cause::Fault(observed.fault) != cause)
     }
 
     /// Adds what the chain leaves out about the violation that it explains.
@@ -295,7 +293,9 @@ impl Notes<'_> {
 
     fn add_violation(&mut self, finding: &Finding) {
         let (run, diagnosis) = (self.run, self.builder.diagnosis);
-        let causes = self.take_unstated(finding.causes.iter().copied());
+        let unstated = self.take_unstated(finding.causes.iter().copied());
+        let (masked, causes): (Vec<Cause>, Vec<Cause>) =
+            unstated.into_iter().partition(|cause| self.is_masked(*cause, finding));
         let has = |property| diagnosis.findings.iter().any(|other| other.property == property);
         let is_obvious = match finding.property {
             Property::LateWrite => !diagnosis.class.is_violation(),
@@ -315,6 +315,7 @@ impl Notes<'_> {
         } else if !is_obvious || !causes.is_empty() {
             self.list.push(Note::Violation(headline, causes));
         }
+        self.list.extend((!masked.is_empty()).then_some(Note::MaskedFaults(masked)));
         if [Property::Stuck, Property::MissedJob].contains(&finding.property) {
             self.list.extend(self.deadlock());
         }

@@ -10,6 +10,7 @@ use super::step::{
     Blocker, Missed, Rival, RivalAction, Step, StepKind, Takeover, TakeoverDelay, TokenPair,
 };
 use crate::run::{AcceptedWrite, ClientAttempt, Run, ServiceFault, ServiceFaultKind, Tenure};
+use crate::sort::CompactSort as _;
 
 /// A holder and the client that acquires the lock after it.
 pub(super) struct Succession<'a> {
@@ -48,7 +49,7 @@ impl Succession<'_> {
             key.client == next.id && key.span.contains(run.trace.events[acquired].at)
         });
         let mut servers: Vec<_> = keys.map(|key| key.server).collect();
-        servers.sort();
+        servers.compact_sort();
         if servers.len() == run.setup().servers().into() || !self.overlaps() {
             servers.clear();
         }

@@ -20,6 +20,7 @@ pub use site::FaultSite;
 pub use statement::Statement;
 
 use crate::boundary::{Bisection, PRECISION};
+use crate::sort::CompactSort as _;
 
 /// The possible ends of the duration axis, in seconds. They are far apart so that a longer lease
 /// usually moves the bands rather than the scale, and each has round thirds and sixtieths.
@@ -197,7 +198,7 @@ impl Mapper {
     fn strip(&self, site: FaultSite, axis_end: Duration) -> Strip {
         let sweeps = self.sweeps.iter().filter(|sweep| sweep.site == site);
         let mut changes: Vec<Duration> = sweeps.flat_map(Sweep::changes).collect();
-        changes.sort_unstable();
+        changes.compact_sort();
         let mut starts: Vec<(Duration, DataOutcome)> = changes
             .into_iter()
             .filter_map(|from| Some((from, self.worst(site, from)?.1)))

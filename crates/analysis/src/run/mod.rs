@@ -9,6 +9,7 @@ mod reads;
 mod renewals;
 mod types;
 
+use crate::sort::CompactSort as _;
 pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolderReason};
 use locksim_model::event::{LockEndReason, MessageTopic, Token, Write};
@@ -252,7 +253,7 @@ impl Run {
         let rejected =
             self.rejected_writes.iter().map(|rejected| arrival(rejected.at, rejected.write, true));
         let mut all: Vec<WriteArrival> = accepted.chain(rejected).collect();
-        all.sort_by_key(|arrival| arrival.at);
+        all.compact_sort_by_key(|arrival| arrival.at);
         all
     }
 
@@ -495,7 +496,7 @@ impl Run {
 
 fn sorted_unique(clients: impl Iterator<Item = ClientId>) -> Vec<ClientId> {
     let mut all: Vec<ClientId> = clients.collect();
-    all.sort_unstable();
+    all.compact_sort();
     all.dedup();
     all
 }

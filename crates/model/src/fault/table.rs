@@ -106,8 +106,6 @@ pub struct FaultRules {
     pub search_extents: &'static [SearchExtent],
     /// The tier that determines which searches try the fault by default.
     pub search_tier: SearchTier,
-    /// The service-wide fault that this fault includes, if any.
-    implied_kind: Option<FaultKind>,
     /// Returns whether the fault can occur in a service.
     applies_to: fn(&ServiceProfile) -> bool,
     /// Returns whether a search tries the fault on a target.
@@ -181,7 +179,6 @@ const fn temporary_rules() -> FaultRules {
         extents: &[TIMED_EXTENT],
         search_extents: &[SearchExtent::AnyDuration],
         search_tier: SearchTier::Rare,
-        implied_kind: None,
         applies_to: |_| true,
         is_search_target: |_, _| true,
         mechanism: FaultMechanism::Other,
@@ -276,7 +273,6 @@ impl FaultKind {
             FaultKind::SplitBrain => FaultRules {
                 search_extents: &[SEARCH_FOREVER],
                 applies_to: has_standby,
-                implied_kind: Some(FaultKind::Failover),
                 ..temporary_or_permanent_rules()
             },
             FaultKind::Outage => {
@@ -294,7 +290,6 @@ impl FaultKind {
                 targets: &[Service],
                 search_extents: &[SearchExtent::Downtimes],
                 is_search_target: |run, _| !run.profile.persists_locks(),
-                implied_kind: Some(FaultKind::RefusingOutage),
                 ..temporary_rules()
             },
             FaultKind::ReleaseFailure => FaultRules { search_tier: Liveness, ..permanent_rules() },
@@ -377,14 +372,6 @@ impl Fault {
                 .chain(anchored)
                 .all(|id| id.index() < clients.into())
             && self.target.server().is_none_or(|id| id.number() <= profile.servers)
-    }
-
-    /// Returns the service-wide fault that this fault includes, such as the failover in a split
-    /// brain.
-    pub fn implied_fault(&self) -> Option<Fault> {
-        let kind = self.kind.rules().implied_kind?;
-        let extent = kind.rules().extents.first()?.with_amount(self.duration());
-        Some(Fault { kind, target: Target::Service, extent, start: self.start })
     }
 
     /// Returns whether the fault is still active `elapsed` after its start. Always false if the

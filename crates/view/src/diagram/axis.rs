@@ -2,6 +2,7 @@
 
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
+use locksim_analysis::sort::CompactSort as _;
 use locksim_model::Time;
 
 /// The width of an axis break, in pixels.
@@ -60,7 +61,7 @@ impl TimeAxis {
         }
         let tenure_scale = min_scale_for_tenures(runs, width);
         let mut times: Vec<Time> = runs.iter().flat_map(|run| visible_event_times(run)).collect();
-        times.sort_unstable();
+        times.compact_sort();
         times.dedup();
         let times: Vec<f64> = times.into_iter().map(seconds).collect();
         let gaps: Vec<(f64, f64)> = times.windows(2).map(|pair| (pair[0], pair[1])).collect();

@@ -31,11 +31,6 @@ pub fn backend_name(service: ServiceKind) -> &'static str {
     service_text(service).backend
 }
 
-/// Capitalizes a leading "the". Product names such as "etcd" keep their case.
-pub fn capitalize_article(text: &str) -> String {
-    text.strip_prefix("the ").map_or(text.into(), |rest| format!("The {rest}"))
-}
-
 /// Capitalizes a clause for the start of a sentence. The name "etcd" keeps its spelling, and a
 /// leading "A" becomes "Client A", so that it is not mistaken for the word "a".
 pub fn sentence_case(clause: &str) -> String {

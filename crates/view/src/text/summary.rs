@@ -2,6 +2,7 @@
 //! that a verdict can report.
 
 use locksim_analysis::Run;
+use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{
     ClientId, Duration, Extent, Fault, OutageMode, Setup, Start, StorageCheckKind, Target, Time,
     WorkloadKind,
@@ -136,7 +137,7 @@ fn reachable_servers_clause(setup: &Setup) -> Option<String> {
         .filter(|it| is_permanent_partition(it))
         .map(|it| it.target.server())
         .collect();
-    unreachable.sort_unstable();
+    unreachable.compact_sort();
     unreachable.dedup();
     let total = usize::from(setup.servers());
     match total.saturating_sub(unreachable.len()) {

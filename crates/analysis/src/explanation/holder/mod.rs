@@ -3,7 +3,7 @@
 mod lock_end;
 mod survival;
 
-use locksim_model::event::MessageTopic;
+use locksim_model::event::{LockEndReason, MessageTopic};
 use locksim_model::{
     ClientId, Duration, Event, EventKind, FaultKind, RenewalPolicy, RunEndReason, Target, Time,
 };
@@ -13,6 +13,7 @@ use super::faults::ObservedFault;
 use super::step::{Disruption, LockEnd, Progress, Step, StepKind};
 use crate::diagnosis::Cause;
 use crate::run::{ClientAttempt, NEVER, Run, Tenure};
+use crate::sort::CompactSort as _;
 
 /// Work that takes longer than this is worth a step of its own.
 const LONG_WORK: Duration = Duration::from_secs(1);
@@ -47,7 +48,7 @@ impl<'a> Holder<'a> {
         let attempt = run.attempts().find(|attempt| attempt.tenure == Some(index));
         let mut faults = faults.to_vec();
         faults.retain(|fault| fault.affects(client, run) && fault.overlaps(span.from, span.to));
-        faults.sort_by_key(|observed| {
+        faults.compact_sort_by_key(|observed| {
             let is_partial = matches!(observed.fault.target, Target::Connection(_, Some(_)));
             let is_cause = causes.contains(&Cause::Fault(observed.fault));
             (!is_cause, is_partial, std::cmp::Reverse(observed.fault.duration()))
@@ -88,6 +89,7 @@ impl<'a> Holder<'a> {
 
     /// Returns the step for an ordinary release, which matters if the next holder repeats the job.
     pub fn release(&self) -> Option<Step> {
+        self.tenure.end_reason.filter(|reason| *reason == LockEndReason::Released)?;
         self.ended(None, LockEnd::Released(self.tenure.span.duration())).lock
     }
 
@@ -149,8 +151,11 @@ impl<'a> Holder<'a> {
             .then_some(Step { event, kind })
     }
 
+    /// Returns whether the client learns of the grant while it still has the lock.
     fn is_used(&self) -> bool {
-        self.attempt.tenure == Some(self.index) || self.run.is_reacquired_by_renewal(self.tenure)
+        let is_in_time = self.attempt.acquired_at <= Some(self.tenure.span.to);
+        self.attempt.tenure == Some(self.index) && is_in_time
+            || self.run.is_reacquired_by_renewal(self.tenure)
     }
 
     fn renewal_policy(&self) -> RenewalPolicy {

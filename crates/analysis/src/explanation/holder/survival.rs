@@ -39,6 +39,7 @@ impl Holder<'_> {
             }
 
             (_, Some(step)) => self.protection(fault, step.event),
+            _ if self.writes_before_revocation() => self.protection(None, self.tenure.event),
             _ if is_stuck || run.workload().is_leader() => self
                 .protection(None, self.tenure.event)
                 .or(Some((self.tenure.event, Protection::Undisturbed)).filter(|_| !is_stuck)),

@@ -7,6 +7,7 @@ use locksim_analysis::annotation::{
     WorkAnnotation, WriteAcceptance, WriteRejection,
 };
 use locksim_analysis::run::DelayedMessage;
+use locksim_analysis::sort::CompactSort as _;
 use locksim_analysis::{Run, annotate};
 use locksim_model::event::{LockEndReason, Write};
 use locksim_model::{ClientId, Duration, Route, Setup, StorageCheckKind, Time};
@@ -55,7 +56,7 @@ pub fn select_keyframes(run: &Run) -> Vec<Keyframe> {
                 .highlighted(KeyframeKind::NeverAcquired),
         );
     }
-    keyframes.sort_by_key(|keyframe| keyframe.at);
+    keyframes.compact_sort_by_key(|keyframe| keyframe.at);
     keyframes.insert(
         0,
         Keyframe::new(Time::ZERO, intro_caption(run.workload()).into())

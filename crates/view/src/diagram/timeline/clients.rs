@@ -1,7 +1,5 @@
 //! Draws the client lanes: what each client believes, and the faults that affect it.
 
-use std::collections::BTreeSet;
-
 use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
 use locksim_model::ClientId;
 use locksim_model::{Route, Time};
@@ -18,7 +16,7 @@ use crate::text::labels::BubbleKind;
 
 impl DiagramBuilder<'_> {
     pub fn draw_clients(&mut self) {
-        let mut abort_marks = BTreeSet::new();
+        let mut abort_marks = Vec::new();
         for client in self.visible_attempts() {
             let lane = self.lanes.client(client.id);
             self.draw_wait(lane, client);
@@ -389,15 +387,12 @@ impl DiagramBuilder<'_> {
 
     /// Marks the point at which a client aborts. A standby can abort thousands of times, so `drawn`
     /// records the positions that already have a mark, in multiples of its width.
-    fn draw_abort(
-        &mut self,
-        lane: Lane,
-        client: &ClientAttempt,
-        drawn: &mut BTreeSet<(ClientId, i32)>,
-    ) {
+    fn draw_abort(&mut self, lane: Lane, client: &ClientAttempt, drawn: &mut Vec<(ClientId, i32)>) {
         const WIDTH: f64 = 4.0;
         let Some((at, _)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) else { return };
-        if drawn.insert((client.id, (self.x(at) / WIDTH) as i32)) {
+        let mark = (client.id, (self.x(at) / WIDTH) as i32);
+        if !drawn.contains(&mark) {
+            drawn.push(mark);
             let corner = (self.x(at) - 1.0, lane.top - 4.0);
             self.rect(
                 Layer::Marker,

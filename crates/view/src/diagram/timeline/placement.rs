@@ -1,5 +1,6 @@
 //! Places labels after the rest of the diagram has been laid out.
 
+use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{ClientId, Time};
 
 use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
@@ -129,7 +130,7 @@ impl DiagramBuilder<'_> {
     /// Places the queued elements in priority order, omitting any that do not fit.
     pub fn place_labels(&mut self) {
         let mut requests = std::mem::take(&mut self.requests);
-        requests.sort_by_key(|(priority, _)| *priority);
+        requests.compact_sort_by_key(|(priority, _)| *priority);
         for (_, request) in requests {
             match request {
                 PlacementRequest::Label(alternatives) => {

@@ -1,6 +1,7 @@
 //! Draws the Redlock servers as thin strips or as separate lanes.
 
 use locksim_analysis::run::{ServerKey, ServiceFault, ServiceFaultKind, Tenure};
+use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{ServerId, Time};
 
 use super::lanes::Lane;
@@ -155,7 +156,7 @@ impl DiagramBuilder<'_> {
         let within = |at: &Time| *at > key.span.from && *at < key.span.to;
         let mut edges: Vec<Time> = changes.filter(within).collect();
         edges.extend([key.span.from, key.span.to]);
-        edges.sort_unstable();
+        edges.compact_sort();
         for (index, pair) in edges.windows(2).enumerate() {
             let (from, to) = (pair[0], pair[1]);
             if !self.has_reached(from) {

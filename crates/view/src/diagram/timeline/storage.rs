@@ -2,6 +2,7 @@
 //! it is overwritten.
 
 use locksim_analysis::run::{AcceptedWrite, NEVER, RejectedWrite};
+use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{ClientId, StorageCheckKind, WorkloadKind};
 
 use super::builder::outline_color;
@@ -199,7 +200,7 @@ impl DiagramBuilder<'_> {
         if victims.is_empty() {
             victims.clone_from(&overwrite.overwritten);
         }
-        victims.sort_unstable();
+        victims.compact_sort();
         victims.dedup();
         let candidates = labels::lost_update(&victims, overwrite.write.client);
         let anchor = LabelAnchor::Beside(left - 8.0, right + 8.0);

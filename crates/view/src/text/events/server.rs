@@ -8,8 +8,7 @@ use locksim_model::{OutageMode, ServerId};
 
 use super::{Narrator, duration_suffix};
 use crate::text::names::{
-    capitalize, capitalize_article, format_early_expiry, format_exact, format_thousands,
-    sentence_case, server_name,
+    capitalize, format_early_expiry, format_exact, format_thousands, sentence_case, server_name,
 };
 use crate::text::phrases::spell_number;
 use crate::text::services::clock_clause;
@@ -17,7 +16,7 @@ use crate::text::services::clock_clause;
 impl Narrator<'_> {
     pub(super) fn log_server(&self, server: ServerId, annotation: ServerAnnotation) -> String {
         let (service, name) = (self.service_text.name, server_name(server, self.setup));
-        let backend = capitalize_article(self.service_text.backend);
+        let backend = sentence_case(self.service_text.backend);
         let (profile, election) = (self.setup.profile(), self.service_text.election.as_ref());
         let mechanisms = &self.service_text.mechanisms;
         let is_timed_by_server =
@@ -106,7 +105,7 @@ impl Narrator<'_> {
         annotation: ServerAnnotation,
     ) -> Option<String> {
         let (service, is_multi_server) = (self.service_text.name, self.setup.servers() > 1);
-        let backend = capitalize_article(self.service_text.backend);
+        let backend = sentence_case(self.service_text.backend);
         Some(match annotation {
             ServerAnnotation::ClockJumped { displaced, .. } => {
                 let effect = match displaced {

@@ -19,6 +19,8 @@ use crate::text::settings::describe_setting;
 
 impl VerdictWriter<'_> {
     pub(super) fn note(&self, note: &Note) -> String {
+        let is_job = self.run.workload().is_scheduled();
+        let total = |count, what: &str| format!("in total, {} {what}", spell_number(count));
         sentence(&match note {
             Note::Causes(causes) => {
                 let heading = if causes.len() == 1 { "another cause" } else { "other causes" };
@@ -44,11 +46,7 @@ impl VerdictWriter<'_> {
                 self.stop_reason(*reason)
             ),
             Note::Rejection(rejected) => {
-                let result = if rejected.write.period.is_some() {
-                    "no email arrives twice"
-                } else {
-                    "nothing is lost"
-                };
+                let result = if is_job { "no email arrives twice" } else { "nothing is lost" };
                 format!(
                     "{result}. {}",
                     describe_rejection(&rejected.write, rejected.reason, self.setup)
@@ -61,15 +59,8 @@ impl VerdictWriter<'_> {
                 )
             }
             Note::DeletedOtherKey { by, holder } => self.lock_end(*holder, LockEnd::DeletedBy(*by)),
-            Note::LostUpdates(count) => format!(
-                "in total, {} writes replace data that their sender has not read",
-                spell_number(*count as usize)
-            ),
             Note::WaiterRetries(client) => {
                 format!("{client} gives up waiting, and later asks for the lock again")
-            }
-            Note::Rejections(count) if self.run.workload().is_scheduled() => {
-                format!("in total, {} emails are dropped", spell_number(*count))
             }
             Note::RenewedOtherKey { by, holder } => {
                 format!("{by} renews {holder}’s key as its own")
@@ -79,16 +70,16 @@ impl VerdictWriter<'_> {
                 "{client}’s library acquires the lock again, without telling {client} that it had lost the lock"
             ),
             Note::Retry(client, outcome) => retry_clause(*client, *outcome),
-            Note::Rejections(count) => {
-                format!("in total, {} writes are rejected", spell_number(*count))
+            Note::Rejections(count) if is_job => total(*count, "emails are dropped"),
+            Note::Rejections(count) => total(*count, "writes are rejected"),
+            Note::LostUpdates(count) => {
+                total(*count as usize, "writes replace data that their sender has not read")
             }
             Note::Protected => format!(
                 "storage {}, which protects the data at any timing",
                 storage_check_predicate(self.setup.check.kind())
             ),
-            Note::LuckyTiming if self.run.workload().is_scheduled() => {
-                "this time, no email arrives twice".into()
-            }
+            Note::LuckyTiming if is_job => "this time, no email arrives twice".into(),
             Note::LuckyTiming => "nothing is lost, but only by luck".into(),
             Note::LuckyPool => {
                 "this is luck: it depends on which connections the pool picks. Try another seed"
@@ -103,18 +94,8 @@ impl VerdictWriter<'_> {
                 format_approx(overlap.span.duration())
             ),
             Note::RecurringMisses => "jobs keep being missed, even without a fault".into(),
-            Note::MissedJobs(count) => {
-                format!("in total, {} jobs are missed", spell_number(*count as usize))
-            }
-            Note::Stepdown(StepdownEffect::Unnecessary) => {
-                "continuing would have been safe this time, but a leader cannot know that".into()
-            }
-            Note::Stepdown(StepdownEffect::TooLate) => {
-                "the leader steps down only after its lease has expired, too late to be safe".into()
-            }
-            Note::Stepdown(StepdownEffect::PreservedSafety) => {
-                "stepping down trades availability for safety".into()
-            }
+            Note::MissedJobs(count) => total(*count as usize, "jobs are missed"),
+            Note::Stepdown(effect) => stepdown_clause(*effect).into(),
             Note::NoCandidates => {
                 "a leader that steps down does not campaign again, so no candidate is left".into()
             }
@@ -211,6 +192,18 @@ impl VerdictWriter<'_> {
             Some(duration) if reasons.is_empty() => format!("{subject} for {duration}"),
             Some(duration) => format!("{subject} for {duration}, {partly}because {reasons}"),
         }
+    }
+}
+
+fn stepdown_clause(effect: StepdownEffect) -> &'static str {
+    match effect {
+        StepdownEffect::Unnecessary => {
+            "continuing would have been safe this time, but a leader cannot know that"
+        }
+        StepdownEffect::TooLate => {
+            "the leader steps down only after its lease has expired, too late to be safe"
+        }
+        StepdownEffect::PreservedSafety => "stepping down trades availability for safety",
     }
 }
 

@@ -257,6 +257,24 @@ fn pause_within_the_lease_is_not_credited_to_the_grace_period() {
     assert_explains("service=consul&lease=15&pause=14", &["15 s lease outlasts"], &["twice"]);
 }
 
+#[test]
+fn client_that_learns_of_its_lock_too_late_is_not_said_to_work() {
+    assert_explains(
+        "service=chubby&scenario=overrun&renew=off&check=on&abort=on&jitter=5000&seed=2510891550",
+        &["does not learn in time"],
+        &["works for"],
+    );
+}
+
+#[test]
+fn lease_that_expires_without_a_fault_is_explained() {
+    assert_explains(
+        "service=redis&scenario=custom&lease=1.25&check=on&jitter=250&client-a=renews",
+        &["1. The lease expires by B’s clock"],
+        &[],
+    );
+}
+
 /// Returns the phrases of which a verdict must have one if it names `cause`.
 fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
     let phrases: &[&str] = match cause {

@@ -13,7 +13,7 @@ use locksim_test_support::{
 use locksim_view::diagram::{Scene, export};
 use locksim_view::text::{log_text, run_summary};
 
-use crate::support::{Analyze as _, verdict_text};
+use crate::support::{Analyze as _, verdict_of, verdict_text};
 
 #[test]
 fn verdict_states_outcome_and_cause() {
@@ -230,7 +230,10 @@ fn comma_is_decimal_separator_unless_ambiguous() {
 fn verdict_agrees_with_trace_table_and_json_export() {
     for params in sample(any_setups()).take(sweep::input_count(3_000)) {
         let trace = run(params);
-        let (verdict, outcome) = (verdict_text(&trace), &trace.outcome);
+        let (verdict, outcome) = (verdict_of(&trace.analyzed()), &trace.outcome);
+        // One note is about faults that do not occur, and says so.
+        let lines = verdict.lines().filter(|line| !line.contains("this run never reaches"));
+        let verdict = lines.fold(verdict.title.clone(), |text, line| text + " " + &line);
         let claim = |phrase: &str, is_true: bool| {
             assert!(
                 is_true || !verdict.contains(phrase),
@@ -299,39 +302,54 @@ fn verdict_agrees_with_trace_table_and_json_export() {
         claim("Nothing is written", outcome.accepted == 0);
         claim("write is lost", outcome.lost_updates > 0);
         claim("are lost", outcome.lost_updates > 0);
-        for client in params.resolve().setup().client_ids() {
-            let did = |is: fn(EventKind) -> bool| {
-                trace.events.iter().any(|it| it.client() == Some(client) && is(it.kind))
-            };
-            let wrote = did(|kind| kind == EventKind::WriteReplyReceived { accepted: true });
-            claim(
-                &format!("Client {client} pauses"),
-                did(|kind| matches!(kind, EventKind::Paused { .. })),
-            );
-            claim(&format!("{client}’s work hangs forever"), did(|kind| kind == EventKind::Hung));
-            claim(
-                &format!("{client} releases the lock as it exits"),
-                did(|kind| matches!(kind, EventKind::ShutDown { .. })),
-            );
-            claim(
-                &format!("{client} reads the file, then crashes"),
-                did(|kind| kind == EventKind::Crashed),
-            );
-            claim(
-                &format!("{client} aborts when it sees that its lease has expired"),
-                trace.events.iter().any(|it| {
-                    it.client() == Some(client)
-                        && matches!(it.kind, EventKind::Aborted { .. })
-                        && has_lease_expired(&trace, it)
-                }),
-            );
-            claim(&format!("{client} retries"), did(|kind| kind == EventKind::Retrying));
-            claim(&format!("{client} must retry"), !wrote);
-            claim(&format!("{client} fails to write"), !wrote);
-        }
+        assert_steps_agree_with_clients(&trace);
         if trace.events.len() < 100 {
             assert_table_and_json_agree_with_verdict(trace.resolved);
         }
+    }
+}
+
+/// Asserts that each client has done what the verdict says about it.
+fn assert_steps_agree_with_clients(trace: &SimulatedRun) {
+    let verdict = verdict_of(&trace.analyzed());
+    // The other notes can name a fault that the run never reaches.
+    let retries = verdict
+        .notes
+        .iter()
+        .filter(|note| note.contains("retr") || note.contains("fails to write"));
+    let sentences: Vec<&String> =
+        verdict.steps.iter().map(|step| &step.text).chain(retries).collect();
+    for client in trace.setup.client_ids() {
+        let subjects =
+            [format!("Client {client} "), format!("Leader {client} "), format!("{client}’s work ")];
+        let claim = |phrase: &str, is_true: bool| {
+            let says = |text: &&&String| {
+                text.contains(phrase) && subjects.iter().any(|subject| text.starts_with(subject))
+            };
+            let sentence = sentences.iter().find(says);
+            assert!(
+                is_true || sentence.is_none(),
+                "{sentence:?}\n{}",
+                query_string(trace.params())
+            );
+        };
+        let events = || trace.events.iter().filter(|event| event.client() == Some(client));
+        let did = |is: fn(EventKind) -> bool| events().any(|event| is(event.kind));
+        let wrote = did(|kind| kind == EventKind::WriteReplyReceived { accepted: true });
+        claim("pauses", did(|kind| matches!(kind, EventKind::Paused { .. })));
+        claim("resumes", did(|kind| kind == EventKind::Resumed));
+        claim("hangs", did(|kind| kind == EventKind::Hung));
+        claim("shut down", did(|kind| matches!(kind, EventKind::ShutDown { .. })));
+        claim("crashes", did(|kind| kind == EventKind::Crashed));
+        claim(
+            "sees that its lease has expired",
+            events().any(|event| {
+                matches!(event.kind, EventKind::Aborted { .. }) && has_lease_expired(trace, event)
+            }),
+        );
+        claim("retries and", did(|kind| kind == EventKind::Retrying));
+        claim("must retry", !wrote);
+        claim("fails to write", !wrote);
     }
 }
 
@@ -339,8 +357,7 @@ fn assert_table_and_json_agree_with_verdict(run: locksim_params::Resolved) {
     let json: serde_json::Value =
         serde_json::from_str(&export::json(&Run::of(&run), "")).expect("JSON");
     // The table classifies runs without recording a trace.
-    let (class, page) =
-        (Outcome::of(run.setup()).class(), crate::support::verdict_of(&Run::of(&run)));
+    let (class, page) = (Outcome::of(run.setup()).class(), verdict_of(&Run::of(&run)));
     assert_eq!(json["outcome"]["headline"], class.keyword());
     assert_eq!(
         json["verdict"],
