@@ -57,6 +57,8 @@ impl<'a> Holder<'a> {
             tenure.event,
             |event| matches!(event.kind, EventKind::LockEnded { client: id, .. } if id == client),
         );
+        // A fault at the very time of the end can still come after it.
+        faults.retain(|fault| end_event.is_none_or(|end| fault.event <= end));
         let attempt = attempt.unwrap_or_else(|| run.attempt_at(client, span.from));
         Holder { run, client, index, tenure, attempt, end_event, faults }
     }

@@ -275,6 +275,15 @@ fn lease_that_expires_without_a_fault_is_explained() {
     );
 }
 
+#[test]
+fn fault_just_after_the_expiry_is_not_its_cause() {
+    assert_explains(
+        "service=chubby&scenario=failover&storage=conditional&work=24.368&latency=5000",
+        &["lease expires"],
+        &["loses its master"],
+    );
+}
+
 /// Returns the phrases of which a verdict must have one if it names `cause`.
 fn phrases_for(cause: Cause, run: &Run) -> Vec<String> {
     let phrases: &[&str] = match cause {

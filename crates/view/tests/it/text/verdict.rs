@@ -129,11 +129,12 @@ fn verdict_reports_no_wait_if_crash_blocked_nobody() {
     }
 }
 
-/// Returns whether every lease in the event's attempt had expired by the time of the event.
+/// Returns whether every earlier lease in the event's attempt had expired by the time of the event.
 fn has_lease_expired(trace: &SimulatedRun, event: &Event) -> bool {
+    let earlier = trace.events.iter().take_while(|other| *other != event);
     let mut own =
-        trace.events.iter().filter(|it| (it.actor, it.attempt) == (event.actor, event.attempt));
-    own.all(|it| match it.kind {
+        earlier.filter(|other| (other.actor, other.attempt) == (event.actor, event.attempt));
+    own.all(|other| match other.kind {
         EventKind::Acquired { until, .. } | EventKind::Renewed { until } => until <= event.at,
         _ => true,
     })
