@@ -40,7 +40,7 @@ function write(folder, files) {
 function pack(files) {
   const groups = {};
   for (const [name, bytes] of files) {
-    const group = /^split_(?!page|common)|\.html$/.test(name) ? name.split(".")[0] : "program";
+    const group = /^split_(?!page|common|figure)|\.html$/.test(name) ? name.split(".")[0] : "program";
     groups[group] ??= [];
     groups[group].push([name, bytes]);
   }

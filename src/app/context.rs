@@ -10,6 +10,7 @@ use super::controllers::navigator::Navigator;
 use super::controllers::next_step::NextStep;
 use super::controllers::playback::Playback;
 use super::controllers::resizer::Resizer;
+use super::controllers::tools::Tools;
 use super::state::drag::DragState;
 use super::state::panels::PanelState;
 use super::state::player::PlayerState;
@@ -34,6 +35,7 @@ pub fn provide(query_string: &str, placement: Placement) {
     bridge.add(Navigator::from_context());
     bridge.add(Resizer::from_context());
     bridge.add(NextStep::from_context());
+    bridge.add(Tools::from_context());
     quiz.reset(url, run);
 }
 
@@ -93,6 +95,10 @@ pub fn use_navigator() -> Navigator {
 }
 
 pub fn use_resizer() -> Resizer {
+    expect_context()
+}
+
+pub fn use_tools() -> Tools {
     expect_context()
 }
 

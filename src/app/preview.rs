@@ -23,11 +23,11 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
     let width = f64::from(stage.client_width());
     let scene = Scene::try_quick(SceneSpec::of(query), Placement::Page).filter(|_| width > 0.0)?;
     let handles: &[_] = if scene.run.is_client_view { &[] } else { &HandleKind::ALL };
-    let diagram = scene.diagram_with_handles(handles, width);
+    let diagram = scene.marked_diagram(handles, width);
 
     let canvas = stage.owner_document()?.create_element("canvas").ok()?;
     canvas.set_attribute("role", "img").ok()?;
-    canvas.set_attribute("aria-label", &format!("Timeline. {}", scene.verdict.title)).ok()?;
+    canvas.set_attribute("aria-label", &format!("Timeline. {}", scene.title())).ok()?;
     let theme = if browser::is_dark() { Theme::Dark } else { Theme::Light };
     let ratio = web_sys::window()?.device_pixel_ratio();
     paint(canvas.unchecked_ref(), (diagram.width, diagram.height), &diagram.shapes, theme, ratio);
@@ -35,9 +35,9 @@ fn render_preview(query: &ResolvedQuery) -> Option<()> {
 
     find("#simulator .intro")?.set_text_content(Some(&premise(scene.run.setup())));
     find("#simulator .sentence")?.set_text_content(Some(&run_summary(&scene.run)));
-    find("#simulator .cap")?.set_text_content(Some(&scene.verdict.title));
+    find("#simulator .cap")?.set_text_content(Some(&scene.title()));
     render_reason(&scene.verdict)?;
-    find("#simulator .strip")?.set_class_name(if scene.verdict.is_failure {
+    find("#simulator .strip")?.set_class_name(if scene.title_is_failure() {
         "strip bad"
     } else {
         "strip"
@@ -60,7 +60,7 @@ fn render_reason(verdict: &Verdict) -> Option<()> {
     reason.set_text_content(None);
     let list = append(&reason, "ol", "")?;
     for step in &verdict.steps {
-        append(&list, "li", &step.text)?;
+        append(&append(&list, "li", "")?, "span", &step.text)?;
     }
     if !verdict.notes.is_empty() {
         append(&reason, "p", &verdict.notes.join(" "))?;

@@ -77,7 +77,7 @@ fn slide_svg(preset: &ResolvedQuery) -> String {
     const WIDTH: f64 = 1_256.0;
     let scene = Scene::of(preset, Placement::Embedded);
     if preset.view.quiz.is_none() && preset.view.controls != Controls::NONE {
-        return svg(&scene.diagram_with_handles(&HandleKind::ALL, WIDTH), "");
+        return svg(&scene.marked_diagram(&HandleKind::ALL, WIDTH), "");
     }
-    svg(&scene.static_or_quiz_diagram(preset.view.quiz, WIDTH), "")
+    svg(&scene.marked_or_quiz_diagram(preset.view.quiz, WIDTH), "")
 }

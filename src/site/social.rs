@@ -2,7 +2,9 @@
 
 use locksim_params::Resolved;
 use locksim_view::diagram::export::rasterize;
-use locksim_view::diagram::{ColorRole, Diagram, Scene, Shape, Style, Text, Theme, svg_file};
+use locksim_view::diagram::{
+    ColorRole, Diagram, Point, Rect, Scene, Shape, Style, Text, Theme, svg_file,
+};
 use resvg::tiny_skia::Pixmap;
 
 /// The size of a link preview, in pixels.
@@ -20,17 +22,17 @@ pub fn bitmaps() -> [(&'static str, Pixmap); 1] {
 fn link_preview_svg() -> String {
     let scene = Scene::new(Resolved::default());
     let (width, height) = (f64::from(PREVIEW_SIZE.0), f64::from(PREVIEW_SIZE.1));
-    let diagram = scene.static_diagram(width - 2.0 * MARGIN);
+    let diagram = scene.marked_diagram(&[], width - 2.0 * MARGIN);
     let text = |content: &str, y: f64, size: i32, is_bold: bool, color: ColorRole| {
-        Shape::Text(Text { is_bold, ..Text::new(content, (MARGIN, y), size, color) })
+        Shape::Text(Text { is_bold, ..Text::new(content, Point::new(MARGIN, y), size, color) })
     };
-    let corners = vec![(0.0, 0.0), (width, 0.0), (width, height), (0.0, height)];
+
     let mut shapes = vec![
-        Shape::Polygon { corners, style: Style::fill(ColorRole::Background) },
+        Shape::rect(Rect::new(0.0, 0.0, width, height), Style::fill(ColorRole::Background)),
         text("Distributed lock simulator", 54.0, 38, true, ColorRole::Foreground),
     ];
     let top = 84.0;
-    shapes.extend(diagram.shapes.iter().map(|shape| shape.translated((MARGIN, top))));
+    shapes.extend(diagram.shapes.iter().map(|shape| shape.translated(MARGIN, top)));
     let below = top + diagram.height;
     shapes.push(text(&scene.verdict.title, below + 26.0, 34, true, ColorRole::Danger));
     for (row, line) in (0..).zip(scene.verdict.lines()) {

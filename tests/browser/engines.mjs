@@ -122,11 +122,16 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
       await expectText(".cap", "B’s write is safe.");
     });
 
+    async function useTool(name) {
+      await (await find("[data-id=Tools]")).click();
+      await (await find(`[data-id='${name}']`)).click();
+    }
+
     test("enters and leaves the client view", async () => {
       await open();
-      await (await find(".toolbar [role=switch]")).click();
+      await useTool("See it as A");
       await expectText(".cap", "To A, everything looks fine.");
-      await (await find(".toolbar [role=switch]")).click();
+      await (await find(".chip")).click();
       await expectText(".cap", "B’s write is lost.");
     });
 
@@ -160,15 +165,14 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("clicking a step seeks to it and keeps the diagram in view", async () => {
       await open("?service=redlock&scenario=clock-jump");
-      await (await find("[data-id=all]")).sendKeys(Key.ENTER);
-      await expectText(".log:not(.story)", "The clock on redis 3 jumps forward by 6 s.");
+      await expectText(".log", "The clock on redis 3 jumps forward by 6 s.");
       const step = await page.findElement(
-        By.xpath("//ol[not(contains(@class, 'story'))]//button[contains(., 'Storage accepts A')]"),
+        By.xpath("//ol[@class='log']//button[contains(., 'Storage accepts A')]"),
       );
       // WebDriver's own scrolling does not account for the sticky diagram.
       await page.executeScript((step) => step.scrollIntoView({ block: "end" }), step);
       await page.actions().move({ origin: step }).click().perform();
-      await expectText(".log:not(.story) [aria-current=step]", "Storage accepts A");
+      await expectText(".log [aria-current=step]", "Storage accepts A");
       assert.ok(
         await page.executeScript(() => document.querySelector(".diagram").getBoundingClientRect().bottom > 300),
       );
@@ -191,22 +195,22 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
 
     test("opens and closes a comparison", async () => {
       await open("?pause=9");
-      const compare = await page.findElement(By.xpath("//button[.='Compare']"));
-      await compare.click();
-      await expectText(".comparison", "B’s write is safe.");
-      await compare.click();
+      await useTool("Compare");
+      await expectText(".cap", "Below: B’s write is safe.");
+      await page.actions().sendKeys(Key.ESCAPE).perform();
       await page.wait(async () => !(await page.getCurrentUrl()).includes("compare"), 5_000);
     });
 
     test("adds a fault, edits it and undoes the edit", async () => {
       await open("?scenario=normal");
-      await (await page.findElement(By.xpath("//button[.='Faults']"))).click();
+      await useTool("Faults");
       await (await find(".panel .btn")).click();
       await expectText(".cap", "B’s write is lost.");
       const duration = await find("input[aria-label='Duration in seconds']");
       await duration.sendKeys(Key.chord(Key.CONTROL, "a"));
       await duration.sendKeys("3", Key.ENTER);
       await expectText(".cap", "Nothing is lost.");
+      await (await find("[data-id=Tools]")).click();
       await (await page.findElement(By.xpath("//button[.='Undo']"))).click();
       await expectText(".cap", "B’s write is lost.");
     });

@@ -13,10 +13,16 @@ export const diagram = (page: Page) => page.locator("#simulator:not(.waiting) .d
 /** Locates the caption, which shows the verdict or describes the current event. */
 export const caption = (page: Page) => page.locator("#simulator .cap");
 
-/** Switches from the key steps to the full step log and returns the log. */
-export async function showAllSteps(page: Page) {
-  await page.getByRole("button", { name: "Show all steps" }).click();
-  return page.locator(".log:not(.story)");
+/** Locates the step log. */
+export const stepLog = (page: Page) => page.locator(".log");
+
+/** Locates the button of the Tools menu. */
+export const toolsButton = (page: Page) => page.getByRole("button", { name: "Tools", exact: true });
+
+/** Presses a button in the Tools menu. */
+export async function useTool(page: Page, name: string) {
+  await toolsButton(page).click();
+  await page.locator("#tools-menu").getByRole("button", { name, exact: true }).click();
 }
 
 /** The phone and the laptop for which the first screen is designed. */

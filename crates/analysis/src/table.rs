@@ -1,9 +1,12 @@
 //! The comparison table: the outcome of every lock service in every scenario.
 
 use locksim_model::engine::{OutcomeTracker, StepBudget, World};
-use locksim_model::{OutcomeClass, ServiceKind, Setup, StorageCheckKind, WorkloadKind};
+use locksim_model::{
+    ClientId, Fault, FaultKind, OutcomeClass, RenewalPolicy, ServiceKind, Setup, StorageCheckKind,
+    WorkloadKind,
+};
 use locksim_params::presets::with_service_defaults;
-use locksim_params::{Params, Resolved, Scenario};
+use locksim_params::{Params, Resolved, Scenario, schema};
 
 /// Returns the service and scenario of each table cell, row by row, for the workload in which each
 /// client makes one update.
@@ -31,19 +34,87 @@ pub fn best_storage_check(params: &Params) -> StorageCheckKind {
     }
 }
 
-/// Returns the run for one cell of the comparison table. It uses `params` with the given service
-/// and scenario, and with the given storage check if the service supports it.
-///
-/// Fencing tokens are sent with reads too. On writes alone, they protect against some pause
-/// durations but not others, which a single run would hide.
+/// The storage check that a reader selects for the whole table.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
+pub enum TableCheck {
+    /// Storage accepts every write.
+    #[default]
+    Unchecked,
+    /// Writes carry a fencing token, as with the Fencing switch.
+    Fencing,
+    /// Reads and writes carry a fencing token.
+    FencedReads,
+    /// Each service has its [`best_storage_check`], and sends any token with reads too.
+    Best,
+}
+
+impl TableCheck {
+    /// All choices, from the weakest to the strongest.
+    pub const ALL: [TableCheck; 4] =
+        [TableCheck::Unchecked, TableCheck::Fencing, TableCheck::FencedReads, TableCheck::Best];
+
+    /// Returns the storage check that this choice asks of a service, which may not support it.
+    pub fn requested(self, params: &Params) -> StorageCheckKind {
+        match self {
+            TableCheck::Unchecked => StorageCheckKind::Unchecked,
+            TableCheck::Fencing | TableCheck::FencedReads => StorageCheckKind::Fencing,
+            TableCheck::Best => best_storage_check(params),
+        }
+    }
+}
+
+/// Returns the run for one cell of the table. A service that does not support `check` stays
+/// unprotected.
 pub fn run_for_cell(
     params: &Params,
     service: ServiceKind,
     scenario: Scenario,
-    storage: StorageCheckKind,
+    check: TableCheck,
 ) -> Resolved {
-    let fence_reads = storage == StorageCheckKind::Fencing && !params.workload.is_scheduled();
-    Params { service, scenario, storage, fence_reads, ..*params }.resolve()
+    let params = Params { scenario, ..column_params(params, service) };
+    let storage = Some(check.requested(&params)).filter(|&it| params.supports_storage_check(it));
+    let storage = storage.unwrap_or(StorageCheckKind::Unchecked);
+    let fence_reads = storage == StorageCheckKind::Fencing
+        && check != TableCheck::Fencing
+        && !params.workload.is_scheduled();
+    Params { storage, fence_reads, ..params }.resolve()
+}
+
+/// An assumption that a scenario's name does not state, although it can decide the outcome.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Assumption {
+    /// Client A works for longer than its lease, and nothing renews the lease.
+    NoRenewal,
+    /// Client A stops renewing when it sends its write.
+    RenewsUntilWrite,
+    /// Client A keeps working after its lease has expired by its own clock.
+    IgnoresExpiry,
+    /// Client A reaches only a bare majority of the servers.
+    BareMajority,
+    /// A replica takes over before it has received the lock.
+    LaggingReplica,
+}
+
+/// Returns the assumption that the run of a cell makes, if any.
+pub fn assumption(run: &Resolved) -> Option<Assumption> {
+    let (params, setup) = (run.params(), run.setup());
+
+    let hides_server =
+        |fault: &Fault| fault.kind == FaultKind::Partition && fault.target.server().is_some();
+    if setup.faults.iter().any(hides_server) {
+        Some(Assumption::BareMajority)
+    } else if params.scenario == Scenario::Failover && (schema::LAG.is_relevant)(params) {
+        Some(Assumption::LaggingReplica)
+    } else if !setup.profile().expires() {
+        None
+    } else if setup.clients[ClientId::A].renewal == RenewalPolicy::UntilWrite {
+        Some(Assumption::RenewsUntilWrite)
+    } else if params.scenario == Scenario::Partition && !params.abort_on_lease_loss {
+        Some(Assumption::IgnoresExpiry)
+    } else {
+        (params.scenario == Scenario::Overrun && !setup.has_renewals())
+            .then_some(Assumption::NoRenewal)
+    }
 }
 
 /// Returns whether the lease and the pause both have their default durations.
@@ -56,7 +127,7 @@ pub fn has_default_durations(params: &Params) -> bool {
     (params.lease, params.pause) == (defaults.lease, defaults.pause)
 }
 
-/// Returns the parameters for a service's columns.
+/// Returns the parameters for a service's column.
 pub fn column_params(params: &Params, service: ServiceKind) -> Params {
     let Params { lease, pause, .. } = match has_default_durations(params) {
         true => with_service_defaults(&Params::default(), service),
@@ -113,8 +184,7 @@ mod tests {
     #[test]
     fn incremental_classification_matches_uninterrupted_runs() {
         let run = |(service, scenario)| {
-            *run_for_cell(&Params::default(), service, scenario, StorageCheckKind::Unchecked)
-                .setup()
+            *run_for_cell(&Params::default(), service, scenario, TableCheck::Unchecked).setup()
         };
         let runs: Vec<Setup> = cells().map(run).collect();
         let mut classifier = BatchClassifier::new(runs.clone());

@@ -65,7 +65,7 @@ pub fn draw_plot(
         PLOT_HEIGHT - 26.0,
     );
     let to_point = |lease: u64, value: u64| {
-        (
+        Point::new(
             left + (right - left) * lease as f64 / longest as f64,
             bottom - (bottom - top) * value as f64 / highest as f64,
         )
@@ -74,20 +74,24 @@ pub fn draw_plot(
         Shape::Text(Text { is_bold, ..Text::new(content, at, FONT_SIZE, color) })
     };
     let right_aligned = |content: &str, y: f64, color| {
-        text(content, (right - text_width(content, FONT_SIZE, false), y), false, color)
+        text(content, Point::new(right - text_width(content, FONT_SIZE, false), y), false, color)
     };
     let (labels, line) = (plot_labels(key), ColorRole::for_client(ClientId::A));
     let mut shapes = vec![
-        text(labels.title, (0.0, 10.0), true, ColorRole::Foreground),
-        text(&max_value_label, (0.0, top), false, ColorRole::Muted),
-        text("0", (left - 12.0, bottom + 8.0), false, ColorRole::Muted),
+        text(labels.title, Point::new(0.0, 10.0), true, ColorRole::Foreground),
+        text(&max_value_label, Point::new(0.0, top), false, ColorRole::Muted),
+        text("0", Point::new(left - 12.0, bottom + 8.0), false, ColorRole::Muted),
         right_aligned(
             &format!("{} {max_lease_label}", labels.axis),
             bottom + 14.0,
             ColorRole::Muted,
         ),
         Shape::Line {
-            points: vec![(left, top), (left, bottom), (right, bottom)],
+            points: vec![
+                Point::new(left, top),
+                Point::new(left, bottom),
+                Point::new(right, bottom),
+            ],
             stroke: Stroke::new(ColorRole::Border, 1.0),
         },
         Shape::Line {
@@ -106,8 +110,10 @@ pub fn draw_plot(
         // Keep the label clear of the rising curve. Put it on the right if the dashed line is low,
         // and on the left if the line is high.
         shapes.push(match required * 2 < highest {
-            true => right_aligned(&label, to.1 - 9.0, ColorRole::Foreground),
-            false => text(&label, (left + 6.0, from.1 + 10.0), false, ColorRole::Foreground),
+            true => right_aligned(&label, to.y - 9.0, ColorRole::Foreground),
+            false => {
+                text(&label, Point::new(left + 6.0, from.y + 10.0), false, ColorRole::Foreground)
+            }
         });
     }
     let lease = query.run().setup().granted_lease();

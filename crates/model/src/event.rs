@@ -389,6 +389,18 @@ impl EventKind {
     }
 }
 
+/// A read whose fencing token storage records. It is not an [`Event`], because only the reply shows
+/// that a client has read, and that reply may never arrive.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FencedRead {
+    /// The time at which storage serves the read.
+    pub at: Time,
+    /// The reader.
+    pub client: ClientId,
+    /// The reader's fencing token.
+    pub token: Token,
+}
+
 /// A receiver of the events of a run, called as they happen.
 pub trait Observer {
     /// Handles an event. Events arrive in chronological order.
@@ -397,6 +409,9 @@ pub trait Observer {
     /// Handles the start of a fault, whether or not the fault has any effect. `index` is its
     /// position in [`Setup::faults`](super::Setup::faults).
     fn on_fault_start(&mut self, _index: usize, _at: Time) {}
+
+    /// Handles a read whose fencing token storage records.
+    fn on_fenced_read(&mut self, _read: FencedRead) {}
 }
 
 impl Observer for Vec<Event> {

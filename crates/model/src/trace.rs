@@ -1,7 +1,7 @@
 //! A recorded run: its events and its outcome.
 
 use super::budget::StepBudget;
-use super::event::{Event, EventKind, Observer as _, SkipReason};
+use super::event::{Event, EventKind, FencedRead, Observer, SkipReason};
 use super::node::{ClientId, Node, ServerId};
 use super::outcome::{Outcome, RunEnd};
 use super::outcome_tracker::OutcomeTracker;
@@ -17,6 +17,8 @@ pub struct Trace {
     pub setup: Setup,
     /// The events, in chronological order.
     pub events: Vec<Event>,
+    /// The reads whose fencing tokens storage has recorded, in chronological order.
+    pub fenced_reads: Vec<FencedRead>,
     /// The time at which the run ended.
     pub end: Time,
     /// The last time at which a fault began, took effect or ended. The end of
@@ -61,27 +63,45 @@ pub enum SpanKind {
 /// A run in progress, with its events so far.
 pub struct Recording {
     world: World,
+    recorder: Recorder,
+}
+
+/// An observer that keeps all that a [`Trace`] needs.
+#[derive(Default)]
+struct Recorder {
     events: Vec<Event>,
+    fenced_reads: Vec<FencedRead>,
+}
+
+impl Observer for Recorder {
+    fn observe(&mut self, event: Event) {
+        self.events.push(event);
+    }
+
+    fn on_fenced_read(&mut self, read: FencedRead) {
+        self.fenced_reads.push(read);
+    }
 }
 
 impl Recording {
     /// Starts recording a run of `setup`.
     pub fn new(setup: &Setup) -> Recording {
-        Recording { world: World::new(setup), events: Vec::new() }
+        Recording { world: World::new(setup), recorder: Recorder::default() }
     }
 
     /// Advances until the run ends or `budget` is exhausted.
     pub fn advance(&mut self, budget: &StepBudget) {
-        while budget.step(&mut self.world, &mut self.events) {}
+        while budget.step(&mut self.world, &mut self.recorder) {}
     }
 
     /// Returns the trace of the run so far.
     pub fn finish(self) -> Trace {
-        let Recording { world, events } = self;
+        let Recording { world, recorder: Recorder { events, fenced_reads } } = self;
         let outcome = Outcome::from_events(&events, world.run_end());
         Trace {
             setup: *world.setup(),
             events,
+            fenced_reads,
             end: world.now(),
             last_fault_at: world.last_fault_time(),
             outcome,

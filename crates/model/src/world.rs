@@ -20,6 +20,7 @@ pub use termination::StopReason;
 
 use super::client::Client;
 use super::context::{Context, FaultSchedule};
+use super::event::FencedRead;
 use super::event::{EventKind, Observer, Write};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
 use super::fault::Start;
@@ -248,6 +249,11 @@ impl World {
         let Envelope { from, to, message } = envelope;
         if self.is_delayed_write(&message, self.now) {
             self.restart_settling();
+        }
+        if let (Node::Client(client), Message::Read { token: Some(token), .. }) = (from, message)
+            && self.setup().check.fences_reads()
+        {
+            observer.on_fenced_read(FencedRead { at: self.now, client, token });
         }
         match (to, from) {
             (Node::Client(id), _) => {

@@ -123,6 +123,20 @@ pub fn focus(selector: &str) {
     }
 }
 
+/// Focuses an element without scrolling.
+pub fn focus_in_place(selector: &str) {
+    if let Some(element) = find(selector) {
+        let options = web_sys::FocusOptions::new();
+        options.set_prevent_scroll(true);
+        let _ = element.unchecked_into::<web_sys::HtmlElement>().focus_with_options(&options);
+    }
+}
+
+/// Returns whether `upper` ends above the start of `lower`, rather than standing beside it.
+pub fn is_above(upper: &Element, lower: &Element) -> bool {
+    upper.get_bounding_client_rect().bottom() <= lower.get_bounding_client_rect().top()
+}
+
 /// Calls `open` instead of following a link that matches `selector`, with the link and its query
 /// string. A click that opens a new tab is left to the browser.
 pub fn intercept_links(selector: &'static str, open: impl Fn(&Element, &str) + 'static) {
@@ -136,13 +150,9 @@ pub fn intercept_links(selector: &'static str, open: impl Fn(&Element, &str) + '
     });
 }
 
-/// Returns the value of the `<select>` with the given name, or `None` during prerendering.
-pub fn selected_value(name: &str) -> Option<String> {
-    if cfg!(feature = "ssr") {
-        return None;
-    }
-    let select = find(&format!("select[name={name}]"))?;
-    select.dyn_into::<web_sys::HtmlSelectElement>().ok().map(|select| select.value())
+/// Returns whether the input with this `data-id` is checked, which none is during prerendering.
+pub fn is_checked(id: &str) -> bool {
+    cfg!(not(feature = "ssr")) && find(&format!("[data-id={id}]:checked")).is_some()
 }
 
 /// Returns a signal that is true while the element is in the viewport. The signal stops updating

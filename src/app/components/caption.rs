@@ -7,6 +7,7 @@ use locksim_view::text::quiz::{answer_label, feedback};
 use locksim_view::text::{Verdict, intro_caption};
 
 use super::next_button::NextButton;
+use super::reason::Reason;
 use crate::app::browser;
 use crate::app::context::{
     use_navigator, use_playback, use_player, use_quiz, use_run, use_timeline, use_url,
@@ -33,7 +34,7 @@ pub fn Caption(
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (quiz, timeline) = (use_quiz(), use_timeline());
     let shows_whole_run = move || player.progress().elapsed.is_none();
-    let class = move || if shows_violation(run, player, timeline) { "strip bad" } else { "strip" };
+    let class = move || if shows_violation(run, timeline) { "strip bad" } else { "strip" };
     let explanation = move || match (quiz.answered(), takeaway.get()) {
         _ if run.is_pending() => String::new(),
         (Some((question, answer)), None) => feedback(&question.puzzle, answer),
@@ -57,7 +58,7 @@ pub fn Caption(
     };
     let explained = Memo::new(move |_| {
         let has_other_text = quiz.question().is_some() || takeaway.get().is_some();
-        (!run.is_pending() && shows_whole_run() && !has_other_text)
+        (!run.is_pending() && !has_other_text)
             .then(|| verdict(run, player))
             .filter(|verdict| !verdict.steps.is_empty())
     });
@@ -75,34 +76,25 @@ pub fn Caption(
     }
 }
 
-/// The numbered steps of a verdict, and its notes.
-#[component]
-fn Reason(verdict: Memo<Option<Verdict>>) -> impl IntoView {
-    let content = move || {
-        let Verdict { steps, notes, .. } = verdict.get()?;
-        let steps = steps.into_iter().map(|step| view! { <li>{step.text}</li> });
-        let notes = (!notes.is_empty()).then(|| view! { <p>{notes.join(" ")}</p> });
-        Some(view! { <ol>{steps.collect_view()}</ol>{notes} })
-    };
-    view! { <div class="reason" aria-live="polite">{content}</div> }
-}
-
 /// Returns the caption for the current playback position, or the verdict's title if the whole run
 /// is displayed.
 pub fn caption_text(run: RunState, player: PlayerState, timeline: TimelineState) -> String {
     match (run.status(), &timeline.frame().playhead) {
         (Some(status), _) => status.into(),
         (None, Some(playhead)) => playhead.caption.clone(),
-        (None, None) => verdict(run, player).title,
+        (None, None) => player
+            .progress()
+            .verdict_override
+            .map_or_else(|| run.scene().title(), |verdict| verdict.title),
     }
 }
 
 /// Returns whether the caption reports a violation.
-pub fn shows_violation(run: RunState, player: PlayerState, timeline: TimelineState) -> bool {
+pub fn shows_violation(run: RunState, timeline: TimelineState) -> bool {
     !run.is_pending()
         && match &timeline.frame().playhead {
             Some(playhead) => playhead.describes_loss,
-            None => verdict(run, player).is_failure,
+            None => run.scene().title_is_failure(),
         }
 }
 

@@ -36,7 +36,7 @@ pub fn InlineFigure(
     view! {
         <p class="run-summary">{move || run.sentence()} " " <a href=href>"Open in the simulator"</a></p>
         <Timeline />
-        <div class="strip" class:bad=move || shows_violation(run, player, timeline)>
+        <div class="strip" class:bad=move || shows_violation(run, timeline)>
             <PlayButton />
             <p class="cap" aria-live="polite">{move || caption_text(run, player, timeline)}</p>
         </div>

@@ -4,10 +4,12 @@ use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 use locksim_view::text::library::validation_error;
 
+use super::panel_frame::PanelHeader;
 use super::shortcuts;
 use super::timeline::Timeline;
 use super::timeline::keyframes::Keyframes;
-use crate::app::context::{use_navigator, use_player, use_quiz, use_url};
+use crate::app::context::{use_drag, use_navigator, use_player, use_quiz, use_tools, use_url};
+use crate::app::controllers::tools::Tool;
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::{browser, context};
 
@@ -28,6 +30,7 @@ pub fn RunView(
     children: Children,
 ) -> impl IntoView {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
+    let tools = use_tools();
     let is_asking = move || quiz.open_question().is_some();
     let shows_map = Memo::new(move |_| url.query().shows_map());
     let class = move || {
@@ -41,16 +44,31 @@ pub fn RunView(
     view! {
         <div class=class data-quiz-open=is_asking data-client-view=move || url.is_client_view()>
             <div class="stage" class:with-map=shows_map>
-                <section class="map-slot" aria-label="Failure map" tabindex="-1" hidden=move || !shows_map.get()>
+                <section class="map-slot" aria-label="Failure map" hidden=move || !shows_map.get()>
+                    {url.offers("tools").then(|| view! { <PanelHeader title=Tool::Map.name() on_close=move || tools.switch_off(Tool::Map) /> })}
                     <Lazy chunk=Chunk::Map is_wanted=shows_map />
                 </section>
                 <div class="run">
-                    {controls}
+                    <SteadyHeight>{controls}</SteadyHeight>
                     <Player children />
                 </div>
             </div>
         </div>
     }
+}
+
+/// Content above the timeline. It keeps its height while the user holds a handle, so that a longer
+/// text does not move the timeline away from the pointer.
+#[component]
+fn SteadyHeight(children: Children) -> impl IntoView {
+    let (drag, element) = (use_drag(), NodeRef::<leptos::html::Div>::new());
+    let style = move || {
+        let element = drag.is_pointer_down().then(|| element.get_untracked()).flatten()?;
+        // Sixty-fourths are the browser's own unit, and formatting a float would add to the download.
+        let height = (element.get_bounding_client_rect().height() * 64.0) as i32;
+        Some(format!("height: calc({height}px / 64); overflow: clip"))
+    };
+    view! { <div class="steady" node_ref=element style=style>{children()}</div> }
 }
 
 /// The timeline and its caption. They stick to the top of the page together, so that neither covers
@@ -87,7 +105,7 @@ pub fn Notices() -> impl IntoView {
         }
     };
     let notices = move || url.notices().into_iter().enumerate().map(notice).collect_view();
-    view! { <div aria-live="polite">{notices}</div> <LibraryValidationWarning /> }
+    view! { <SteadyHeight><div aria-live="polite">{notices}</div> <LibraryValidationWarning /></SteadyHeight> }
 }
 
 /// A warning that appears if the real client library would reject the current settings.

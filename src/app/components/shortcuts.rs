@@ -1,11 +1,11 @@
 //! Global keyboard shortcuts: Space plays and pauses, the arrow keys step through the keyframes,
-//! and Ctrl+Z undoes the last edit.
+//! Escape closes a panel, and Ctrl+Z undoes the last edit.
 
 use leptos::prelude::*;
 use locksim_view::diagram::Placement;
 
 use crate::app::browser;
-use crate::app::context::{use_playback, use_player, use_quiz, use_url};
+use crate::app::context::{use_playback, use_player, use_quiz, use_tools, use_url};
 
 /// A CSS selector for the elements that handle keyboard input themselves.
 pub const CONTROLS: &str =
@@ -22,7 +22,7 @@ pub fn listen() {
 
 fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
     let (url, player, quiz) = (use_url(), use_player(), use_quiz());
-    let playback = use_playback();
+    let (playback, tools) = (use_playback(), use_tools());
     move |event| {
         let matches = |selector| browser::is_within(&event, selector);
         let (is_in_control, is_in_player) = (matches(CONTROLS), matches(".play, .progress-bar"));
@@ -30,8 +30,10 @@ fn key_handler() -> impl Fn(web_sys::KeyboardEvent) + Copy {
         let is_figure = url.place() == Placement::Embedded;
         let shows_whole_run = player.progress_untracked().elapsed.is_none();
         match event.key().to_ascii_lowercase().as_str() {
-            // Slides and dialogs have their own keys.
-            _ if url.is_presenting() || matches("dialog") => return,
+            // Slides, dialogs and menus have their own keys.
+            _ if url.is_presenting() || browser::find("dialog[open]").is_some() => return,
+            "escape" if browser::find(":popover-open").is_some() => return,
+            "escape" if untrack(|| tools.close_topmost()) => {}
             _ if browser::find("[hidden] > .lk").is_some() => return,
             "z" if url.place() != Placement::Page || quiz.open_question().is_some() => return,
             // Text fields have their own undo.

@@ -38,7 +38,7 @@ pub fn SlideControls(
     let url = use_url();
     let leave = move || {
         url.update_view(|view| view.present = false);
-        request_animation_frame(|| browser::focus("[data-id=present]"));
+        request_animation_frame(|| browser::focus("[data-id=Tools], .lesson [data-id=present]"));
         if document().fullscreen_element().is_some() {
             document().exit_fullscreen();
         }

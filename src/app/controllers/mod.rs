@@ -5,3 +5,4 @@ pub mod navigator;
 pub mod next_step;
 pub mod playback;
 pub mod resizer;
+pub mod tools;

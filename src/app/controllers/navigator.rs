@@ -4,7 +4,7 @@ use leptos::prelude::*;
 use locksim_analysis::quiz::Answer;
 use locksim_model::Time;
 use locksim_params::presets::UserChoice;
-use locksim_params::{Params, Query, Quiz, QuizSubject, ViewOptions};
+use locksim_params::{Params, Query, ViewOptions};
 use locksim_view::diagram::{Placement, Story};
 
 use super::playback::Playback;
@@ -149,12 +149,6 @@ impl Navigator {
         if panel == Panel::Compare && self.url.query_untracked().view.compare.is_some() {
             self.edit_view(|view| view.compare = None);
         }
-    }
-
-    /// Starts a quiz that asks the user which value will end up in storage.
-    pub fn start_quiz(self) {
-        self.panels.close_all();
-        self.edit_view(|view| view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }));
     }
 
     /// Records the user's answer and plays the rest of the run. The lesson shows the whole run

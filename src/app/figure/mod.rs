@@ -12,9 +12,9 @@ use serde_json::json;
 
 use crate::app::browser;
 use crate::app::components::caption::Caption;
-use crate::app::components::panels::toolbar::{Toolbar, has_toolbar};
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::sentence::Sentence;
+use crate::app::components::toolbar::FigureToolbar;
 use crate::app::context::{use_navigator, use_player, use_quiz, use_run, use_timeline, use_url};
 use crate::app::lazy::views::{Chunk, Lazy};
 
@@ -28,6 +28,7 @@ pub fn Figure(
     query: String,
 ) -> impl IntoView {
     init_page(&query, Placement::Embedded);
+    use_timeline().show_markers();
     let host_query = commands::listen(query);
     let (url, run, quiz) = (use_url(), use_run(), use_quiz());
     // Components read `controls` only on creation, so they are recreated when it changes.
@@ -52,7 +53,7 @@ pub fn Figure(
                 <RunView controls=Controls().into_any()>
                     <Caption><ResetButton host_query /><SimulatorLink /></Caption>
                 </RunView>
-                {has_toolbar(url).then(|| view! { <Toolbar /> })}
+                <FigureToolbar />
             </For>
         </div>
     }

@@ -8,11 +8,12 @@ use crate::app::check::CheckPage;
 use crate::app::check::requests::{PlotRequest, ReportRequest};
 use crate::app::components::panels::share::embed::GuideEmbed;
 use crate::app::lesson::mount_lesson;
-use crate::app::run_page::mount_run;
+use crate::app::run_page::{mount_figure, mount_page};
 use crate::app::tasks::requests::{FollowUpRequest, VerdictRequest};
 use crate::app::tasks::worker::{Request as _, reply_as_json};
 
-split!(run_page() -> Mount, from page: mount_run);
+split!(run_page() -> Mount, from page: mount_page);
+split!(figure_page() -> Mount, from figure: mount_figure);
 split!(lesson_page() -> Mount, from lesson: mount_lesson);
 split!(guide_page() -> Mount, from share: |root| replace_content(root, GuideEmbed));
 split!(check_page() -> Mount, from check: |root| replace_content(root, CheckPage));
@@ -36,6 +37,8 @@ pub async fn load_components() -> Result<Mount, LoadError> {
         lesson_page().await
     } else if browser::find(".guide").is_some() {
         guide_page().await
+    } else if browser::find(".embed").is_some() {
+        figure_page().await
     } else {
         run_page().await
     }

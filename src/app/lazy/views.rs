@@ -12,7 +12,7 @@ use crate::app::browser;
 use crate::app::components::map::Map;
 use crate::app::components::panels::compare::Compare;
 use crate::app::components::panels::faults::Faults;
-use crate::app::components::panels::log::Log;
+
 use crate::app::components::panels::options::{InlineSettings, Options};
 use crate::app::components::panels::share::Share;
 use crate::app::context::ContextBridge;
@@ -31,7 +31,6 @@ macro_rules! chunk {
     };
 }
 
-chunk!(log from run: view! { <Log /> });
 chunk!(options from run: view! { <Options /> });
 chunk!(settings from run: view! { <InlineSettings /> });
 chunk!(compare from run: view! { <Compare /> });
@@ -44,7 +43,6 @@ chunk!(service_table from run: view! { <ServiceTable /> });
 /// A view whose code is fetched on demand.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Chunk {
-    Log,
     Options,
     InlineSettings,
     Compare,
@@ -61,7 +59,6 @@ type FetchFuture = Pin<Box<dyn Future<Output = bool>>>;
 impl Chunk {
     fn fetch(self, container: HtmlElement, contexts: ContextBridge) -> FetchFuture {
         match self {
-            Chunk::Log => Box::pin(async move { log(container, contexts).await.is_ok() }),
             Chunk::Options => Box::pin(async move { options(container, contexts).await.is_ok() }),
             Chunk::InlineSettings => {
                 Box::pin(async move { settings(container, contexts).await.is_ok() })

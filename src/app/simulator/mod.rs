@@ -9,12 +9,14 @@ use locksim_view::diagram::Placement;
 use locksim_view::text::premise;
 
 use crate::app::components::caption::{Caption, PrintedUrl};
-use crate::app::components::panels::toolbar::Toolbar;
+use crate::app::components::log::Log;
+use crate::app::components::panel_frame::Panels;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::sentence::Sentence;
 use crate::app::components::site_frame;
 use crate::app::components::slides::SlideControls;
-use crate::app::context::{use_playback, use_quiz, use_run, use_url};
+use crate::app::components::toolbar::ToolsMenu;
+use crate::app::context::{use_playback, use_run, use_timeline, use_url};
 use crate::app::tasks::requests::FollowUpRequest;
 use crate::app::tasks::worker::Response;
 
@@ -38,20 +40,23 @@ pub fn Simulator(
     init_page(&query, Placement::Page);
     site_frame::init();
     sections::init();
-    let (url, quiz, playback) = (use_url(), use_quiz(), use_playback());
+    use_timeline().show_markers();
+    let (url, playback) = (use_url(), use_playback());
     let reply = default_follow_up.as_ref().and_then(|json| serde_json::from_str(json).ok());
     let request = FollowUpRequest(Resolved::default());
     use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
     view! {
-        <p class="intro">{move || premise(url.run().setup())}</p>
-        <Experiments />
+        <div class="masthead">
+            <p class="intro">{move || premise(url.run().setup())}</p>
+            <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
+            <Experiments />
+            <ToolsMenu />
+        </div>
         <Notices />
         <div class="workbench" data-follow-up=default_follow_up>
             <RunView controls=Sentence().into_any()><Caption /></RunView>
-            // The steps would reveal the answer to a quiz question.
-            <div class="tools" hidden=move || quiz.open_question().is_some() || url.is_presenting()>
-                <Toolbar />
-            </div>
+            <Panels />
+            <Log />
         </div>
         {move || url.is_presenting().then(|| view! {
             <SlideControls forward=move || playback.step(1) back=move || playback.step(-1) />
@@ -60,7 +65,7 @@ pub fn Simulator(
     }
 }
 
-/// The links to the four experiments and to the lesson.
+/// The links to the four experiments, as tabs.
 #[component]
 fn Experiments() -> impl IntoView {
     let url = use_url();
@@ -69,11 +74,5 @@ fn Experiments() -> impl IntoView {
         let is_current = move || *url.run().setup() == run && !url.is_client_view();
         view! { <a href=["?", query].concat() data-id=label aria-current=move || is_current().then_some("true")>{label}</a> }
     };
-    view! {
-        <nav class="experiments" aria-label="Things to try">
-            <span>"Try"</span>
-            {EXPERIMENTS.map(link)}
-            <a class="start" data-id="lesson" href="learn.html">"Start the lesson"</a>
-        </nav>
-    }
+    view! { <nav class="experiments" aria-label="Things to try">{EXPERIMENTS.map(link)}</nav> }
 }

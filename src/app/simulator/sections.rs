@@ -26,7 +26,7 @@ pub fn init() {
                 navigator.open(*Query::parse(query).0);
                 if link.matches(".run-summary a") == Ok(true) {
                     browser::focus("#simulator .play");
-                    browser::scroll_into_view(".experiments");
+                    browser::scroll_into_view(".masthead");
                 }
             },
         );

@@ -9,6 +9,8 @@ use locksim_view::diagram::{HandleDrag, TimeAxis};
 pub struct DragState {
     handle: RwSignal<Option<HandleDrag>>,
     fault_axis: RwSignal<Option<TimeAxis>>,
+    is_pointer_down: RwSignal<bool>,
+    has_dragged: RwSignal<bool>,
 }
 
 impl DragState {
@@ -30,8 +32,27 @@ impl DragState {
         self.handle.update(|handle| handle.as_mut().map_or((), update));
     }
 
+    /// Records that a pointer holds the handle, until it is released.
+    pub fn hold_with_pointer(self) {
+        self.is_pointer_down.set(true);
+        self.has_dragged.set(true);
+    }
+
+    /// Returns whether a pointer is holding a handle.
+    pub fn is_pointer_down(self) -> bool {
+        self.is_pointer_down.get()
+    }
+
+    /// Returns whether the user has ever dragged a handle.
+    pub fn has_dragged(self) -> bool {
+        self.has_dragged.get()
+    }
+
     pub fn release(self) {
         self.handle.set(None);
+        if self.is_pointer_down.get_untracked() {
+            self.is_pointer_down.set(false);
+        }
     }
 
     /// Returns the time axis to use while the user drags a fault, or `None` if no fault is being

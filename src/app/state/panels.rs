@@ -3,7 +3,7 @@
 use leptos::prelude::*;
 use locksim_params::{AnalysisKind, Query};
 
-/// A panel that edits the run. The variant's name is the `data-id` of its button.
+/// A panel that edits the run.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 pub enum Panel {
     Compare,

@@ -4,7 +4,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use leptos::prelude::*;
-use locksim_view::diagram::Scene;
+use locksim_view::diagram::{Scene, Within as _};
 use locksim_view::text::Verdict;
 
 use crate::app::browser;
@@ -126,7 +126,7 @@ impl PlayerState {
                 return;
             };
             let now = browser::now();
-            elapsed += (now - last_frame).clamp(0.0, MAX_FRAME_TIME) * self.speed.get_value();
+            elapsed += (now - last_frame).within(0.0, MAX_FRAME_TIME) * self.speed.get_value();
             if elapsed >= until {
                 if !self.repeats.get_value() {
                     return self.show_whole_run();

@@ -173,14 +173,14 @@ fn long_scene(request: Memo<Option<(SceneSpec, Placement)>>) -> Memo<Option<Arc<
     });
     Effect::new(move |_: Option<Option<()>>| {
         let requested = simulated.get().filter(|it| Some(*it) == request.get())?;
-        let verdict = match verdicts.current() {
+        let reply = match verdicts.current() {
             Some(it) => it.reply.clone(),
             // The worker may fail to start, for example when offline. Compute the verdict on the
             // main thread instead, even though that blocks the page briefly.
-            None if verdicts.has_failed() => requested.0.verdict(),
+            None if verdicts.has_failed() => requested.0.verdicts(),
             None => return None,
         };
-        let scene = draft.write_value().take()?.finish(requested.1, |_| Some(verdict))?;
+        let scene = draft.write_value().take()?.finish(requested.1, |_, _| Some(reply))?;
         finished.set(Some((requested, Arc::new(scene))));
         Some(())
     });

@@ -4,7 +4,9 @@ use std::sync::Arc;
 
 use leptos::prelude::*;
 use locksim_model::Time;
-use locksim_view::diagram::{Diagram, Placement, Playhead, Scene, SceneOptions, TimeAxis};
+use locksim_view::diagram::{
+    Diagram, Layout, Markers, Placement, Playhead, Scene, SceneOptions, TimeAxis,
+};
 
 use super::drag::DragState;
 use super::panels::{Panel, PanelState};
@@ -30,6 +32,8 @@ pub struct TimelineState {
     divergence: RwSignal<Option<Time>>,
     /// A scene whose time scale is kept, so that a shorter pause also looks shorter.
     scale: RwSignal<Option<Arc<Scene>>>,
+    /// The markers that the list of steps asks for.
+    markers: RwSignal<Markers>,
     axis: Memo<Arc<TimeAxis>>,
     frame: Memo<Arc<Frame>>,
 }
@@ -58,6 +62,15 @@ impl TimelineState {
                     if panels.is_open(Panel::Faults) { Vec::new() } else { url.handles() }
                 },
             );
+        let markers = RwSignal::new(Markers::Hidden);
+        let visible_markers = Memo::new(move |_| {
+            let has_other_text =
+                quiz.question().is_some() || player.progress().verdict_override.is_some();
+            // The fault editor draws over the diagram, and on a phone, Options covers the steps.
+            let is_covered = panels.is_open(Panel::Faults)
+                || panels.is_open(Panel::Options) && width.get() < Layout::WIDE_MIN_WIDTH;
+            if has_other_text || is_covered { Markers::Hidden } else { markers.get() }
+        });
         let frame = memo_without_eq(move || {
             let (scene, axis, handle) = (run.scene(), axis.get(), drag.handle());
             let elapsed = player.progress().elapsed;
@@ -74,13 +87,15 @@ impl TimelineState {
                 axis: &axis,
                 playhead: playhead.as_ref(),
                 handles: &handles.get(),
+                has_drag_hint: !drag.has_dragged(),
+                markers: visible_markers.get(),
                 drag: handle.as_ref(),
                 loss_intervals: follow_up.as_ref().map_or(&[], |it| &it.reply.loss_intervals),
                 diverges_at: divergence.get(),
             });
             Frame { diagram, playhead }
         });
-        TimelineState { width, divergence, scale, axis, frame }
+        TimelineState { width, divergence, scale, markers, axis, frame }
     }
 
     /// Keeps the time scale of `scene` for runs that differ from it only in a duration, unless the
@@ -119,6 +134,26 @@ impl TimelineState {
     pub fn set_width(self, width: f64) {
         if width != self.width.get_untracked() {
             self.width.set(width);
+        }
+    }
+
+    /// Returns the markers that the list of steps asks for.
+    #[cfg(feature = "ssr")]
+    pub fn markers(self) -> Markers {
+        self.markers.get()
+    }
+
+    /// Shows markers, if the page has the sentences that go with them.
+    pub fn show_markers(self) {
+        self.markers.set(Markers::Shown);
+    }
+
+    /// Highlights the marker of the step with this number, or none.
+    pub fn highlight_marker(self, number: Option<usize>) {
+        let wanted = number.map_or(Markers::Shown, Markers::Highlighting);
+        if self.markers.try_get_untracked().is_some_and(|it| it != Markers::Hidden && it != wanted)
+        {
+            self.markers.set(wanted);
         }
     }
 

@@ -3,20 +3,19 @@
 use locksim_analysis::Run;
 use locksim_check::next_step::FollowUp;
 use locksim_params::{Query, Resolved};
-use locksim_view::diagram::SceneSpec;
-use locksim_view::text::Verdict;
+use locksim_view::diagram::{SceneSpec, Verdicts};
 
 use super::worker::Request;
 
 /// The placeholder for a verdict that is still being computed.
 pub const PENDING_TEXT: &str = "Simulating this run …";
 
-/// A request to compute a verdict that would take too long on the main thread.
+/// A request to compute the verdicts that would take too long on the main thread.
 #[derive(Clone, Copy, PartialEq)]
 pub struct VerdictRequest(pub SceneSpec);
 
 impl Request for VerdictRequest {
-    type Reply = Verdict;
+    type Reply = Verdicts;
     const NAME: &'static str = "verdict";
     const DEBOUNCE: u32 = 0;
 
@@ -24,8 +23,8 @@ impl Request for VerdictRequest {
         self.0.query_string()
     }
 
-    fn reply(query_string: &str) -> Verdict {
-        SceneSpec::of(&Query::parse(query_string).0).verdict()
+    fn reply(query_string: &str) -> Verdicts {
+        SceneSpec::of(&Query::parse(query_string).0).verdicts()
     }
 }
 

@@ -1,15 +1,7 @@
 // The Check my lock page and its entry points.
 
 import { expect, type Page, test } from "@playwright/test";
-import {
-  axeViolations,
-  blockRequests,
-  caption,
-  collectErrors,
-  expectToFit,
-  open,
-  scrollsHorizontally,
-} from "../simulator";
+import { axeViolations, blockRequests, caption, collectErrors, expectToFit, open, scrollsHorizontally, useTool } from "../simulator";
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
 
@@ -258,7 +250,7 @@ test("legacy URLs and the link in the Options panel open the checker with the ru
     await expect(page).toHaveURL(/check\.html\?service=redis&lease=60&work=40&pause=12$/);
   }
   await open(page, "library=client-go&scenario=outage&pause=60");
-  await page.getByRole("button", { name: "Options" }).click();
+  await useTool(page, "Options");
   await expect(page.getByRole("link", { name: "Check these settings" })).toHaveAttribute(
     "href",
     "check.html?library=client-go&outage=60",

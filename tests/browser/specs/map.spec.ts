@@ -2,7 +2,7 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, caption, collectErrors, diagram, open, scrollsHorizontally } from "../simulator";
+import { axeViolations, caption, collectErrors, diagram, open, scrollsHorizontally, toolsButton } from "../simulator";
 
 const strip = (page: Page, name: string) => page.getByRole("slider", { name });
 
@@ -17,18 +17,20 @@ async function openMap(page: Page, query: string) {
   await expect(page.locator(".map-strip i").first()).toBeVisible();
 }
 
-test("the map is one press away from the first page, and jobs and leaders have none", async ({ page }) => {
+test("the map is in the Tools menu, and jobs and leaders have none", async ({ page }) => {
   const [button, map] = [
     page.getByRole("button", { name: "Failure map" }),
     page.getByRole("region", { name: "Failure map" }),
   ];
   await open(page);
   await expect(map).toBeHidden();
+  await toolsButton(page).click();
   await button.click();
   await expect(page).toHaveURL(/\?map=on$/);
   await expect(headline(page)).toHaveText("A pause of 4.9 s or more can lose data.");
   for (const workload of ["cron", "leader"]) {
     await open(page, `workload=${workload}&map=on`);
+    await toolsButton(page).click();
     for (const part of [button, map]) await expect(part).toBeHidden();
   }
 });

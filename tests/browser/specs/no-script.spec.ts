@@ -29,7 +29,8 @@ test("without JavaScript, the diagram, steps, table and article are shown, and i
   await expect(page.locator("noscript p")).toBeVisible();
   await expect(page.locator("#simulator .prerendered:visible svg")).toBeVisible();
   for (const part of [".log li", "#services table"]) await expect(page.locator(part).first()).toBeVisible();
-  await expect(page.getByText("Show all steps")).toBeHidden();
+  for (const control of ["Tools", "Repeat", "No check"])
+    await expect(page.getByText(control, { exact: true })).toBeHidden();
   await page.getByRole("link", { name: "Start the lesson" }).click();
   await expect(page.locator("#why h3").first()).toBeVisible();
   await page.getByRole("banner").getByRole("link", { name: "Check my lock" }).click();

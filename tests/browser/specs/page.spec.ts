@@ -2,23 +2,13 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, type Page, test } from "@playwright/test";
-import {
-  axeViolations,
-  blockRequests,
-  caption,
-  collectErrors,
-  diagram,
-  open,
-  SCREENS,
-  scrollsHorizontally,
-  showAllSteps,
-} from "../simulator";
+import { axeViolations, blockRequests, caption, collectErrors, diagram, open, pixels, SCREENS, scrollsHorizontally, stepLog, toolsButton, useTool } from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const next = (page: Page) => page.locator("#simulator .next-btn:visible");
 
-/** Four pages, four experiments, the lesson, five settings, two handles, Play, the next step and nine tools. */
-const MAX_CONTROLS = 27;
+/** Four pages, four experiments, the lesson, five settings, two handles, Play, the next step, Tools and Share. */
+const MAX_CONTROLS = 20;
 
 for (const { width, height } of SCREENS) {
   test(`the sentence, diagram and headline are above the fold at ${width} x ${height}`, {
@@ -38,7 +28,7 @@ for (const { width, height } of SCREENS) {
     const isOnScreen = (it: Element) =>
       it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
     const controls = await Promise.all(
-      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary)").all()).map((it) =>
+      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *)").all()).map((it) =>
         it.evaluate(isOnScreen),
       ),
     );
@@ -77,13 +67,13 @@ async function openBeforeApp(page: Page, query = "") {
 
 test("clicks and selections made before the app loads are replayed", async ({ page }) => {
   let load = await openBeforeApp(page);
-  await showAllSteps(page);
+  await useTool(page, "Options");
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
   await page.locator("#theme").selectOption("dark");
   await expect(caption(page)).toHaveText("Loading your run …");
   await load();
   await expect(page).toHaveURL(/\?service=redis&theme=dark$/);
-  await expect(page.getByRole("checkbox", { name: "Repeat" })).toBeVisible();
+  await expect(page.getByRole("combobox", { name: "Storage check", exact: true })).toBeVisible();
   load = await openBeforeApp(page, "?service=redlock&scenario=clock-jump");
   await page.getByRole("button", { name: "Share" }).click();
   await load();
@@ -144,17 +134,16 @@ test("if the app fails to load, the prerendered diagram remains and a link retri
   await expect(diagram(page)).toBeVisible();
 });
 
-test("the step log chunk is fetched once, and retried on failure", async ({ page }) => {
+test("a panel's chunk is fetched once, and retried on failure", async ({ page }) => {
   let attempts = 0;
   await page.route("**/split_run.wasm", (route) => (++attempts === 1 ? route.abort() : route.continue()));
   await open(page, "pause=3");
-  // Scrolling to the button would reveal the table, which requests the same chunk.
-  await page.getByRole("button", { name: "Show all steps" }).dispatchEvent("click");
-  const steps = page.locator(".log:not(.story)");
+  await useTool(page, "Options");
   await page.getByText("This section failed to load.").click();
-  await expect(steps.locator("li")).toHaveCount(21);
+  const panel = page.getByRole("region", { name: "Options" });
+  await expect(panel.getByRole("heading", { name: "Network" })).toBeVisible();
   await page.getByRole("combobox", { name: "Lock service" }).selectOption({ label: "Redis" });
-  await expect(steps).toContainText("Client A requests the lock from Redis.");
+  await expect(panel.getByRole("heading", { name: "Redis" })).toBeVisible();
   expect(attempts).toBe(2);
 });
 
@@ -260,21 +249,73 @@ test("the diagram's handles are sliders that work by keyboard and by pointer", a
   await expect(caption(page)).toHaveText("Nothing is lost.");
 });
 
-test("the log lists key steps, expands to all steps, and seeks to a clicked step", async ({ page }) => {
+test("the log lists every step, marks those of the explanation, and seeks to a clicked step", async ({ page }) => {
   await open(page);
-  await expect(page.locator(".log li:visible")).toHaveCount(8);
-  await page
-    .locator(".log")
-    .getByRole("button", { name: /Client B now acquires the lock/ })
-    .click();
+  const steps = stepLog(page);
+  await expect(steps.locator("li")).toHaveCount(23);
+  await expect(steps.locator("li:has(.marker)")).toContainText([/A pauses/, /A’s lease/, /accepts B’s/, /accepts A’s/]);
+  await steps.getByRole("button", { name: /Client B acquires the lock/ }).click();
   await expect(caption(page)).toHaveText("Client B now acquires the lock.");
-  await expect(page.locator(".log [aria-current=step]")).toContainText("Client B now acquires the lock.");
-  const steps = await showAllSteps(page);
   await steps.getByRole("button", { name: /A pauses for 8 s/ }).click();
   await expect(steps.locator("[aria-current=step]")).toContainText("A pauses for 8 s");
   await expect(page.locator(".current-state")).toContainText("Client A holds the lock.");
   await expect(page.locator(".facts")).toContainText("Lock acquisition");
 });
+
+test("pointing at a step highlights its marker, and pressing it moves the playhead there", async ({ page }) => {
+  await open(page);
+  const [steps, plain] = [page.locator(".reason").getByRole("button"), await pixels(page)];
+  await steps.nth(1).hover();
+  await expect.poll(async () => (await pixels(page)) === plain).toBe(false);
+  await caption(page).hover();
+  await expect.poll(async () => (await pixels(page)) === plain).toBe(true);
+  await steps.first().focus();
+  await expect.poll(async () => (await pixels(page)) === plain).toBe(false);
+  await page.keyboard.press("Enter");
+  await expect(caption(page)).toHaveText("Client A pauses for 8 s.");
+  for (const key of ["Tab", "Tab", "Tab", "Enter"]) await page.keyboard.press(key);
+  await expect(stepLog(page).locator("[aria-current=step]").first()).toContainText("Storage accepts A’s write");
+  expect(await axeViolations(page)).toEqual([]);
+});
+
+test("playback shows no step before its event", async ({ page }) => {
+  await open(page, "t=1");
+  await expect(page.locator(".reason li:visible")).toHaveText([/then pauses for 8/]);
+});
+
+test("a hint says that the pause can be dragged, until it has been", async ({ page }) => {
+  const load = await openBeforeApp(page);
+  await expect(page.locator(".prerendered:visible").getByText("drag to change the pause")).toBeVisible();
+  await load();
+  const withHint = await pixels(page);
+  await page.getByRole("slider", { name: "Duration of the fault" }).click();
+  await expect(page).toHaveURL(/\/locks\/$/);
+  await expect.poll(async () => (await pixels(page)) === withHint).toBe(false);
+});
+
+for (const size of SCREENS) {
+  test(`the diagram stays in place while a handle is dragged at ${size.width} px`, { tag: "@layout" }, async ({
+    page,
+  }) => {
+    await page.setViewportSize(size);
+    // A short lease adds a notice above the diagram, or a remark to the sentence.
+    for (const query of ["", "service=consul&lease=15&pause=40", "library=client-go&scenario=pause&pause=30"]) {
+      await open(page, query);
+      for (const name of ["Duration of the fault", "Lease duration"]) {
+        await page.getByRole("slider", { name }).hover();
+        const [before, handle] = await Promise.all(
+          [diagram(page), page.getByRole("slider", { name })].map(async (it) => (await it.boundingBox())!),
+        );
+        await page.mouse.down();
+        for (const share of name === "Lease duration" ? [0.8, 0.6, 0.4, 0] : [0.97, 1]) {
+          await page.mouse.move(before.x + (handle.x + 14 - before.x) * share, handle.y + 9);
+          expect(await diagram(page).boundingBox(), `${query}: ${name}`).toEqual(before);
+        }
+        await page.mouse.up();
+      }
+    }
+  });
+}
 
 test("a shorter pause is drawn shorter", async ({ page }) => {
   await open(page);
@@ -309,7 +350,7 @@ test("changed options appear in the sentence and can be reset together", async (
   await expect(page.locator("#simulator .sentence small")).toContainText(
     "There are 3 clients. Network latency is 100 ms.",
   );
-  await page.getByRole("button", { name: "Options" }).click();
+  await useTool(page, "Options");
   await page.getByRole("checkbox", { name: "Clients abort when they learn their lease has expired" }).check();
   await expect(page).toHaveURL(/\?abort=on&clients=3&latency=100$/);
   await page.getByRole("textbox", { name: "Work" }).fill("1,5");
@@ -345,36 +386,36 @@ test("a shared link restores the run and playback position, and diagrams and eve
 test("a run can be compared with another storage check, showing where the runs diverge", async ({ page }) => {
   await open(page);
   const { height } = (await diagram(page).boundingBox())!;
-  await page.getByRole("button", { name: "Compare", exact: true }).click();
-  await expect(page.locator(".comparison")).toHaveText(
-    "Above: B’s write is lost. Below (with fencing tokens): B’s write is safe.",
-  );
+  await useTool(page, "Compare");
+  await expect(caption(page)).toHaveText("Above: B’s write is lost. Below: B’s write is safe.");
+  await expect(page.locator(".comparison")).toHaveText("Below: the run with fencing tokens.");
   await expect(page.getByText(/^The runs diverge at 8\.\d+.s\. Above: /)).toBeVisible();
   await expect(page).toHaveURL(/\?compare=storage:fencing$/);
   expect((await diagram(page).boundingBox())!.height).toBeGreaterThan(height);
   expect(await axeViolations(page)).toEqual([]);
   await page.getByRole("button", { name: "Swap runs" }).click();
-  await expect(caption(page)).toHaveText("B’s write is safe.");
-  await page.getByRole("button", { name: "Stop comparing" }).click();
+  await expect(caption(page)).toHaveText("Above: B’s write is safe. Below: B’s write is lost.");
+  await page.getByRole("button", { name: "Close" }).click();
   await expect(page).toHaveURL(/\?storage=fencing$/);
 });
 
 test("a run can be compared with another service and with the previous run", async ({ page }) => {
   await open(page);
   await page.getByRole("combobox", { name: "Scenario", exact: true }).selectOption({ label: "A crashes" });
-  await page.getByRole("button", { name: "Compare", exact: true }).click();
+  await useTool(page, "Compare");
   await page.getByRole("combobox", { name: "Lock service to compare with" }).selectOption("redlock");
-  await expect(page.locator(".comparison")).toContainText("Below (with Redlock): ");
+  await expect(page.locator(".comparison")).toHaveText("Below: the run with Redlock.");
   await page.getByRole("radio", { name: "before my last change" }).check();
-  await expect(page.locator(".comparison")).toContainText("Below (before your last change): B’s write is lost.");
+  await expect(page.locator(".comparison")).toHaveText("Below: the run before your last change.");
+  await expect(caption(page)).toContainText("Below: B’s write is lost.");
   const link = page.url();
   await open(page, new URL(link).search.slice(1));
-  await expect(page.locator(".comparison")).toContainText("B’s write is lost.");
+  await expect(caption(page)).toContainText("Below: B’s write is lost.");
 });
 
 test("faults are shown as sentences with inline controls", async ({ page }) => {
   await open(page);
-  await page.getByRole("button", { name: "Faults", exact: true }).click();
+  await useTool(page, "Faults");
   const panel = page.getByRole("region", { name: "Faults" });
   await expect(panel.getByRole("listitem").first()).toContainText("pauses");
   await panel.getByRole("textbox", { name: "Duration in seconds", exact: true }).fill("3");
@@ -384,17 +425,18 @@ test("faults are shown as sentences with inline controls", async ({ page }) => {
   await panel.getByRole("combobox", { name: "Fault type" }).last().selectOption({ label: "crashes" });
   await expect(page).toHaveURL(/faults=pause:A:work~0\.25:3,crash:B:6$/);
   await panel.getByRole("button", { name: "Remove this fault" }).last().click();
-  await page.getByRole("button", { name: "Undo" }).click();
+  await useTool(page, "Undo");
   await expect(panel.getByRole("button", { name: "Remove this fault" })).toHaveCount(2);
   await page.getByRole("button", { name: "Redo" }).click();
   await expect(panel.getByRole("button", { name: "Remove this fault" })).toHaveCount(1);
   await expect(page.getByRole("button", { name: "Redo" })).toBeDisabled();
+  await toolsButton(page).click();
   expect(await axeViolations(page)).toEqual([]);
 });
 
 test("faults can be entered as text, and each invalid entry is reported", async ({ page }) => {
   await open(page, "scenario=normal");
-  await page.getByRole("button", { name: "Faults", exact: true }).click();
+  await useTool(page, "Faults");
   await page.getByText("Edit as text").click();
   const text = page.getByRole("textbox", { name: "Comma-separated list of faults" });
   await text.fill("pause:A:0.3:8, crash:Z:1, sleep:B:2");
@@ -409,7 +451,7 @@ test("faults can be entered as text, and each invalid entry is reported", async 
 
 test("clicking a lane adds a fault whose edges can be dragged", async ({ page }) => {
   await open(page, "scenario=normal");
-  await page.getByRole("button", { name: "Faults", exact: true }).click();
+  await useTool(page, "Faults");
   const lane = page.locator(".fault-target").first();
   await lane.hover({ position: { x: 60, y: 10 } });
   await expect(page.locator(".tooltip")).toHaveText(/^Client A pauses at 0\.\d+.s$/);
@@ -524,8 +566,7 @@ for (let part = 0; part < PARTS; part++) {
       await expect(caption(page), link).not.toBeEmpty();
       await expect(page.locator(".notice:not(.failure)"), link).toHaveCount(0);
       const { compare, t, quiz } = Object.fromEntries(new URLSearchParams(link));
-      if (compare)
-        await expect(page.getByRole("button", { name: "Compare" }), link).toHaveAttribute("aria-expanded", "true");
+      if (compare) await expect(page.getByRole("region", { name: "Compare" }), link).toBeVisible();
       if (t && !quiz) await expect(page.getByRole("button", { name: "Skip to the end" }), link).toBeVisible();
     }
   });

@@ -5,7 +5,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { expect, type Page, type Request, test } from "@playwright/test";
 import { serveFolder } from "../host";
 import { DIST } from "../release";
-import { caption, collectErrors, open } from "../simulator";
+import { caption, collectErrors, open, useTool } from "../simulator";
 
 const PAGES = readdirSync(DIST)
   .filter((name) => name.endsWith(".html"))
@@ -80,7 +80,8 @@ test("normal use causes no CSP violations, external requests or failed requests"
     (response) => response.status() >= 400 && badRequests.push(`${response.status()} ${response.url()}`),
   );
   await open(page, "service=redlock&scenario=clock-jump");
-  for (const name of ["Compare", "Faults", "Share"]) await page.getByRole("button", { name, exact: true }).click();
+  for (const name of ["Compare", "Faults"]) await useTool(page, name);
+  await page.getByRole("button", { name: "Share" }).click();
   const download = page.waitForEvent("download");
   await page.getByRole("button", { name: "Diagram (PNG)" }).click();
   await (await download).path();

@@ -1,7 +1,7 @@
 // The rest of the page: the fault search, the service table, the article and the header.
 
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, caption, collectErrors, diagram, open, scrollsHorizontally } from "../simulator";
+import { axeViolations, caption, collectErrors, diagram, open, scrollsHorizontally, useTool } from "../simulator";
 
 const FIND = { name: "Find a fault that breaks this" };
 const faults = (page: Page) => page.getByRole("region", { name: "Faults" });
@@ -36,7 +36,7 @@ test("the search finds a fault that breaks the lock, is stored in the URL, and s
 }) => {
   test.slow();
   await open(page, "storage=fencing");
-  await page.getByRole("button", { name: "Faults", exact: true }).click();
+  await useTool(page, "Faults");
   await faults(page).getByRole("button", FIND).click();
   const back = faults(page).getByRole("button", { name: "Back to your run" });
   await expect(back).toBeInViewport({ timeout: 60_000 });
@@ -70,13 +70,16 @@ test("invalid search options in the URL show a notice", async ({ page }) => {
 
 test("the table uses the run's durations, and a cell shows its run inline", async ({ page }) => {
   await open(page, "pause=3");
-  const table = page.locator("#services table").first();
+  const table = page.locator("#services table");
   await table.scrollIntoViewIfNeeded();
   await expect(page.locator("#services")).toContainText("a fault of 3 s");
-  await page.getByRole("combobox", { name: "Storage check in the right column" }).selectOption("compare-and-set");
+  await page.getByRole("radio", { name: "Fencing", exact: true }).check();
+  await expect(table.getByRole("columnheader", { name: "Redlock" })).toHaveText("Redlock no token");
+  await expect(page.getByRole("link", { name: "the gap in fencing" })).toHaveAttribute("href", "learn.html?step=gap");
+  await expect(page.locator(".footnotes")).toContainText("bare majority");
   await table
     .getByRole("row", { name: /clock/ })
-    .getByRole("link", { name: /^Redlock, no check: / })
+    .getByRole("link", { name: /^Redlock: lost, note \d$/ })
     .click();
   await expect(table.locator(".live .cap")).toHaveText("A’s write is lost.");
   await expect(page).toHaveURL(/\?pause=3$/);
@@ -88,10 +91,18 @@ test("the table uses the run's durations, and a cell shows its run inline", asyn
 test("the first click on the prerendered table also shows the cell's run", async ({ page }) => {
   const errors = collectErrors(page);
   await open(page);
-  await page.getByRole("link", { name: "etcd, with token: protected" }).first().click();
-  await expect(page.locator("#services .live .cap")).toHaveText("B’s write is safe.");
+  await page.getByRole("link", { name: "etcd: lost" }).first().click();
+  await expect(page.locator("#services .live .cap")).toHaveText("B’s write is lost.");
   expect(await axeViolations(page, "#services")).toEqual([]);
   expect(errors).toEqual([]);
+});
+
+test("a storage check that is chosen on the prerendered table applies to all of its 81 cells", async ({ page }) => {
+  await open(page);
+  await page.getByRole("radio", { name: "Each service’s best check" }).check();
+  await expect(page.locator("#services td > a.lost")).toHaveCount(0);
+  await expect(page.locator("#services td > a")).toHaveCount(81);
+  await expect(page.getByRole("radio", { name: "Each service’s best check" })).toBeFocused();
 });
 
 test("an article link updates its section's figure, which links to the same run in the simulator", async ({ page }) => {

@@ -2,18 +2,7 @@
 
 import { expect, type Page, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
-import {
-  axeViolations,
-  blockRequests,
-  caption,
-  collectErrors,
-  diagram,
-  expectToFit,
-  HAS_PINNED_FONTS,
-  open,
-  pixels,
-  SCREENS,
-} from "../simulator";
+import { axeViolations, blockRequests, caption, collectErrors, diagram, expectToFit, HAS_PINNED_FONTS, open, pixels, SCREENS, scrollsHorizontally, toolsButton, useTool } from "../simulator";
 
 const controls = (page: Page) => ({
   service: page.getByRole("combobox", { name: "Lock service" }),
@@ -30,7 +19,7 @@ for (const size of SCREENS) {
     await page.setViewportSize(size);
     await open(page);
     const { service, scenario, fencing, lease, pause } = controls(page);
-    const result = [diagram(page), caption(page)];
+    const result = [diagram(page), caption(page), ...(size.width > 640 ? [page.locator(".reason ol")] : [])];
     const top = (await diagram(page).boundingBox())!.y;
     async function expectScreen(verdict: string) {
       await expect(caption(page)).toHaveText(verdict);
@@ -51,8 +40,40 @@ for (const size of SCREENS) {
     await expect(fencing).toHaveAccessibleDescription(/Redlock has no fencing token/);
     await scenario.selectOption("clock-jump");
     await expect(caption(page)).toHaveText("A’s write is lost.");
-    for (const part of result) await expectToFit(part);
+    for (const part of [service, scenario, fencing, lease, ...result]) await expectToFit(part);
     if (HAS_PINNED_FONTS) expect(await page.evaluate(() => scrollY)).toBe(0);
+  });
+
+  test(`each tab has its steps directly below the headline, within the first screen of a laptop, at ${size.width} px`, {
+    tag: "@layout",
+  }, async ({ page }) => {
+    await page.setViewportSize(size);
+    await open(page);
+    for (const tab of await page.locator(".experiments a").all()) {
+      await tab.click();
+      await expect(tab).toHaveAttribute("aria-current", "true");
+      const [headline, steps] = [caption(page), page.locator(".reason ol")];
+      for (const part of [diagram(page), headline, ...(size.width > 640 ? [steps] : [])]) await expectToFit(part);
+      const [above, below] = [(await headline.boundingBox())!, (await steps.boundingBox())!];
+      expect(below.y - above.y - above.height).toBeLessThan(32);
+    }
+  });
+
+  test(`every panel closes with its button and with Escape at ${size.width} px`, async ({ page }) => {
+    await page.setViewportSize(size);
+    await open(page);
+    for (const name of ["Options", "Faults", "Compare", "Failure map"]) {
+      const panel = page.getByRole("region", { name });
+      for (const close of [() => panel.getByRole("button", { name: "Close" }).click(), () => page.keyboard.press("Escape")]) {
+        await useTool(page, name);
+        await expect(panel.getByRole("heading", { name, exact: true })).toBeFocused();
+        await expect(panel.getByRole("heading", { name, exact: true })).toBeInViewport();
+        await close();
+        await expect(panel).toBeHidden();
+        await expect(toolsButton(page)).toBeFocused();
+        await expect(page).toHaveURL(/\/locks\/$/);
+      }
+    }
   });
 
   test(`Share shows the link and the embed code without scrolling at ${size.width} px`, { tag: "@layout" }, async ({
@@ -79,6 +100,35 @@ for (const size of SCREENS) {
     await expect(share).toBeFocused();
   });
 }
+
+test("a tool that is on without a panel says so, and can be switched off there", async ({ page }) => {
+  await page.setViewportSize({ width: 320, height: 640 });
+  await open(page);
+  const chooseWorkload = async () => {
+    await toolsButton(page).click();
+    expect(await axeViolations(page)).toEqual([]);
+    await expect(page.locator("#tools-menu")).toBeInViewport({ ratio: 1 });
+    await page.getByLabel("Workload", { exact: true }).selectOption("leader");
+  };
+  for (const switchOn of [
+    () => useTool(page, "See it as A"),
+    () => useTool(page, "Guess first"),
+    chooseWorkload,
+    async () => {
+      await useTool(page, "Compare");
+      await expect(page).toHaveURL(/compare/);
+      await useTool(page, "Options");
+    },
+  ]) {
+    await switchOn();
+    const chip = page.getByRole("button", { name: /: switch off$/ });
+    await expect(chip).toBeVisible();
+    expect(await scrollsHorizontally(page)).toBe(false);
+    await chip.press("Enter");
+    await expect(page).toHaveURL(/\/locks\/$/);
+    await expect(toolsButton(page)).toBeFocused();
+  }
+});
 
 test("each of the four links, and Back, draws what its URL draws", async ({ page, context }) => {
   const fresh = await context.newPage();
@@ -120,7 +170,7 @@ test("after random changes of service and scenario, the diagram equals that of a
 
 test("compare-and-set is an option that the sentence names, and Fencing replaces it", async ({ page }) => {
   await open(page);
-  await page.getByRole("button", { name: "Options" }).click();
+  await useTool(page, "Options");
   await page.getByRole("combobox", { name: "Storage check", exact: true }).selectOption("compare-and-set");
   await expect(page.locator(".run .sentence")).toContainText("The storage uses compare-and-set.");
   await controls(page).fencing.press("Space");
@@ -142,12 +192,12 @@ test("typing takes effect without rewriting the field, and an invalid end restor
 
 test("a field in Options keeps the focus when its value makes another option relevant", async ({ page }) => {
   await open(page);
-  await page.getByRole("button", { name: "Options" }).click();
+  await useTool(page, "Options");
   await page.getByRole("textbox", { name: "Jitter" }).click();
   await page.keyboard.type("125", { delay: 50 });
   await expect(page).toHaveURL(/\?jitter=125$/);
   await page.keyboard.press("Escape");
-  await expect(page.getByRole("button", { name: "Options" })).toBeFocused();
+  await expect(toolsButton(page)).toBeFocused();
 });
 
 test("Embed in the navigation carries the run to the guide's menu of sites", async ({ page }) => {
@@ -162,7 +212,7 @@ test("a panel is beside the diagram on a laptop, and a phone pins at most half o
   tag: "@layout",
 }, async ({ page }) => {
   await open(page, "service=redlock&scenario=clock-jump&clients=5");
-  await page.getByRole("button", { name: "Options" }).click();
+  await useTool(page, "Options");
   const panel = page.getByRole("region", { name: "Options" });
   const [left, right] = [(await diagram(page).boundingBox())!, (await panel.boundingBox())!];
   expect(right.x).toBeGreaterThan(left.x + left.width);
@@ -184,7 +234,7 @@ test("leaving the client view continues at the pause instead of replaying the ru
 test("a safe run and a failing run look identical in the client view", async ({ page }) => {
   const snapshot = async (query: string) => {
     await open(page, query);
-    await page.getByRole("switch", { name: "See it as A" }).check();
+    await useTool(page, "See it as A");
     await expect(caption(page)).toHaveText("To A, everything looks fine.");
     return {
       text: await page.locator("body").innerText(),
@@ -197,7 +247,7 @@ test("a safe run and a failing run look identical in the client view", async ({ 
   await page.getByRole("button", { name: "Show what really happened" }).click();
   await page.getByRole("button", { name: "Skip to the end" }).click();
   await expect(caption(page)).toHaveText("B’s write is lost.");
-  await expect(page.getByRole("switch", { name: "See it as A" })).not.toBeChecked();
+  await expect(page.getByRole("button", { name: "Seeing it as A" })).toBeHidden();
 });
 
 test("a panel never covers the verdict or Play, however far it is scrolled", { tag: "@layout" }, async ({ page }) => {
@@ -205,11 +255,11 @@ test("a panel never covers the verdict or Play, however far it is scrolled", { t
     await page.setViewportSize(size);
     for (const name of ["Compare", "Faults", "Options"]) {
       await open(page, "pause=9");
-      await page.getByRole("button", { name, exact: true }).click();
+      await useTool(page, name);
       await expect(page.getByRole("region", { name }).getByRole("combobox").first()).toBeVisible();
       const last = page.getByRole("region", { name }).locator(":is(select, input, button):enabled:visible").last();
       await last.focus();
-      // Two runs fill the pinned half of a phone, and their panel has both verdicts.
+      // Two runs fill the pinned half of a phone, and each has its headline in the diagram.
       const verdict =
         name === "Compare" && size === SCREENS[0]
           ? [page.locator(".comparison")]
@@ -229,7 +279,7 @@ test("each panel is visible together with the diagram on a phone", { tag: "@layo
   await page.setViewportSize({ width: 390, height: 844 });
   for (const name of ["Compare", "Faults", "Options"]) {
     await open(page);
-    await page.getByRole("button", { name, exact: true }).click();
+    await useTool(page, name);
     const controls = page.getByRole("region", { name }).locator(":is(select, input):visible");
     await expect(controls.first()).toBeInViewport();
     await expect(diagram(page)).toBeInViewport({ ratio: 0.99 });
@@ -251,7 +301,7 @@ test("the diagram stays in view at the last step", { tag: "@layout" }, async ({ 
 
 test("a quiz hides spoilers, locks the controls and grades the answer", async ({ page }) => {
   await open(page, "work=1");
-  await page.getByRole("button", { name: "Guess first" }).click();
+  await useTool(page, "Guess first");
   await expect(page).toHaveURL(/quiz=stored$/);
   await expect(caption(page)).toHaveText("What will be stored?");
   await expect(page.locator(".log")).toBeHidden();
@@ -268,7 +318,7 @@ test("a quiz hides spoilers, locks the controls and grades the answer", async ({
   await open(page, "quiz=stored");
   await page.getByRole("button", { name: "A’s data" }).click();
   await expect(page.locator(".explanation")).toContainText("Correct.");
-  await expect(page.locator(".toolbar")).toBeVisible();
+  await expect(toolsButton(page)).toBeVisible();
 });
 
 test("the prerendered run does not reveal the answer while a quiz loads", async ({ page }) => {
@@ -281,7 +331,7 @@ test("the prerendered run does not reveal the answer while a quiz loads", async 
 test("keys step through the slides of the page's own run", async ({ page }) => {
   const errors = collectErrors(page);
   await open(page);
-  await page.getByRole("button", { name: "Present" }).click();
+  await useTool(page, "Present");
   await expect(caption(page)).toContainText("Each client reads");
   const keys = ["Space", "PageDown", "ArrowRight", "ArrowDown"];
   for (const key of [...keys, ...keys, "PageDown"]) await page.keyboard.press(key);
@@ -292,7 +342,7 @@ test("keys step through the slides of the page's own run", async ({ page }) => {
   await page.keyboard.press("PageUp");
   await expect(caption(page)).toContainText("Client A writes back");
   await page.keyboard.press("Escape");
-  await expect(page.getByRole("button", { name: "Present" })).toBeFocused();
+  await expect(toolsButton(page)).toBeFocused();
   await expect(page.locator(".toolbar")).toBeVisible();
 
   await open(page, "work=1&quiz=stored&present=on");
@@ -323,6 +373,6 @@ test("in a short window, each button scrolls its result into view", { tag: "@lay
   await open(page);
   await page.getByRole("button", { name: "Play", exact: true }).first().press("Enter");
   await expect(diagram(page)).toBeInViewport({ ratio: 0.95 });
-  await page.getByRole("button", { name: "Guess first" }).press("Enter");
+  await useTool(page, "Guess first");
   await expect(caption(page)).toBeInViewport();
 });

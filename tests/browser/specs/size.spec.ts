@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { expect, type Page, test } from "@playwright/test";
 import { DIST } from "../release";
-import { blockRequests, caption, diagram, showAllSteps } from "../simulator";
+import { blockRequests, caption, diagram, useTool } from "../simulator";
 
 // Size budgets in kB, gzipped. docs/benchmarks.md lists the measured sizes.
 const FIRST_DIAGRAM = 30;
@@ -56,10 +56,11 @@ test(`a shared link's diagram and verdict need at most ${LINK} kB`, async ({ pag
   expect(await size("a link", /(?<!split_.*)$/)).toBeLessThanOrEqual(LINK);
 });
 
-test("the full step log loads at most three more WebAssembly files", async ({ page, baseURL }) => {
+test("a panel loads at most three more WebAssembly files", async ({ page, baseURL }) => {
   await page.goto("./", { waitUntil: "networkidle" });
   const { requested } = trackRequests(page, baseURL!);
-  await expect((await showAllSteps(page)).locator("li").first()).toBeVisible();
+  await useTool(page, "Options");
+  await expect(page.locator(".opts")).toBeVisible();
   expect([...requested].filter((url) => url.endsWith(".wasm")).length).toBeLessThanOrEqual(3);
 });
 

@@ -87,11 +87,11 @@ test("a long run shows a pending status until it has been simulated", async ({ p
   const unblock = await blockRequests(page, "**/worker.js");
   await open(page, LONG);
   await expect(caption(page)).toHaveText(SIMULATING);
-  await expect(page.getByRole("region", { name: "Steps" })).toBeHidden();
+  await expect(page.getByRole("region", { name: "Step log" })).toBeHidden();
   expect(await axeViolations(page, "#simulator")).toEqual([]);
   unblock();
   await expect(page.locator("#simulator .reason")).toContainText("The run is truncated", { timeout: 20_000 });
-  await expect(page.getByRole("region", { name: "Steps" })).toBeVisible();
+  await expect(page.getByRole("region", { name: "Step log" })).toBeVisible();
   expect(errors).toEqual([]);
 });
 

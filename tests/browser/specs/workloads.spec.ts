@@ -1,16 +1,20 @@
 // The scheduled job and leader workloads: their scenarios, remedies, options and quizzes.
 
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, caption, collectErrors, open, scrollsHorizontally } from "../simulator";
+import { axeViolations, caption, collectErrors, open, scrollsHorizontally, toolsButton } from "../simulator";
 
 test.use({ contextOptions: { reducedMotion: "reduce" }, viewport: { width: 390, height: 844 } });
 
 const scenarios = (page: Page) => page.locator("#simulator").getByLabel("Scenario", { exact: true });
-const workloads = (page: Page) => page.getByLabel("Workload", { exact: true });
+
+async function chooseWorkload(page: Page, workload: string) {
+  await toolsButton(page).click();
+  await page.getByLabel("Workload", { exact: true }).selectOption(workload);
+}
 
 async function choose(page: Page, entry: string) {
   const [workload, scenario] = entry.split(":");
-  await workloads(page).selectOption(workload);
+  await chooseWorkload(page, workload);
   await scenarios(page).selectOption(scenario);
 }
 
@@ -46,7 +50,7 @@ test("leaving a library drops its settings, and a lease that the user entered is
   const service = page.getByRole("combobox", { name: "Lock service" });
   await open(page, "library=client-go");
   await expect(page.locator(".intro")).toContainText("One client leads");
-  await workloads(page).selectOption("update");
+  await chooseWorkload(page, "update");
   await service.selectOption("postgres");
   await expect(page.locator(".intro")).toContainText("a lock tied to its connection");
   await service.selectOption("etcd");

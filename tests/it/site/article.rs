@@ -1,6 +1,6 @@
 //! Tests that the prerendered pages describe the runs that they link to correctly.
 
-use locksim_analysis::table::{cells, column_params, run_for_cell};
+use locksim_analysis::table::{TableCheck, cells, run_for_cell};
 use locksim_model::{Outcome, OutcomeClass, StorageCheckKind};
 use locksim_params::{Params, Query};
 use locksim_view::course::CHAPTERS;
@@ -105,28 +105,19 @@ fn run_links_are_valid_and_canonical() {
 #[test]
 fn every_service_can_lose_data_unless_writes_are_conditional() {
     for (service, scenario) in cells() {
-        let class_with = |storage| {
-            let query = run_for_cell(
-                &column_params(&Params::default(), service),
-                service,
-                scenario,
-                storage,
-            );
-            Outcome::of(query.setup()).class()
+        let cell = |service, scenario| {
+            run_for_cell(&Params::default(), service, scenario, TableCheck::Unchecked)
         };
+        let conditional =
+            Params { storage: StorageCheckKind::Conditional, ..*cell(service, scenario).params() };
         assert_ne!(
-            class_with(StorageCheckKind::Conditional),
+            Outcome::of(conditional.resolve().setup()).class(),
             OutcomeClass::Corrupted,
             "{service:?}, {scenario:?}"
         );
         let loses_data = |(other, scenario)| {
-            let query = run_for_cell(
-                &column_params(&Params::default(), other),
-                other,
-                scenario,
-                StorageCheckKind::Unchecked,
-            );
-            other == service && Outcome::of(query.setup()).class() == OutcomeClass::Corrupted
+            other == service
+                && Outcome::of(cell(other, scenario).setup()).class() == OutcomeClass::Corrupted
         };
         assert!(cells().any(loses_data), "{service:?} never loses data");
     }

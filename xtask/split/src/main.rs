@@ -22,8 +22,12 @@ const BINARY: &str = "wasm32-unknown-unknown/wasm/lock-simulator.wasm";
 
 /// The bundles that most users download anyway, as (bundle name, chunk names). A module goes into
 /// the first bundle for which every listed chunk needs that module.
-const COMMON_BUNDLES: [(&str, &[&str]); 3] =
-    [("common", &["page", "check"]), ("page", &["page"]), ("advice", &["advice"])];
+const COMMON_BUNDLES: [(&str, &[&str]); 4] = [
+    ("common", &["page", "check"]),
+    ("page", &["page"]),
+    ("figure", &["figure"]),
+    ("advice", &["advice"]),
+];
 
 fn main() -> Result<()> {
     let esbuild =

@@ -39,6 +39,7 @@ impl Run {
         let end = events.last().map_or(Time::ZERO, |event| event.at).max(events::MIN_DISPLAY_END);
         let trace = Trace {
             last_fault_at: None,
+            fenced_reads: Vec::new(),
             setup: *resolved.setup(),
             events,
             end,

@@ -52,6 +52,16 @@ impl Run {
         })
     }
 
+    /// Returns the interval from the grant of a lock until its server fails over.
+    pub fn grant_to_failover(&self) -> Option<Interval> {
+        let (Failover { span, holder, .. }, tenures) = (self.failover()?, self.tenures.iter());
+        let (client, _) = holder?;
+        let held = tenures
+            .filter(|tenure| tenure.client == client)
+            .rfind(|tenure| tenure.span.from <= span.from)?;
+        Some(Interval { from: held.span.from, to: span.from })
+    }
+
     fn holder_at_failover(
         &self,
         at: Time,

@@ -1,7 +1,7 @@
 //! Classifies what a lock holder is doing, and why it continues after losing the lock.
 
 use locksim_model::event::{LockEndReason, Period};
-use locksim_model::{ClientId, Duration, Event, EventKind};
+use locksim_model::{ClientId, Duration};
 
 use super::Run;
 use super::types::ClientAttempt;
@@ -30,8 +30,6 @@ pub enum StaleHolderReason {
     SharedConnection,
     /// The client knows about the loss but does not abort.
     IgnoresLoss,
-    /// The client's lease is valid, but the service has lost the lock's state.
-    ServiceLostLock,
     /// The client does not know that it has lost the lock.
     Unaware,
 }
@@ -91,8 +89,6 @@ impl Run {
             StaleHolderReason::SharedConnection
         } else if client.ignores_loss() {
             StaleHolderReason::IgnoresLoss
-        } else if self.service_lost_lock(client) {
-            StaleHolderReason::ServiceLostLock
         } else {
             StaleHolderReason::Unaware
         }
@@ -100,19 +96,5 @@ impl Run {
 
     fn tenure_end_reason(&self, client: &ClientAttempt) -> Option<LockEndReason> {
         self.tenures[client.tenure?].end_reason
-    }
-
-    /// Returns whether the service alone is to blame for a client's lease overlapping another
-    /// client's lease.
-    fn service_lost_lock(&self, client: &ClientAttempt) -> bool {
-        let overlaps =
-            self.lease_overlap.as_ref().is_some_and(|it| it.clients.contains(&client.id));
-        let renews_blindly = |event: &Event| matches!(event.kind, EventKind::RenewedByOther { by, .. } if by == client.id);
-        let has_other_cause = match self.tenure_end_reason(client) {
-            Some(LockEndReason::Revoked) => true,
-            Some(LockEndReason::Expired) => self.setup().profile().uses_client_clocks(),
-            _ => false,
-        };
-        overlaps && !has_other_cause && !self.trace.events.iter().any(renews_blindly)
     }
 }

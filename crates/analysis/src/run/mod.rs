@@ -7,6 +7,7 @@ mod holders;
 mod progress;
 mod reads;
 mod renewals;
+mod state;
 mod types;
 
 use crate::sort::CompactSort as _;
@@ -23,6 +24,7 @@ pub use progress::ScheduledJob;
 pub(super) use progress::work_overlaps;
 pub use reads::StorageRead;
 pub use renewals::RenewalFailure;
+pub use state::{DecidingState, StateSpan};
 pub use types::{
     AcceptedWrite, ClientAttempt, ClockChange, DelayedMessage, DisplacedHolder, Interval, Overlap,
     Partition, RejectedWrite, ServerKey, ServiceFault, ServiceFaultKind, Tenure, WriteArrival,

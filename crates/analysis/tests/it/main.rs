@@ -7,3 +7,4 @@ mod explanation;
 mod failure_map;
 mod mechanisms;
 mod run;
+mod state;

@@ -1,9 +1,12 @@
-//! Maps simulation time to x coordinates, and shortens long idle stretches with axis breaks.
+//! Maps simulation time to x coordinates, shortens long idle stretches with axis breaks, and
+//! magnifies the moment of a failover.
 
 use locksim_analysis::Run;
-use locksim_analysis::run::NEVER;
+use locksim_analysis::run::{Interval, NEVER};
 use locksim_analysis::sort::CompactSort as _;
-use locksim_model::Time;
+use locksim_model::{Duration, Time};
+
+use super::geometry::Within as _;
 
 /// The width of an axis break, in pixels.
 const BREAK_WIDTH: f64 = 14.0;
@@ -12,13 +15,18 @@ const WIDTH_AFTER_BREAK: f64 = 14.0;
 /// A gap between events gets an axis break only if it is more than this many times as long as it
 /// would be with the break.
 const MIN_BREAK_RATIO: f64 = 1.6;
+/// How much larger than necessary a run must remain for the axis to cover its unused lease.
+const LEASE_SCALE_MARGIN: f64 = 1.8;
+/// The longest time from a grant to a failover that is magnified. A gap this short never has a
+/// break.
+const MAX_MAGNIFIED_DURATION: Duration = Duration::from_millis(300);
 
 /// A horizontal time axis that spans from the start of a run to shortly after its end.
 #[derive(Clone, PartialEq, Debug)]
 pub struct TimeAxis {
     segments: Vec<Segment>,
     width: f64,
-    /// Pixels per second, outside axis breaks.
+    /// Pixels per second, outside axis breaks and the magnified interval.
     scale: f64,
 }
 
@@ -29,7 +37,25 @@ struct Segment {
     to: f64,
     left: f64,
     right: f64,
-    is_break: bool,
+    kind: SegmentKind,
+}
+
+/// The scale of a [`Segment`]. Only a regular segment changes its width with the scale of the axis.
+#[derive(Clone, Copy, PartialEq, Debug)]
+enum SegmentKind {
+    Regular,
+    Break,
+    Magnified,
+}
+
+impl Segment {
+    fn interval(&self) -> Interval {
+        Interval { from: from_seconds(self.from), to: from_seconds(self.to) }
+    }
+}
+
+fn from_seconds(at: f64) -> Time {
+    Time::from_micros((at * 1e6).round() as u64)
 }
 
 fn seconds(at: Time) -> f64 {
@@ -39,7 +65,7 @@ fn seconds(at: Time) -> f64 {
 impl TimeAxis {
     /// Creates an axis for one or more runs, scaled so that even the shortest tenure is visible.
     ///
-    /// The axis also covers the end of the first lease, unless that would require an axis break.
+    /// The axis also covers the end of the first lease, unless the run would be too small then.
     pub fn new(runs: &[&Run], width: f64) -> TimeAxis {
         let end = runs.iter().map(|run| seconds(displayed_end(run))).fold(0.0, f64::max);
         let leases = runs.iter().filter_map(|run| run.unused_lease());
@@ -47,10 +73,35 @@ impl TimeAxis {
         // is reserved for labels on the right.
         let lease = leases.map(|(_, until)| seconds(until) * 0.9).fold(end, f64::max);
         let scale = usable_width(width) / lease;
-        match scale >= min_scale(runs, width) {
+        let axis = match scale >= min_scale(runs, width) * LEASE_SCALE_MARGIN {
             true => TimeAxis::with_breaks(&[], scale, width),
             false => TimeAxis::fit_to_width(runs, end, width),
+        };
+        match runs.iter().find_map(|run| run.grant_to_failover()) {
+            Some(span) => axis.magnifying(span),
+            None => axis,
         }
+    }
+
+    /// Returns this axis with room for the messages within `span`, if it has too little.
+    fn magnifying(self, span: Interval) -> TimeAxis {
+        let width = (self.width * 0.18).min(150.0);
+        let has_room = self.x(span.to) - self.x(span.from) > width / 2.0;
+        let is_short =
+            (Duration::from_millis(1)..=MAX_MAGNIFIED_DURATION).contains(&span.duration());
+        if has_room || !is_short || span.to >= self.end() {
+            return self;
+        }
+        let (from, to) = (seconds(span.from), seconds(span.to));
+        let mut fixed = self.fixed_segments();
+        let index = fixed.partition_point(|segment| segment.from < from);
+        fixed.insert(
+            index,
+            Segment { from, to, left: 0.0, right: width, kind: SegmentKind::Magnified },
+        );
+        let regular_width = usable_width(self.width) - BREAK_WIDTH * self.breaks().count() as f64;
+        let scale = self.scale * (1.0 - width / regular_width).max(0.25);
+        TimeAxis::with_fixed_segments(fixed, scale, self.width)
     }
 
     /// Creates an axis that covers `end` seconds with as few breaks as possible.
@@ -91,33 +142,53 @@ impl TimeAxis {
     }
 
     fn with_breaks(breaks: &[(f64, f64)], scale: f64, width: f64) -> TimeAxis {
+        let segment = |&(from, to): &(f64, f64)| Segment {
+            from,
+            to,
+            left: 0.0,
+            right: BREAK_WIDTH,
+            kind: SegmentKind::Break,
+        };
+        TimeAxis::with_fixed_segments(breaks.iter().map(segment).collect(), scale, width)
+    }
+
+    /// Creates an axis in which `fixed` keep their widths, with regular segments between them.
+    fn with_fixed_segments(fixed: Vec<Segment>, scale: f64, width: f64) -> TimeAxis {
         let (mut segments, mut at, mut left) = (Vec::new(), 0.0, 0.0);
-        for &(from, to) in breaks {
-            let right = left + (from - at) * scale;
-            segments.push(Segment { from: at, to: from, left, right, is_break: false });
-            segments.push(Segment {
-                from,
-                to,
-                left: right,
-                right: right + BREAK_WIDTH,
-                is_break: true,
-            });
-            (at, left) = (to, right + BREAK_WIDTH);
+        for segment in fixed {
+            let right = left + (segment.from - at) * scale;
+            if segment.from > at {
+                segments.push(Segment {
+                    from: at,
+                    to: segment.from,
+                    left,
+                    right,
+                    kind: SegmentKind::Regular,
+                });
+            }
+            (at, left) = (segment.to, right + segment.right - segment.left);
+            segments.push(Segment { left: right, right: left, ..segment });
         }
         let to = at + (width - left).max(1.0) / scale;
-        segments.push(Segment { from: at, to, left, right: width, is_break: false });
+        segments.push(Segment { from: at, to, left, right: width, kind: SegmentKind::Regular });
         TimeAxis { segments, width, scale }
+    }
+
+    fn segments_of(&self, kind: SegmentKind) -> impl Iterator<Item = &Segment> {
+        self.segments.iter().filter(move |segment| segment.kind == kind)
+    }
+
+    fn fixed_segments(&self) -> Vec<Segment> {
+        self.segments
+            .iter()
+            .filter(|segment| segment.kind != SegmentKind::Regular)
+            .copied()
+            .collect()
     }
 
     /// Returns this axis with its scale divided by `factor`, so that it covers more time.
     pub fn zoomed_out(&self, factor: f64) -> TimeAxis {
-        let breaks: Vec<(f64, f64)> = self
-            .segments
-            .iter()
-            .filter(|segment| segment.is_break)
-            .map(|segment| (segment.from, segment.to))
-            .collect();
-        TimeAxis::with_breaks(&breaks, self.scale / factor, self.width)
+        TimeAxis::with_fixed_segments(self.fixed_segments(), self.scale / factor, self.width)
     }
 
     /// Returns a zoomed-out axis for the next frame while the user drags a handle past the right
@@ -135,7 +206,7 @@ impl TimeAxis {
         self.width
     }
 
-    /// Returns the number of pixels per second, outside axis breaks.
+    /// Returns the number of pixels per second, outside axis breaks and the magnified interval.
     pub fn scale(&self) -> f64 {
         self.scale
     }
@@ -159,27 +230,28 @@ impl TimeAxis {
 
     /// Returns the time at position `x`. This is the inverse of [`TimeAxis::x`].
     pub fn time(&self, x: f64) -> Time {
-        let x = x.clamp(0.0, self.width);
+        let x = x.within(0.0, self.width);
         let at = self.segments.iter().find(|segment| x <= segment.right).map_or(0.0, |segment| {
             let fraction = (x - segment.left) / (segment.right - segment.left);
             segment.from + fraction * (segment.to - segment.from)
         });
-        Time::from_micros((at * 1e6).round() as u64)
+        from_seconds(at)
     }
 
     /// Returns the left and right edges of each axis break, in pixels.
     pub(crate) fn breaks(&self) -> impl Iterator<Item = (f64, f64)> {
-        self.segments
-            .iter()
-            .filter(|segment| segment.is_break)
-            .map(|segment| (segment.left, segment.right))
+        self.segments_of(SegmentKind::Break).map(|segment| (segment.left, segment.right))
     }
 
-    /// Returns the time ranges between axis breaks, rounded to microseconds.
+    /// Returns the interval that has a larger scale than the rest of the axis, if any.
+    pub fn magnified(&self) -> Option<Interval> {
+        self.segments_of(SegmentKind::Magnified).next().map(Segment::interval)
+    }
+
+    /// Returns the intervals that have the regular scale, rounded to microseconds.
     pub fn unbroken_ranges(&self) -> impl Iterator<Item = (Time, Time)> {
-        let time = |at: f64| Time::from_micros((at * 1e6).round() as u64);
-        let unbroken = self.segments.iter().filter(|segment| !segment.is_break);
-        unbroken.map(move |segment| (time(segment.from), time(segment.to)))
+        let intervals = self.segments_of(SegmentKind::Regular).map(Segment::interval);
+        intervals.map(|Interval { from, to }| (from, to))
     }
 }
 

@@ -1,5 +1,6 @@
 //! Places diagram labels so that they do not overlap other elements.
 
+use super::geometry::Rect;
 use super::metrics::text_width;
 
 /// The kind of element that occupies an area. Labels avoid both kinds.
@@ -7,12 +8,9 @@ use super::metrics::text_width;
 pub enum ObstacleKind {
     /// A label or marker.
     Solid,
-    /// An arrow or axis break. Markers may overlap it.
+    /// An arrow, an axis break or the line of a partition. Markers may overlap it.
     Line,
 }
-
-/// A rectangle, as `(left, top, right, bottom)`.
-pub type Rect = (f64, f64, f64, f64);
 
 /// Tracks which areas of a diagram are occupied, in order to find free space for labels.
 #[derive(Clone, Debug, Default)]
@@ -74,10 +72,8 @@ impl FreeSpace {
     /// Returns whether an area is free of obstacles.
     ///
     /// If `kind` is `Solid`, lines are ignored. If it is `Line`, every obstacle counts.
-    pub fn is_free(&self, (left, top, right, bottom): Rect, kind: ObstacleKind) -> bool {
-        !self.obstacles.iter().any(|&((l, t, r, b), other)| {
-            other <= kind && left < r && right > l && top < b && bottom > t
-        })
+    pub fn is_free(&self, area: Rect, kind: ObstacleKind) -> bool {
+        !self.obstacles.iter().any(|&(obstacle, other)| other <= kind && area.intersects(obstacle))
     }
 
     /// Places a label as close to its preferred position as possible, and reserves its area.
@@ -104,7 +100,7 @@ impl FreeSpace {
                 LabelAnchor::Beside(_, start) => start,
             };
             if let Some(x) = self.nearest_free_x(preferred, width, (top, bottom), constraints) {
-                self.reserve((x, top, x + width, bottom), ObstacleKind::Solid);
+                self.reserve(Rect::new(x, top, x + width, bottom), ObstacleKind::Solid);
                 return Some(PlacedLabel { x, width, text: text.clone() });
             }
         }
@@ -120,15 +116,19 @@ impl FreeSpace {
         constraints: &LabelConstraints,
     ) -> Option<f64> {
         let margin = constraints.margin;
-        let adjacent = self.obstacles.iter().filter(|&&((_, t, _, b), _)| top < b && bottom > t);
-        let adjacent = adjacent.flat_map(|&((left, _, right, _), _)| {
+        let adjacent =
+            self.obstacles.iter().filter(|(area, _)| top < area.bottom && bottom > area.top);
+        let adjacent = adjacent.flat_map(|&(Rect { left, right, .. }, _)| {
             [right + margin + 0.1, left - width - margin - 0.1]
         });
         let fits = |&x: &f64| {
             x >= constraints.min_x - 0.01
                 && x + width <= constraints.max_x + 0.01
                 && (x - preferred).abs() <= constraints.max_offset
-                && self.is_free((x - margin, top, x + width + margin, bottom), ObstacleKind::Line)
+                && self.is_free(
+                    Rect::new(x - margin, top, x + width + margin, bottom),
+                    ObstacleKind::Line,
+                )
         };
         [preferred, constraints.min_x, constraints.max_x - width]
             .into_iter()
@@ -167,14 +167,14 @@ mod tests {
         assert_eq!(place(&mut space, &["first"]).map(|placed| placed.x), Some(10.0));
         let second = place(&mut space, &["second"]).expect("the label fits");
         assert!(second.x > 10.0 + text_width("first", 12, false));
-        space.reserve((0.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
+        space.reserve(Rect::new(0.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
         assert_eq!(place(&mut space, &["third"]), None);
     }
 
     #[test]
     fn uses_shorter_candidate_to_avoid_solid_obstacle() {
         let mut space = FreeSpace::default();
-        space.reserve((60.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
+        space.reserve(Rect::new(60.0, 0.0, 200.0, 40.0), ObstacleKind::Solid);
         let placed = place(&mut space, &["much too long to stand there", "short"]);
         assert_eq!(placed.map(|placed| placed.text), Some("short".into()));
     }
@@ -182,11 +182,11 @@ mod tests {
     #[test]
     fn label_never_overlaps_line() {
         let mut space = FreeSpace::default();
-        space.reserve((20.0, 0.0, 22.0, 40.0), ObstacleKind::Line);
+        space.reserve(Rect::new(20.0, 0.0, 22.0, 40.0), ObstacleKind::Line);
         assert!(place(&mut space, &["beside"]).expect("the label fits").x > 22.0);
         for x in 0..20 {
             space.reserve(
-                (f64::from(x) * 10.0, 0.0, f64::from(x) * 10.0 + 1.0, 40.0),
+                Rect::new(f64::from(x) * 10.0, 0.0, f64::from(x) * 10.0 + 1.0, 40.0),
                 ObstacleKind::Line,
             );
         }

@@ -8,6 +8,7 @@ mod axis;
 mod collision;
 pub mod embed;
 pub mod export;
+mod geometry;
 pub mod map;
 mod metrics;
 mod paint;
@@ -23,18 +24,19 @@ mod svg;
 mod timeline;
 
 pub use axis::TimeAxis;
+pub use geometry::{Point, Rect, Within};
 pub use metrics::text_width;
 pub use paint::{SUBPIXEL_SCALE, paint, svg_file};
 pub use palette::{ColorRole, Rgb, Theme};
 pub use pending::PendingScene;
 pub use poster::{animation_frames, poster, titled_diagram};
 pub use question::Question;
-pub use scene::{HandleDrag, Placement, Scene, SceneOptions, SceneSpec, quick_verdict};
-pub use shape::{Font, Point, Shape, Stroke, Style, Text};
+pub use scene::{HandleDrag, Markers, Placement, Scene, SceneOptions, SceneSpec, Verdicts};
+pub use shape::{Font, Shape, Stroke, Style, Text};
 pub use slider::{snap_to_step, value_after_key_press};
 pub use story::{InFlightMessage, Keyframe, KeyframeKind, Playhead, Story};
 pub use svg::{adaptive_svg_file, svg};
 pub use timeline::{
-    Diagram, DrawOptions, Handle, HandleKind, HandlePosition, Lane, Lanes, Layout, axis, draw,
-    handles,
+    ComparedRun, Diagram, DrawOptions, Footer, Handle, HandleKind, HandlePosition, Lane, Lanes,
+    Layout, StepMarker, axis, draw, handles,
 };

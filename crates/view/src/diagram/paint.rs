@@ -1,5 +1,6 @@
 //! Renders diagrams with plotters.
 
+use super::geometry::Point;
 use plotters::backend::{DrawingBackend, SVGBackend};
 use plotters::drawing::DrawingAreaErrorKind;
 use plotters::prelude::DrawResult;
@@ -9,7 +10,7 @@ use plotters::style::{
 };
 
 use super::palette::{ColorRole, Rgb, Theme};
-use super::shape::{Point, Shape, Stroke, Style, Text};
+use super::shape::{Shape, Stroke, Style, Text};
 use super::timeline::Diagram;
 
 /// The number of backend pixels per CSS pixel.
@@ -75,7 +76,7 @@ pub fn to_backend_units(length: f64) -> i32 {
 }
 
 /// Converts a point in CSS pixels to backend units.
-pub fn to_backend_point((x, y): Point) -> (i32, i32) {
+pub fn to_backend_point(Point { x, y }: Point) -> (i32, i32) {
     (to_backend_units(x), to_backend_units(y))
 }
 
@@ -169,11 +170,10 @@ pub fn line_segments(points: &[Point], stroke: Stroke) -> Vec<Vec<Point>> {
 }
 
 fn dash_segments(from: Point, to: Point, (dash, gap): (f64, f64)) -> Vec<Vec<Point>> {
-    let (dx, dy) = (to.0 - from.0, to.1 - from.1);
-    let length = dx.hypot(dy);
+    let length = from.distance(to);
     let at = |distance: f64| {
         let fraction = (distance / length).min(1.0);
-        (from.0 + dx * fraction, from.1 + dy * fraction)
+        from.lerp(to, fraction)
     };
     let count = (length / (dash + gap)).ceil() as u32;
     (0..count)

@@ -5,8 +5,8 @@ use locksim_model::engine::StepBudget;
 use locksim_model::trace::Recording;
 use locksim_params::Resolved;
 
-use super::scene::{Placement, Scene, SceneSpec, quick_verdict};
-use crate::text::Verdict;
+use super::scene::{Placement, Scene, SceneSpec, Verdicts, quick_verdict};
+use super::timeline::ComparedRun;
 
 /// The maximum number of steps that [`Scene::try_quick`] simulates across all of a scene's runs.
 const QUICK_SCENE_MAX_STEPS: u64 = 30_000;
@@ -19,7 +19,13 @@ impl Scene {
         if pending.advance(QUICK_SCENE_MAX_STEPS) {
             None
         } else {
-            pending.finish(placement, quick_verdict)
+            pending.finish(placement, |run, other| {
+                let compared = match other {
+                    Some(other) => Some(quick_verdict(other)?),
+                    None => None,
+                };
+                Some(Verdicts { primary: quick_verdict(run)?, compared })
+            })
         }
     }
 }
@@ -53,21 +59,18 @@ impl PendingScene {
     }
 
     /// Builds the scene once simulation is complete. Returns `None` if `evaluate` returns no
-    /// verdict.
+    /// verdicts for the primary run and the comparison run.
     pub fn finish(
         self,
         placement: Placement,
-        evaluate: impl FnOnce(&Run) -> Option<Verdict>,
+        evaluate: impl FnOnce(&Run, Option<&Run>) -> Option<Verdicts>,
     ) -> Option<Scene> {
         let to_run =
             |(run, recording): (Resolved, Recording)| Run::from_trace(&run, recording.finish());
         let run = self.spec.apply_client_view(to_run((self.spec.primary, self.primary)));
-        let verdict = evaluate(&run)?;
-        Some(Scene::from_parts(
-            run,
-            verdict,
-            self.spec.compared.zip(self.compared).map(to_run),
-            placement,
-        ))
+        let other = self.spec.compared.zip(self.compared).map(to_run);
+        let Verdicts { primary, compared } = evaluate(&run, other.as_ref())?;
+        let compared = other.zip(compared).map(|(run, verdict)| ComparedRun { run, verdict });
+        Some(Scene::from_parts(run, primary, compared, placement))
     }
 }

@@ -1,18 +1,19 @@
 //! Exportable images: a titled diagram, an annotated poster and animation frames.
 
-use locksim_analysis::explain;
+use super::geometry::{Point, Rect};
+
 use locksim_analysis::failure_map::FailureMap;
 use locksim_model::Time;
 use locksim_params::ResolvedQuery;
 
 use super::map::{MapImage, Selection};
-use super::metrics::text_width;
+use super::metrics::wrap;
 use super::palette::ColorRole;
-use super::scene::{Scene, SceneOptions};
+use super::scene::{Markers, Scene, SceneOptions};
 use super::shape::{Shape, Style, Text};
-use super::timeline::Diagram;
+use super::timeline::{Diagram, StepMarker};
 use crate::text::map::headline;
-use crate::text::{Verdict, format_duration, run_summary, verdict};
+use crate::text::{format_duration, run_summary};
 
 /// The diagram width, in pixels.
 const WIDTH: f64 = 800.0;
@@ -26,12 +27,12 @@ const FRAME_MS: u16 = 80;
 /// How long the animation shows the verdict, in milliseconds.
 const VERDICT_FRAME_MS: u16 = 3_000;
 
-/// Returns the image of a query: the run's summary, its failure map if that is shown, and its
-/// diagram. If there is a quiz, the image shows the run only up to the time of the question.
+/// Returns the image of a query: the run's summary, its failure map if that is shown, its
+/// diagram and its verdict. If there is a quiz, the image shows the run only up to the question.
 ///
 /// `scene` must be the scene of `query`. Computing the map can take seconds if the run is long.
 pub fn titled_diagram(scene: &Scene, query: &ResolvedQuery) -> Diagram {
-    let diagram = scene.static_or_quiz_diagram(query.view.quiz, WIDTH);
+    let diagram = scene.marked_or_quiz_diagram(query.view.quiz, WIDTH);
     let mut column = TextColumn::with_summary(scene);
     if query.shows_map() && query.view.quiz.is_none() {
         let map = FailureMap::of(scene.run.setup());
@@ -43,26 +44,29 @@ pub fn titled_diagram(scene: &Scene, query: &ResolvedQuery) -> Diagram {
         }
     }
     column.append(&diagram.shapes, diagram.height);
+    if query.view.quiz.is_none() {
+        column.write_verdict(scene);
+    }
     with_background(column.shapes, column.y, diagram)
 }
 
 /// Returns the frames of the run's animation, each with its duration in milliseconds.
 ///
 /// All frames have the same size. The first frame shows the verdict, because previews display only
-/// that frame.
+/// that frame. Each step appears together with its marker.
 pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
-    let (axis, end) = (scene.axis(WIDTH), scene.static_diagram(WIDTH));
+    let (axis, end) = (scene.axis(WIDTH), scene.marked_diagram(&[], WIDTH));
     let captioned = |diagram: &Diagram, caption: &str, color| {
         let mut column = TextColumn::with_summary_and_diagram(scene, diagram);
         column.write_wrapped(caption, 22, true, color);
+        column.write_steps(scene, diagram.markers.len());
         column
     };
-    let color = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
-    let mut frames = vec![(captioned(&end, &scene.verdict.title, color), VERDICT_FRAME_MS)];
+    let mut frames = vec![(captioned(&end, &scene.title(), title_color(scene)), VERDICT_FRAME_MS)];
     for elapsed_ms in (0..scene.story().duration_ms as u32).step_by(FRAME_MS.into()) {
         let playhead = scene.story().playhead_at(elapsed_ms.into(), &axis);
-        let diagram = scene
-            .diagram(SceneOptions { playhead: Some(&playhead), ..SceneOptions::new(WIDTH, &axis) });
+        let options = SceneOptions { markers: Markers::Shown, ..SceneOptions::new(WIDTH, &axis) };
+        let diagram = scene.diagram(SceneOptions { playhead: Some(&playhead), ..options });
         let column = captioned(&diagram, &playhead.caption, ColorRole::Foreground);
         match frames.last_mut() {
             Some((last, duration_ms)) if last.shapes == column.shapes => *duration_ms += FRAME_MS,
@@ -80,28 +84,13 @@ pub fn animation_frames(scene: &Scene) -> Vec<(Diagram, u16)> {
 
 /// Returns a single image with the summary, diagram, verdict, captions and URL of a run.
 pub fn poster(scene: &Scene, url: &str) -> Diagram {
-    let diagram = scene.static_diagram(WIDTH);
+    let diagram = scene.marked_diagram(&[], WIDTH);
     let mut column = TextColumn::with_summary_and_diagram(scene, &diagram);
-    let color = if scene.verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
-    column.write_wrapped(&scene.verdict.title, 26, true, color);
-    for line in scene.verdict.lines() {
-        column.write_wrapped(&line, 16, false, ColorRole::Muted);
-    }
+    column.write_verdict(scene);
     if let Some(other) = &scene.compared {
         column.y += 8.0;
-        column.write_wrapped(
-            &format!("Below: {}", run_summary(other)),
-            16,
-            true,
-            ColorRole::Foreground,
-        );
-        let Verdict { title, is_failure, .. } = verdict(other, &explain(other));
-        column.write_wrapped(
-            &title,
-            20,
-            true,
-            if is_failure { ColorRole::Danger } else { ColorRole::Foreground },
-        );
+        let summary = format!("Below: {}", run_summary(&other.run));
+        column.write_wrapped(&summary, 16, true, ColorRole::Foreground);
     }
     column.y += 8.0;
     for keyframe in scene.story().keyframes.iter().skip(1) {
@@ -118,11 +107,15 @@ pub fn poster(scene: &Scene, url: &str) -> Diagram {
     with_background(column.shapes, column.y + MARGIN - 12.0, diagram)
 }
 
+fn title_color(scene: &Scene) -> ColorRole {
+    if scene.title_is_failure() { ColorRole::Danger } else { ColorRole::Foreground }
+}
+
 /// Puts shapes on an opaque background, so that they are legible on any page.
 fn with_background(shapes: Vec<Shape>, height: f64, diagram: Diagram) -> Diagram {
     let (width, height) = (WIDTH + 2.0 * MARGIN, height.ceil());
-    let corners = vec![(0.0, 0.0), (width, 0.0), (width, height), (0.0, height)];
-    let background = Shape::Polygon { corners, style: Style::fill(ColorRole::Background) };
+    let background =
+        Shape::rect(Rect::new(0.0, 0.0, width, height), Style::fill(ColorRole::Background));
     Diagram { width, height, shapes: [vec![background], shapes].concat(), ..diagram }
 }
 
@@ -151,33 +144,40 @@ impl TextColumn {
     /// Appends a drawing of the given height.
     fn append(&mut self, shapes: &[Shape], height: f64) {
         let top = self.y + 4.0;
-        self.shapes.extend(shapes.iter().map(|shape| shape.translated((MARGIN, top))));
+        self.shapes.extend(shapes.iter().map(|shape| shape.translated(MARGIN, top)));
         self.y = top + height + 24.0;
     }
 
-    /// Appends word-wrapped text. A word that is wider than a line is split.
-    fn write_wrapped(&mut self, text: &str, size: i32, is_bold: bool, color: ColorRole) {
-        let fits = |line: &str| text_width(line, size, is_bold) <= WIDTH;
-        let mut line = String::new();
-        for word in text.split_inclusive(' ') {
-            if !fits(&[&line, word.trim_end()].concat()) && !line.is_empty() {
-                self.push_line(std::mem::take(&mut line), size, is_bold, color);
-            }
-            for character in word.chars() {
-                if !fits(&line) {
-                    self.push_line(std::mem::take(&mut line), size, is_bold, color);
-                }
-                line.push(character);
-            }
+    /// Appends the title, the steps and the notes of the verdict.
+    fn write_verdict(&mut self, scene: &Scene) {
+        self.write_wrapped(&scene.title(), 22, true, title_color(scene));
+        self.write_steps(scene, scene.verdict.steps.len());
+        for note in &scene.verdict.notes {
+            self.write_wrapped(note, 14, false, ColorRole::Muted);
         }
-        self.push_line(line, size, is_bold, color);
     }
 
-    fn push_line(&mut self, content: String, size: i32, is_bold: bool, color: ColorRole) {
-        let at = (MARGIN, self.y);
-        let text = Text { is_bold, ..Text::new(content, at, size, color) };
-        self.shapes.push(Shape::Text(text));
-        self.y += f64::from(size) * 1.5;
+    /// Appends the first `count` steps, each after a copy of its marker.
+    fn write_steps(&mut self, scene: &Scene, count: usize) {
+        const INDENT: f64 = 24.0;
+        for (number, step) in (1..).zip(&scene.verdict.steps).take(count) {
+            let area = Rect::around(Point::new(MARGIN + 8.0, self.y), 8.0, 8.0);
+            self.shapes.extend(StepMarker { number, area }.shapes(false));
+            self.write_lines(&step.text, INDENT, 15, false, ColorRole::Foreground);
+        }
+    }
+
+    /// Appends word-wrapped text.
+    fn write_wrapped(&mut self, text: &str, size: i32, is_bold: bool, color: ColorRole) {
+        self.write_lines(text, 0.0, size, is_bold, color);
+    }
+
+    fn write_lines(&mut self, text: &str, indent: f64, size: i32, is_bold: bool, color: ColorRole) {
+        for line in wrap(text, size, is_bold, WIDTH - indent) {
+            let at = Point::new(MARGIN + indent, self.y);
+            self.shapes.push(Shape::Text(Text { is_bold, ..Text::new(line, at, size, color) }));
+            self.y += f64::from(size) * 1.5;
+        }
     }
 }
 
@@ -197,7 +197,7 @@ mod tests {
             .filter_map(|shape| if let Shape::Text(text) = shape { Some(text) } else { None })
             .collect();
         for text in &texts {
-            let (left, top, right, bottom) = text.bounds();
+            let Rect { left, top, right, bottom } = text.bounds();
             assert!(left >= 0.0 && top >= 0.0, "{}", text.content);
             assert!(right <= poster.width && bottom <= poster.height, "{}", text.content);
         }

@@ -8,13 +8,17 @@ use locksim_model::engine::StepBudget;
 use locksim_model::{Duration, Time};
 use locksim_params::{Params, Query, Quiz, Resolved, ResolvedQuery};
 
+use serde::{Deserialize, Serialize};
+
 use super::axis;
 use super::axis::TimeAxis;
 use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{
-    Diagram, DrawOptions, Handle, HandleKind, Layout, draw, handles, has_same_client_behavior,
+    ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Layout, draw, handles,
+    has_same_client_behavior,
 };
+use crate::text::comparison::both_titles;
 use crate::text::{Verdict, client_view_verdict, verdict};
 
 /// The maximum number of steps that [`quick_verdict`] simulates to explain a run. These simulations
@@ -30,7 +34,7 @@ pub struct Scene {
     /// The verdict on the primary run.
     pub verdict: Verdict,
     /// The comparison run, if any.
-    pub compared: Option<Run>,
+    pub compared: Option<ComparedRun>,
     /// Where the scene is displayed.
     pub placement: Placement,
 }
@@ -61,17 +65,28 @@ impl SceneSpec {
         if self.is_client_view { run.client_view() } else { run }
     }
 
-    /// Returns a query string with everything that the verdict depends on.
+    /// Returns a query string with everything that the verdicts depend on.
     pub fn query_string(&self) -> String {
         let mut query = Query::from(*self.primary.params());
         query.view.client_view = self.is_client_view;
+        query.view.compare = self.compared.map(|other| *other.params());
         query.print()
     }
 
-    /// Computes the verdict. This can take seconds for a long run.
-    pub fn verdict(&self) -> Verdict {
-        full_verdict(&self.apply_client_view(Run::of(&self.primary)))
+    /// Computes the verdicts. This can take seconds for a long run.
+    pub fn verdicts(&self) -> Verdicts {
+        let Scene { verdict, compared, .. } = Scene::from_spec(self, Placement::Page);
+        Verdicts { primary: verdict, compared: compared.map(|other| other.verdict) }
     }
+}
+
+/// The verdicts on the runs of a scene.
+#[derive(Clone, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Verdicts {
+    /// The verdict on the primary run.
+    pub primary: Verdict,
+    /// The verdict on the comparison run, if there is one.
+    pub compared: Option<Verdict>,
 }
 
 fn full_verdict(run: &Run) -> Verdict {
@@ -79,7 +94,7 @@ fn full_verdict(run: &Run) -> Verdict {
 }
 
 /// Returns the verdict on a run, or `None` if computing it would cause a noticeable delay.
-pub fn quick_verdict(run: &Run) -> Option<Verdict> {
+pub(super) fn quick_verdict(run: &Run) -> Option<Verdict> {
     match run.is_client_view {
         true => Some(client_view_verdict(run)),
         false => {
@@ -102,6 +117,18 @@ pub enum Placement {
     Sidebar,
 }
 
+/// Whether a diagram marks the steps of the explanation. It should only if their sentences are
+/// beside it.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum Markers {
+    /// No step has a marker.
+    Hidden,
+    /// Every step has a marker.
+    Shown,
+    /// Every step has a marker, and that of the step with this number stands out.
+    Highlighting(usize),
+}
+
 /// Options for drawing a scene.
 #[derive(Clone, Copy)]
 pub struct SceneOptions<'a> {
@@ -113,6 +140,10 @@ pub struct SceneOptions<'a> {
     pub playhead: Option<&'a Playhead>,
     /// The durations that the user may drag, and which therefore get a handle.
     pub handles: &'a [HandleKind],
+    /// Whether to say that the fault's handle can be dragged.
+    pub has_drag_hint: bool,
+    /// Whether the steps of the explanation get markers.
+    pub markers: Markers,
     /// The drag in progress, if any.
     pub drag: Option<&'a HandleDrag>,
     /// The fault durations that cause a lost update. They are highlighted during a drag.
@@ -129,6 +160,8 @@ impl<'a> SceneOptions<'a> {
             axis,
             playhead: None,
             handles: &[],
+            has_drag_hint: true,
+            markers: Markers::Hidden,
             drag: None,
             loss_intervals: &[],
             diverges_at: None,
@@ -155,16 +188,21 @@ impl Scene {
 
     /// Creates the scene for a query, blocking until it is complete.
     pub fn of(query: &ResolvedQuery, placement: Placement) -> Scene {
-        let spec = SceneSpec::of(query);
+        Scene::from_spec(&SceneSpec::of(query), placement)
+    }
+
+    fn from_spec(spec: &SceneSpec, placement: Placement) -> Scene {
         let run = spec.apply_client_view(Run::of(&spec.primary));
         let verdict = full_verdict(&run);
-        Scene::from_parts(run, verdict, spec.compared.as_ref().map(Run::of), placement)
+        let compared = spec.compared.as_ref().map(Run::of);
+        let compared = compared.map(|run| ComparedRun { verdict: full_verdict(&run), run });
+        Scene::from_parts(run, verdict, compared, placement)
     }
 
     pub(super) fn from_parts(
         run: Run,
         verdict: Verdict,
-        compared: Option<Run>,
+        compared: Option<ComparedRun>,
         placement: Placement,
     ) -> Scene {
         Scene { story: OnceLock::new(), run, verdict, compared, placement }
@@ -180,7 +218,8 @@ impl Scene {
 
     /// Chooses the layout. Two stacked diagrams use a more compact layout than a single diagram.
     fn layout(&self, width: f64) -> Layout {
-        let needs_own_diagram = |other: &Run| !has_same_client_behavior(&self.run, other);
+        let needs_own_diagram =
+            |other: &ComparedRun| !has_same_client_behavior(&self.run, &other.run);
         match self.placement {
             Placement::Sidebar => Layout::Sidebar,
             Placement::Lesson => Layout::for_page(width),
@@ -198,7 +237,8 @@ impl Scene {
 
     /// Returns a time axis that fits both this scene and `peer`, so that they share a scale.
     pub fn shared_axis(&self, peer: Option<&Run>, width: f64) -> TimeAxis {
-        let runs: Vec<&Run> = [&self.run].into_iter().chain(&self.compared).chain(peer).collect();
+        let compared = self.compared.as_ref().map(|other| &other.run);
+        let runs: Vec<&Run> = [&self.run].into_iter().chain(compared).chain(peer).collect();
         axis(&runs, width, self.layout(width))
     }
 
@@ -222,6 +262,13 @@ impl Scene {
             .unwrap_or_default();
         let draw_options = DrawOptions {
             compared: self.compared.as_ref(),
+            headline: self.compared.as_ref().map(|_| &self.verdict),
+            steps: if options.markers == Markers::Hidden { &[] } else { &self.verdict.steps },
+            highlighted_step: match options.markers {
+                Markers::Highlighting(number) => Some(number),
+                Markers::Hidden | Markers::Shown => None,
+            },
+            has_drag_hint: options.has_drag_hint,
             diverges_at: options.diverges_at.filter(|_| self.compared.is_some()),
             axis: Some(options.drag.map_or(options.axis, |drag| &drag.axis)),
             playhead: options.playhead,
@@ -233,23 +280,24 @@ impl Scene {
         draw(&self.run, &draw_options)
     }
 
-    /// Draws the whole run without drag handles.
+    /// Draws the whole run without drag handles or markers.
     pub fn static_diagram(&self, width: f64) -> Diagram {
-        self.diagram_with_handles(&[], width)
+        self.diagram(SceneOptions::new(width, &self.axis(width)))
     }
 
-    /// Draws the whole run on its own axis, with the given drag handles.
-    pub fn diagram_with_handles(&self, handles: &[HandleKind], width: f64) -> Diagram {
-        self.diagram(SceneOptions { handles, ..SceneOptions::new(width, &self.axis(width)) })
+    /// Draws the whole run on its own axis, with its markers and the given drag handles.
+    pub fn marked_diagram(&self, handles: &[HandleKind], width: f64) -> Diagram {
+        let (axis, markers) = (self.axis(width), Markers::Shown);
+        self.diagram(SceneOptions { handles, markers, ..SceneOptions::new(width, &axis) })
     }
 
-    /// Draws the quiz diagram if there is a quiz, and the whole run otherwise.
-    pub fn static_or_quiz_diagram(&self, quiz: Option<Quiz>, width: f64) -> Diagram {
+    /// Draws the quiz diagram if there is a quiz, and the whole run with its markers otherwise.
+    pub fn marked_or_quiz_diagram(&self, quiz: Option<Quiz>, width: f64) -> Diagram {
         match quiz {
             Some(quiz) => {
                 self.quiz_diagram(&Question::new(&self.run, quiz), width, &self.axis(width))
             }
-            None => self.static_diagram(width),
+            None => self.marked_diagram(&[], width),
         }
     }
 
@@ -277,6 +325,20 @@ impl Scene {
         let captions =
             self.story().keyframes.iter().skip(1).map(|keyframe| keyframe.caption.as_str());
         let captions: Vec<&str> = captions.collect();
-        format!("Timeline. {} {}", captions.join(" "), self.verdict.title)
+        format!("Timeline. {} {}", captions.join(" "), self.title())
+    }
+
+    /// Returns whether [`Scene::title`] reports a failure and nothing else.
+    pub fn title_is_failure(&self) -> bool {
+        self.verdict.is_failure
+            && self.compared.as_ref().is_none_or(|other| other.verdict.is_failure)
+    }
+
+    /// Returns the title of the verdict or, in a comparison, those of both runs.
+    pub fn title(&self) -> String {
+        match &self.compared {
+            Some(other) => both_titles(&self.verdict, &other.verdict),
+            None => self.verdict.title.clone(),
+        }
     }
 }

@@ -1,10 +1,8 @@
-//! Drawing primitives. Lengths are in CSS pixels, and `y` increases downward.
+//! Drawing primitives.
 
+use super::geometry::{Point, Rect};
 pub use super::metrics::text_width;
 use super::palette::ColorRole;
-
-/// A position, as `(x, y)`.
-pub type Point = (f64, f64);
 
 /// A drawing primitive.
 #[derive(Clone, PartialEq, Debug)]
@@ -37,9 +35,50 @@ pub enum Shape {
 }
 
 impl Shape {
+    /// Returns a rectangle.
+    pub fn rect(Rect { left, top, right, bottom }: Rect, style: Style) -> Shape {
+        let corners = [(left, top), (right, top), (right, bottom), (left, bottom)];
+        Shape::Polygon { corners: corners.map(|(x, y)| Point::new(x, y)).into(), style }
+    }
+
+    /// Returns a rectangle with rounded corners.
+    pub(crate) fn round_rect(area: Rect, radius: f64, style: Style) -> Shape {
+        let radius = radius.min(area.width() / 2.0).min(area.height() / 2.0);
+        let Rect { left, top, right, bottom } = area.inflated(-radius);
+        let centers = [(right, bottom), (left, bottom), (left, top), (right, top)];
+        let corner = |(quarter, (x, y)): (usize, (f64, f64))| {
+            [0, 2, 4, 6].map(|steps| Point::new(x, y).polar(radius, 6 * quarter + steps))
+        };
+        Shape::Polygon {
+            corners: centers.into_iter().enumerate().flat_map(corner).collect(),
+            style,
+        }
+    }
+
+    /// Returns a straight line.
+    pub(crate) fn line(from: Point, to: Point, stroke: Stroke) -> Shape {
+        Shape::Line { points: vec![from, to], stroke }
+    }
+
+    /// Returns a line, and its arrowhead at `to`.
+    pub(crate) fn arrow(from: Point, to: Point, stroke: Stroke) -> [Shape; 2] {
+        let length = from.distance(to).max(f64::EPSILON);
+        let (sine, cosine) = ((to.y - from.y) / length, (to.x - from.x) / length);
+        let neck = to.offset(-8.0 * cosine, -8.0 * sine);
+        let barb = |side: f64| neck.offset(side * sine, -side * cosine);
+        let (corners, style) = (vec![to, barb(4.5), barb(-4.5)], Style::fill(stroke.color));
+        [Shape::line(from, neck, stroke), Shape::Polygon { corners, style }]
+    }
+
+    /// Returns the two diagonals of a square that extends `reach` from its center.
+    pub(crate) fn cross(center: Point, reach: f64, stroke: Stroke) -> [Shape; 2] {
+        [reach, -reach]
+            .map(|dx| Shape::line(center.offset(-dx, -reach), center.offset(dx, reach), stroke))
+    }
+
     /// Returns a copy of the shape, moved by the given offset.
-    pub fn translated(&self, (dx, dy): Point) -> Shape {
-        let shift = |point: &Point| (point.0 + dx, point.1 + dy);
+    pub fn translated(&self, dx: f64, dy: f64) -> Shape {
+        let shift = |point: &Point| point.offset(dx, dy);
         match self {
             Shape::Polygon { corners, style } => {
                 Shape::Polygon { corners: corners.iter().map(shift).collect(), style: *style }
@@ -166,16 +205,16 @@ impl Text {
         }
     }
 
-    /// Returns the bounding box as `(left, top, right, bottom)`.
-    pub fn bounds(&self) -> (f64, f64, f64, f64) {
+    /// Returns the bounding box of the text.
+    pub fn bounds(&self) -> Rect {
         let width = match self.font {
             Font::Sans => text_width(&self.content, self.size, self.is_bold),
             Font::Monospace => {
                 self.content.chars().count() as f64 * f64::from(self.size) * Font::MONOSPACE_ADVANCE
             }
         };
-        let left = if self.is_centered { self.at.0 - width / 2.0 } else { self.at.0 };
+        let left = if self.is_centered { self.at.x - width / 2.0 } else { self.at.x };
         let half = f64::from(self.size) * 0.42;
-        (left, self.at.1 - half, left + width, self.at.1 + half)
+        Rect::new(left, self.at.y - half, left + width, self.at.y + half)
     }
 }

@@ -1,13 +1,14 @@
 //! Renders diagrams as SVG with colors from CSS custom properties, so that they follow the page's
 //! theme. The plotters SVG backend cannot do this because it accepts only numeric colors.
 
+use super::geometry::Point;
 use html_escape::{encode_double_quoted_attribute, encode_text};
 
 use super::paint::{
     circle_layers, closed_outline, line_segments, svg_size, to_backend_point, to_backend_units,
 };
 use super::palette::{ColorRole, style_sheet};
-use super::shape::{Font, Point, Shape, Stroke, Style, Text};
+use super::shape::{Font, Shape, Stroke, Style, Text};
 use super::timeline::{Diagram, HandlePosition};
 
 /// Renders a diagram as an inline SVG element. The page must define the color of each
@@ -140,7 +141,7 @@ mod tests {
     #[test]
     fn merges_lines_with_same_stroke_into_one_path() {
         let line = |color, x: f64| Shape::Line {
-            points: vec![(x, 1.0), (x + 1.0, 1.0)],
+            points: vec![Point::new(x, 1.0), Point::new(x + 1.0, 1.0)],
             stroke: Stroke::new(color, 1.0),
         };
         let markup = elements(&[

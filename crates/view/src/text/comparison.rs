@@ -11,6 +11,7 @@ use locksim_params::{
 use super::log::step_log;
 use super::names::{format_instant, nowrap_duration, service_name, storage_check_name};
 use super::settings;
+use super::verdict::Verdict;
 
 /// Returns one label per run. Each label lists the settings that differ from the other run.
 pub fn run_labels(this: &Resolved, that: &Resolved) -> [String; 2] {
@@ -55,6 +56,12 @@ fn describe_fault_diff(these: &FaultList, those: &FaultList) -> String {
 /// The labels of the two runs, by their position on the page.
 const POSITION_LABELS: [&str; 2] = ["Above", "Below"];
 
+/// Returns the titles of both runs, each with its position.
+pub fn both_titles(upper: &Verdict, lower: &Verdict) -> String {
+    let [above, below] = POSITION_LABELS;
+    format!("{above}: {} {below}: {}", upper.title, lower.title)
+}
+
 /// Describes when two runs diverge and what happens next in each.
 pub fn describe_divergence(difference: Difference, runs: [&Run; 2]) -> String {
     let mut description =
@@ -67,8 +74,7 @@ pub fn describe_divergence(difference: Difference, runs: [&Run; 2]) -> String {
     description
 }
 
-/// Returns a label for the comparison run, such as "with Redis". It is shown in parentheses after
-/// "Below".
+/// Returns a label for the comparison run, such as "with Redis". It follows the words "the run".
 pub fn comparison_label(against: ComparisonTarget, query: &ResolvedQuery) -> String {
     match against {
         ComparisonTarget::StorageCheck => other_check_label(query),

@@ -40,6 +40,14 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
     (1..).zip(described).map(line).collect()
 }
 
+/// Returns the line that describes an event. If the log omits the event, returns the line before
+/// it, which may be the summary of a repetition.
+pub fn line_of_event(lines: &[LogLine], event: usize) -> Option<&LogLine> {
+    let next = lines.partition_point(|line| line.event_index < event);
+    let own = lines.get(next).filter(|line| line.event_index == event);
+    own.or(lines.get(next.saturating_sub(1)))
+}
+
 /// Formats the step log as plain text, with one line per step.
 pub fn log_text(run: &Run) -> String {
     let lines = step_log(run);

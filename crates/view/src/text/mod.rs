@@ -22,6 +22,7 @@ mod services;
 pub mod settings;
 mod status;
 mod summary;
+pub mod table;
 mod verdict;
 
 pub use events::{
@@ -30,13 +31,12 @@ pub use events::{
 };
 pub use facts::{facts, property_clause};
 pub use faults::{fault_names, fault_option_label, message_name};
-pub use log::{LogLine, log_text, step_log};
+pub use log::{LogLine, line_of_event, log_text, step_log};
 pub use names::{
     actor_name, backend_name, capitalize, elapsed_rounded, format_exact, format_instant,
     join_clients, join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
     receiver_name, renewal_description, scenario_name, server_name, service_name,
-    storage_check_name, storage_check_short_name, stored_value_name, unsupported_reason,
-    workload_name,
+    storage_check_name, storage_check_short_name, unsupported_reason, workload_name,
 };
 pub use phrases::{
     describe_lines, format_approx, format_duration, format_times, join_possessives,

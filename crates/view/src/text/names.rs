@@ -99,11 +99,6 @@ pub fn storage_check_predicate(policy: StorageCheckKind) -> String {
     format!("{verb} {}", storage_check_name(policy))
 }
 
-/// Returns [`stored_value_name`] in quotation marks.
-pub fn quoted_value(stored: Option<ClientId>) -> String {
-    format!("“{}”", stored_value_name(stored))
-}
-
 /// Returns the one-word label of an outcome class. It is also a CSS class that selects an icon.
 pub fn outcome_label(class: OutcomeClass) -> &'static str {
     match class {
@@ -131,14 +126,6 @@ pub fn outcome_description(class: OutcomeClass) -> &'static str {
         OutcomeClass::Incomplete => "the run is incomplete",
         OutcomeClass::Protected => "the check protects the data",
         OutcomeClass::Safe => "nothing is lost",
-    }
-}
-
-/// Names a stored value by its writer: "from A", or "empty".
-pub fn stored_value_name(stored: Option<ClientId>) -> String {
-    match stored {
-        Some(client) => format!("from {client}"),
-        None => "empty".into(),
     }
 }
 

@@ -5,19 +5,17 @@ use locksim_analysis::Run;
 use locksim_analysis::comparison::first_difference;
 use locksim_model::{ServiceKind, StorageCheckKind, Time};
 use locksim_params::{ComparisonTarget, Keyword, alternative_service, swap_runs};
-use locksim_view::diagram::{Scene, SceneSpec, quick_verdict};
+use locksim_view::diagram::{Scene, SceneSpec};
 use locksim_view::text::comparison::{
     comparison_label, describe_divergence, other_check_label, run_labels,
 };
-use locksim_view::text::{Verdict, service_name, unsupported_reason};
+use locksim_view::text::{service_name, unsupported_reason};
 
 use crate::app::context::{use_navigator, use_panels, use_run, use_timeline, use_url};
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
-use crate::app::tasks::requests::{PENDING_TEXT, VerdictRequest};
-use crate::app::tasks::worker::WorkerResource;
 
-/// The comparison panel, which lets the user choose a second run and shows both verdicts.
+/// The comparison panel, which lets the user choose a second run .
 #[component]
 pub fn Compare() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());
@@ -47,13 +45,20 @@ pub fn Compare() -> impl IntoView {
             (None, None) | (Some(_), Some(_)) => None,
         }
     };
+    let lower_run = move || {
+        let query = url.query();
+        Some(match selected.get() {
+            Some(target) => format!("Below: the run {}.", comparison_label(target, &query)),
+            None => format!("Below: {}.", run_labels(query.run(), query.compared()?)[1]),
+        })
+    };
     let swap = move |_| {
         if let Some(swapped) = swap_runs(&url.query_untracked()) {
             navigator.navigate(Change::Step, swapped);
         }
     };
     view! {
-        <fieldset class="compare-options">
+        <fieldset class="choices">
             <legend>"Compare with the same run"</legend>
             <ComparisonOption is_selected=move || selected.get() == Some(ComparisonTarget::StorageCheck) on_select=move || select(ComparisonTarget::StorageCheck)>
                 {move || other_check_label(&url.query())}
@@ -70,11 +75,10 @@ pub fn Compare() -> impl IntoView {
                 "before my last change"
             </ComparisonOption>
         </fieldset>
-        <Verdicts selected />
+        <p class="comparison">{lower_run}</p>
         <p class="small">{move || divergence.get().map(|(_, text)| text)} " " {fencing_note}</p>
         <p class="row">
             <button class="txt line" on:click=swap>"Swap runs"</button>
-            <button class="txt line" on:click=move |_| navigator.close_panel(Panel::Compare)>"Stop comparing"</button>
         </p>
     }
 }
@@ -144,35 +148,9 @@ fn OtherService(
     }
 }
 
-/// The verdicts of both runs.
-#[component]
-fn Verdicts(selected: Memo<Option<ComparisonTarget>>) -> impl IntoView {
-    let (url, run) = (use_url(), use_run());
-    let quick = Memo::new(move |_| run.scene().compared.as_ref().and_then(quick_verdict));
-    let slow = WorkerResource::new(Memo::new(move |_| {
-        let other = run.scene().compared.as_ref()?.resolved;
-        quick.read().is_none().then(|| VerdictRequest(SceneSpec::of(&other.into())))
-    }));
-    let bold = |verdict: Verdict| view! { <b class:failing=verdict.is_failure>{verdict.title}</b> };
-    let both = move || {
-        let (scene, query) = (run.scene(), url.query_untracked());
-        let other = scene.compared.as_ref().and(query.compared())?;
-        let name = match selected.get() {
-            Some(target) => comparison_label(target, &query),
-            None => run_labels(query.run(), other)[1].clone(),
-        };
-        let below = quick.get().or_else(|| Some(slow.current()?.reply.clone()));
-        let status = below.is_none().then(|| slow.status(PENDING_TEXT));
-        Some(
-            view! { "Above: " {bold(scene.verdict.clone())} " Below (" {name} "): " {below.map(bold)} {status} },
-        )
-    };
-    view! { <p class="comparison" hidden=move || run.is_pending()>{both}</p> }
-}
-
 /// Returns when the two runs diverge, and a description of the difference.
 fn divergence_of(scene: &Scene) -> Option<(Option<Time>, String)> {
-    let runs: [&Run; 2] = [&scene.run, scene.compared.as_ref()?];
+    let runs: [&Run; 2] = [&scene.run, &scene.compared.as_ref()?.run];
 
     Some(match first_difference(runs[0], runs[1]) {
         Some(difference) => (Some(difference.at), describe_divergence(difference, runs)),

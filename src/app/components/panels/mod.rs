@@ -1,9 +1,6 @@
-//! The toolbar and the panels below the timeline.
+//! The panels that the toolbar opens.
 
 pub mod compare;
 pub mod faults;
-pub mod log;
 pub mod options;
 pub mod share;
-mod steps;
-pub mod toolbar;

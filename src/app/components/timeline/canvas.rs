@@ -50,7 +50,12 @@ pub fn Canvas(
             true => {
                 let width =
                     if url.place() == Placement::Sidebar { timeline.width() } else { PRINT_WIDTH };
-                paint(&run.scene().static_diagram(width), Theme::Light);
+                let scene = run.scene();
+                let diagram = match timeline.frame().diagram.markers.is_empty() {
+                    true => scene.static_diagram(width),
+                    false => scene.marked_diagram(&[], width),
+                };
+                paint(&diagram, Theme::Light);
             }
             false => paint(&timeline.frame().diagram, theme.get()),
         }

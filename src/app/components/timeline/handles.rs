@@ -39,6 +39,7 @@ pub fn Handle(stage: NodeRef<leptos::html::Div>, kind: HandleKind) -> impl IntoV
         if let Some(grabbed) = position() {
             browser::capture_pointer(&event);
             track_pointer(&event);
+            drag.hold_with_pointer();
             resizer.grab(grabbed);
             // Grabbing a handle at the edge zooms out, which moves the handle.
             offset.set_value(pointer.get_value() - position().unwrap_or(grabbed).x);

@@ -68,17 +68,22 @@ pub fn Timeline() -> impl IntoView {
 /// Renders the timeline as SVG at several widths. CSS displays the version that fits the screen.
 #[cfg(feature = "ssr")]
 fn prerendered() -> impl IntoView {
-    use locksim_view::diagram::{Placement, svg};
+    use locksim_view::diagram::{Placement, SceneOptions, svg};
 
     use crate::app::context;
 
     let (url, run, quiz) = (use_url(), use_run(), context::use_quiz());
     let (scene, question) = (run.scene_untracked(), quiz.open_question());
-    let label = canvas::text_alternative(run, quiz);
+    let (label, markers) = (canvas::text_alternative(run, quiz), use_timeline().markers());
     let render = |&(width, class): &(f64, &'static str)| {
+        let (axis, handles) = (scene.axis(width), url.handles());
         let diagram = match &question {
-            Some(question) => scene.quiz_diagram(question, width, &scene.axis(width)),
-            None => scene.diagram_with_handles(&url.handles(), width),
+            Some(question) => scene.quiz_diagram(question, width, &axis),
+            None => scene.diagram(SceneOptions {
+                handles: &handles,
+                markers,
+                ..SceneOptions::new(width, &axis)
+            }),
         };
         // A fixed height prevents a layout shift when the canvas replaces the SVG.
         let height =

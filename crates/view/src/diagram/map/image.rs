@@ -1,5 +1,8 @@
 //! Draws the failure map as shapes, for exported images.
 
+use std::ops::Range;
+
+use crate::diagram::geometry::{Point, Rect, Within as _};
 use locksim_analysis::Run;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap, FaultSite};
 use locksim_model::Time;
@@ -9,7 +12,7 @@ use super::selection::Selection;
 use super::strip::{LABEL_FONT_SIZE, StripLayout, axis_ticks};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
-use crate::diagram::shape::{Font, Point, Shape, Style, Text};
+use crate::diagram::shape::{Font, Shape, Style, Text};
 use crate::text::map::{
     AXIS_TITLE, PAUSE_CAPTION, delay_caption, legend, outcome_name, storage_state,
 };
@@ -61,7 +64,7 @@ impl MapImage {
     }
 
     fn text(&self, x: f64, content: &str, color: ColorRole) -> Text {
-        Text::new(content, (x, self.middle()), LABEL_FONT_SIZE, color)
+        Text::new(content, Point::new(x, self.middle()), LABEL_FONT_SIZE, color)
     }
 
     /// Adds text to the current row, and returns its right edge.
@@ -71,10 +74,9 @@ impl MapImage {
     }
 
     /// Adds a rectangle that is centered vertically in the current row.
-    fn rectangle(&mut self, (left, right): Point, height: f64, style: Style) {
+    fn rectangle(&mut self, extent: Range<f64>, height: f64, style: Style) {
         let (top, bottom) = (self.middle() - height / 2.0, self.middle() + height / 2.0);
-        let corners = vec![(left, top), (right, top), (right, bottom), (left, bottom)];
-        self.shapes.push(Shape::Polygon { corners, style });
+        self.shapes.push(Shape::rect(Rect::new(extent.start, top, extent.end, bottom), style));
     }
 
     fn caption(&mut self, x: f64, content: &str) {
@@ -95,7 +97,7 @@ impl MapImage {
             };
             let end = x + width(&span.text);
             if span.kind == SpanKind::Added {
-                self.rectangle((x, end), ROW_HEIGHT - 5.0, Style::fill(ColorRole::Highlight));
+                self.rectangle(x..end, ROW_HEIGHT - 5.0, Style::fill(ColorRole::Highlight));
             }
             // SVG drops leading spaces, so skip them by position.
             let start = end - width(span.text.trim_start());
@@ -113,7 +115,7 @@ impl MapImage {
     fn strip(&mut self, map: &FailureMap, site: FaultSite, selection: Selection) {
         let Some(layout) = StripLayout::of(map, site) else { return };
         for segment in &layout.segments {
-            let extent = (segment.left * STRIP_WIDTH, segment.right * STRIP_WIDTH);
+            let extent = segment.left * STRIP_WIDTH..segment.right * STRIP_WIDTH;
             self.rectangle(extent, ROW_HEIGHT - 2.0, Style::fill(fill(segment.outcome)));
         }
         let marker = selection.duration_at(site);
@@ -126,7 +128,7 @@ impl MapImage {
         }
         if let Some(x) = marker.map(|duration| layout.position(duration) * STRIP_WIDTH) {
             let outline = Style::default().with_stroke(ColorRole::Foreground, 2.0);
-            self.rectangle((x - 4.0, x + 4.0), ROW_HEIGHT + 2.0, outline);
+            self.rectangle(x - 4.0..x + 4.0, ROW_HEIGHT + 2.0, outline);
         }
         self.height += ROW_HEIGHT;
     }
@@ -135,13 +137,13 @@ impl MapImage {
         let ticks = [0.0, 1.0, 2.0, 3.0].into_iter().zip(axis_ticks(map.axis_end));
         for (third, tick) in ticks {
             let width = text_width(&tick, LABEL_FONT_SIZE, false);
-            let x = (STRIP_WIDTH * third / 3.0 - width / 2.0).clamp(0.0, STRIP_WIDTH - width);
+            let x = (STRIP_WIDTH * third / 3.0 - width / 2.0).within(0.0, STRIP_WIDTH - width);
             self.small_text(x, &tick, ColorRole::Muted);
         }
         self.height += ROW_HEIGHT - 4.0;
         let mut x = self.small_text(0.0, AXIS_TITLE, ColorRole::Foreground);
         for outcome in legend(map) {
-            self.rectangle((x + 16.0, x + 30.0), 10.0, Style::fill(fill(outcome)));
+            self.rectangle(x + 16.0..x + 30.0, 10.0, Style::fill(fill(outcome)));
             x = self.small_text(x + 34.0, outcome_name(outcome), ColorRole::Muted);
         }
         self.height += ROW_HEIGHT;

@@ -10,6 +10,7 @@ use locksim_model::{ClientId, Time};
 use locksim_params::QuizSubject;
 
 use super::axis::TimeAxis;
+use super::geometry::Within as _;
 
 /// An event that the animation of a run stops at and describes with a caption.
 #[derive(Clone, PartialEq, Debug)]
@@ -204,7 +205,7 @@ impl Story {
         let offset_ms = offset_ms - keyframe.flight_ms;
         let is_last = index + 1 == self.keyframes.len();
         let outro_progress =
-            if is_last { ease(((offset_ms - 350.0) / 600.0).clamp(0.0, 1.0)) } else { 0.0 };
+            if is_last { ease(((offset_ms - 350.0) / 600.0).within(0.0, 1.0)) } else { 0.0 };
         let impact_progress =
             if keyframe.is_loss_or_rejection() { (offset_ms / IMPACT_MS).min(1.0) } else { 1.0 };
         Playhead {
@@ -277,7 +278,7 @@ impl Story {
         let progress = self.keyframes.get(index).map_or(0.0, |keyframe| {
             ((elapsed_ms - keyframe.start_ms)
                 / (keyframe.advance_ms + keyframe.flight_ms + keyframe.dwell_ms))
-                .clamp(0.0, 1.0)
+                .within(0.0, 1.0)
         });
         index as f64 + progress
     }

@@ -5,6 +5,7 @@ use locksim_model::{ClientId, Time};
 
 use super::{Importance, Keyframe, KeyframeKind, Story};
 use crate::diagram::axis::TimeAxis;
+use crate::diagram::geometry::Within as _;
 use crate::text::uneventful_tenures_caption;
 
 /// The minimum duration of an animation, in milliseconds.
@@ -109,7 +110,7 @@ fn merge_tenures(keyframes: &mut Vec<Keyframe>) {
 /// Each caption stays visible for at least its `min_caption_ms`. This includes the time that the
 /// playhead takes to move to the next keyframe.
 fn scale_to_fit(keyframes: &mut [Keyframe], total_ms: f64) {
-    let target_ms = total_ms.clamp(MIN_DURATION_MS, MAX_DURATION_MS);
+    let target_ms = total_ms.within(MIN_DURATION_MS, MAX_DURATION_MS);
     let shortfall = |keyframes: &[Keyframe], index: usize, scale: f64| {
         let next = keyframes.get(index + 1).map_or(0.0, |next| next.advance_ms);
         (keyframes[index].min_caption_ms - scale * (keyframes[index].dwell_ms + next)).max(0.0)

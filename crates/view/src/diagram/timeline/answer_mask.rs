@@ -1,5 +1,6 @@
 //! Draws the mask that hides a quiz answer.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_params::QuizSubject;
 
 use super::{DiagramBuilder, Layer};
@@ -28,13 +29,13 @@ impl DiagramBuilder<'_> {
         let to = to.max(self.left + MIN_MASK_WIDTH);
         let from = from.min(to - MIN_MASK_WIDTH);
         self.space.reserve(
-            (from - 2.0, lane.top - 2.0, to + 2.0, lane.bottom() + 2.0),
+            Rect::new(from - 2.0, lane.top - 2.0, to + 2.0, lane.bottom() + 2.0),
             ObstacleKind::Solid,
         );
         let outline = Stroke { color: ColorRole::Foreground, width: 2.5, dashes: Some((8.0, 5.0)) };
         let style = Style { stroke: Some(outline), ..Style::fill(ColorRole::Background) };
-        self.rect(Layer::Top, (from, lane.top), (to - from, lane.height), style);
-        let middle = ((from + to) / 2.0, lane.middle());
+        self.rect(Layer::Top, Point::new(from, lane.top), Size::new(to - from, lane.height), style);
+        let middle = Point::new((from + to) / 2.0, lane.middle());
         self.centered_text(Layer::Top, middle, "?", 20, ColorRole::Foreground);
     }
 }

@@ -1,16 +1,18 @@
 //! Coordinate helpers and drawing primitives for [`DiagramBuilder`].
 
+use crate::diagram::geometry::{Point, Rect, Size, Within as _};
 use locksim_analysis::Run;
 use locksim_analysis::run::{ClientAttempt, NEVER, Tenure};
 use locksim_model::{ClientId, Time};
 
+use super::drawing::{Drawing, Viewport};
 use super::handles::HandlePosition;
 use super::lanes::Lanes;
 use super::{Diagram, DiagramBuilder, DrawOptions, Layer};
 use crate::diagram::axis::TimeAxis;
 use crate::diagram::collision::{FreeSpace, ObstacleKind};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
+use crate::diagram::shape::{Shape, Stroke, Style, Text};
 
 impl<'a> DiagramBuilder<'a> {
     pub fn new(run: &'a Run, options: &'a DrawOptions<'a>) -> DiagramBuilder<'a> {
@@ -30,8 +32,26 @@ impl<'a> DiagramBuilder<'a> {
             font_size,
             space: FreeSpace::default(),
             requests: Vec::new(),
-            upper_storage: None,
+            divider_y: None,
+            markers: Vec::new(),
             layers: Default::default(),
+        }
+    }
+
+    pub fn viewport(&self) -> Viewport<'_> {
+        Viewport { axis: &self.axis, left: self.left, right: self.right, now: self.now() }
+    }
+
+    /// Adds a part to the diagram, and queues its labels.
+    pub fn merge(&mut self, drawing: Drawing) {
+        for (layer, shape) in drawing.shapes {
+            self.add(layer, shape);
+        }
+        for (area, kind) in drawing.obstacles {
+            self.space.reserve(area, kind);
+        }
+        for (priority, label) in drawing.labels {
+            self.queue_label(priority, label);
         }
     }
 
@@ -42,17 +62,17 @@ impl<'a> DiagramBuilder<'a> {
 
     /// Returns whether playback has reached `at`. This is always true if the whole run is shown.
     pub fn has_reached(&self, at: Time) -> bool {
-        self.now().is_none_or(|now| now >= at)
+        self.viewport().has_reached(at)
     }
 
     /// Returns the x coordinate of a time.
     pub fn x(&self, at: Time) -> f64 {
-        self.left + self.axis.x(at)
+        self.viewport().x(at)
     }
 
     /// Returns the x coordinate of a time, clamped to the playhead.
     pub fn visible_x(&self, at: Time) -> f64 {
-        self.x(self.now().map_or(at, |now| now.min(at)))
+        self.viewport().visible_x(at)
     }
 
     /// Returns only the items that would be visible in the diagram.
@@ -123,56 +143,39 @@ impl<'a> DiagramBuilder<'a> {
     }
 
     /// Draws a rectangle with its top left corner at `at`.
-    pub fn rect(&mut self, layer: Layer, at: Point, size: Point, style: Style) {
-        if size.0 > 0.05 {
-            let ((left, top), (right, bottom)) = (at, (at.0 + size.0, at.1 + size.1));
-            let corners = vec![(left, top), (right, top), (right, bottom), (left, bottom)];
-            self.add(layer, Shape::Polygon { corners, style });
+    pub fn rect(&mut self, layer: Layer, at: Point, size: Size, style: Style) {
+        if size.width > 0.05 {
+            self.add(layer, Shape::rect(Rect::sized(at, size), style));
         }
     }
 
     /// Draws a rectangle with rounded corners.
-    pub fn round_rect(&mut self, layer: Layer, at: Point, size: Point, radius: f64, style: Style) {
-        if size.0 <= 0.05 {
-            return;
+    pub fn round_rect(&mut self, layer: Layer, at: Point, size: Size, radius: f64, style: Style) {
+        if size.width > 0.05 {
+            self.add(layer, Shape::round_rect(Rect::sized(at, size), radius, style));
         }
-        let radius = radius.min(size.0 / 2.0).min(size.1 / 2.0);
-        let centers = [
-            (at.0 + radius, at.1 + radius),
-            (at.0 + size.0 - radius, at.1 + radius),
-            (at.0 + size.0 - radius, at.1 + size.1 - radius),
-            (at.0 + radius, at.1 + size.1 - radius),
-        ];
-        let corner = |(quarter, (x, y)): (usize, Point)| {
-            (0..=3).map(move |step| {
-                let angle =
-                    (quarter as f64 + 2.0 + f64::from(step) / 3.0) * std::f64::consts::FRAC_PI_2;
-                (x + radius * angle.cos(), y + radius * angle.sin())
-            })
-        };
-        let corners = centers.into_iter().enumerate().flat_map(corner).collect();
-        self.add(layer, Shape::Polygon { corners, style });
     }
 
     pub fn line(&mut self, layer: Layer, from: Point, to: Point, stroke: Stroke) {
-        self.add(layer, Shape::Line { points: vec![from, to], stroke });
+        self.add(layer, Shape::line(from, to, stroke));
     }
 
     /// Draws a line with an arrowhead at `to`.
     pub fn arrow(&mut self, from: Point, to: Point, stroke: Stroke) {
-        let (sine, cosine) = (to.1 - from.1).atan2(to.0 - from.0).sin_cos();
-        let neck = (to.0 - 8.0 * cosine, to.1 - 8.0 * sine);
-        let barb = |side: f64| (neck.0 + side * sine, neck.1 - side * cosine);
-        self.line(Layer::Marker, from, neck, stroke);
-        self.polygon(Layer::Marker, [to, barb(4.5), barb(-4.5)], Style::fill(stroke.color));
+        self.layers[Layer::Marker as usize].extend(Shape::arrow(from, to, stroke));
+    }
+
+    pub fn draw_cross(&mut self, center: Point, reach: f64, stroke: Stroke) {
+        self.layers[Layer::Top as usize].extend(Shape::cross(center, reach, stroke));
     }
 
     /// Reserves the area along a line, so that labels avoid it.
     pub fn reserve_line(&mut self, from: Point, to: Point) {
-        let segments = ((to.0 - from.0).abs() / 4.0).ceil().clamp(1.0, 12.0);
-        let at = |index: u8| lerp(from, to, f64::from(index) / segments);
+        let segments = ((to.x - from.x).abs() / 4.0).ceil().within(1.0, 12.0);
+        let at = |index: u8| from.lerp(to, f64::from(index) / segments);
         for (start, end) in (0..segments as u8).map(|index| (at(index), at(index + 1))) {
-            let area = (start.0 - 2.0, start.1.min(end.1), end.0 + 2.0, start.1.max(end.1));
+            let area =
+                Rect::new(start.x - 2.0, start.y.min(end.y), end.x + 2.0, start.y.max(end.y));
             self.space.reserve(area, ObstacleKind::Line);
         }
     }
@@ -225,15 +228,15 @@ impl<'a> DiagramBuilder<'a> {
     pub fn hatch(
         &mut self,
         layer: Layer,
-        (left, top): Point,
-        (width, height): Point,
+        Point { x: left, y: top }: Point,
+        Size { width, height }: Size,
         color: ColorRole,
         step: f64,
     ) {
         let mut x = left + 3.0;
         while x + height * 0.5 < left + width - 1.0 {
-            let to = (x + height * 0.5, top + 2.0);
-            self.line(layer, (x, top + height - 2.0), to, Stroke::new(color, 1.2));
+            let to = Point::new(x + height * 0.5, top + 2.0);
+            self.line(layer, Point::new(x, top + height - 2.0), to, Stroke::new(color, 1.2));
             x += step;
         }
     }
@@ -242,7 +245,7 @@ impl<'a> DiagramBuilder<'a> {
     pub fn dotted_line(&mut self, from: f64, to: f64, y: f64, color: ColorRole) {
         if to - from > 5.0 {
             let stroke = Stroke { color, width: 2.0, dashes: Some((2.0, 5.0)) };
-            self.line(Layer::Background, (from, y), (to, y), stroke);
+            self.line(Layer::Background, Point::new(from, y), Point::new(to, y), stroke);
         }
     }
 
@@ -261,13 +264,9 @@ impl<'a> DiagramBuilder<'a> {
             axis_left: self.left,
             lanes: self.lanes,
             handle_positions,
+            markers: self.markers,
         }
     }
-}
-
-/// Interpolates linearly between two points. `fraction` ranges from 0 to 1.
-pub fn lerp(from: Point, to: Point, fraction: f64) -> Point {
-    (from.0 + (to.0 - from.0) * fraction, from.1 + (to.1 - from.1) * fraction)
 }
 
 /// Returns the outline color for a shape in `client`'s color that is drawn on top of other shapes.

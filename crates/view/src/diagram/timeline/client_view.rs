@@ -3,6 +3,7 @@
 //!
 //! [`Run::client_view`]: locksim_analysis::Run::client_view
 
+use crate::diagram::geometry::{Point, Size};
 use locksim_model::{ClientId, Time};
 
 use super::placement::{Label, LabelBackground};
@@ -25,8 +26,8 @@ impl DiagramBuilder<'_> {
             );
             self.rect(
                 Layer::Background,
-                (self.left, lane.top),
-                (self.right - self.left, lane.height),
+                Point::new(self.left, lane.top),
+                Size::new(self.right - self.left, lane.height),
                 style,
             );
             // The lower half of the storage lane shows what client A read.
@@ -50,7 +51,7 @@ impl DiagramBuilder<'_> {
             false => {
                 let x = self.x(sent);
                 let ends = [self.lanes.client(ClientId::A).bottom(), self.lanes.storage.top]
-                    .map(|y| (x, y));
+                    .map(|y| Point::new(x, y));
                 self.reserve_line(ends[0], ends[1]);
                 if self.has_reached(sent) {
                     self.arrow(

@@ -1,6 +1,7 @@
 //! Draws the client lanes: what each client believes, and the faults that affect it.
 
-use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
+use crate::diagram::geometry::{Point, Rect, Size, Within as _};
+use locksim_analysis::run::{ClientAttempt, HolderActivity, Interval, NEVER};
 use locksim_model::ClientId;
 use locksim_model::{Route, Time};
 
@@ -10,7 +11,7 @@ use super::{DiagramBuilder, Layer, Layout, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Stroke, Style};
+use crate::diagram::shape::{Stroke, Style};
 use crate::text::labels;
 use crate::text::labels::BubbleKind;
 
@@ -62,6 +63,10 @@ impl DiagramBuilder<'_> {
         }
         let color = ColorRole::Client(client.id, Shade::Outline);
         self.dotted_line(from + 2.0, self.visible_x(end) - 2.0, lane.middle(), color);
+        // Only a magnified axis shows the round trip of a request, which is not worth a label.
+        if end.since(requested) <= self.run.setup().max_latency() * 2 {
+            return;
+        }
         let is_stuck = end == NEVER && self.run.trace.outcome.waiting.contains(&client.id);
         let label = if is_stuck {
             let candidates = labels::blocked_client(
@@ -105,12 +110,23 @@ impl DiagramBuilder<'_> {
         };
         let (from, done) = (self.x(acquired), self.visible_x(client.hold_ended_at));
         let lost = self.visible_x(client.lock_lost_at.unwrap_or(client.hold_ended_at));
-        let size = ((lost - from).max(3.0), lane.height);
-        self.round_rect(Layer::Bar, (from, lane.top), size, 3.0, Self::holder_style(client.id));
+        let size = Size::new((lost - from).max(3.0), lane.height);
+        self.round_rect(
+            Layer::Bar,
+            Point::new(from, lane.top),
+            size,
+            3.0,
+            Self::holder_style(client.id),
+        );
         if client.lock_lost_at.is_some_and(|lost| self.has_reached(lost)) && done - lost > 0.5 {
             let style = Style::fill(ColorRole::Client(client.id, Shade::Faint));
             let style = style.with_dashed_stroke(ColorRole::Danger, 2.0, (5.0, 4.0));
-            self.rect(Layer::Bar, (lost, lane.top + 1.0), (done - lost, lane.height - 2.0), style);
+            self.rect(
+                Layer::Bar,
+                Point::new(lost, lane.top + 1.0),
+                Size::new(done - lost, lane.height - 2.0),
+                style,
+            );
         }
     }
 
@@ -123,27 +139,33 @@ impl DiagramBuilder<'_> {
         let held_until = client
             .acquired_at
             .map_or(Time::ZERO, |_| client.lock_lost_at.unwrap_or(client.hold_ended_at));
-        let change = self.visible_x(held_until.min(pause.to)).clamp(from, to);
+        let change = self.visible_x(held_until.min(pause.to)).within(from, to);
         let holding_style = Style::fill(ColorRole::Client(client.id, Shade::Paused));
         let unlocked_style = Style::fill(ColorRole::Client(client.id, Shade::Faint));
         self.rect(
             Layer::Bar,
-            (from, lane.top + 1.0),
-            (change - from, lane.height - 2.0),
+            Point::new(from, lane.top + 1.0),
+            Size::new(change - from, lane.height - 2.0),
             holding_style,
         );
         self.rect(
             Layer::Bar,
-            (change, lane.top + 2.0),
-            (to - change, lane.height - 4.0),
+            Point::new(change, lane.top + 2.0),
+            Size::new(to - change, lane.height - 4.0),
             unlocked_style,
         );
         let hatch_color = ColorRole::Client(client.id, Shade::Hatch);
-        self.hatch(Layer::Bar, (from, lane.top), (to - from, lane.height), hatch_color, 11.0);
+        self.hatch(
+            Layer::Bar,
+            Point::new(from, lane.top),
+            Size::new(to - from, lane.height),
+            hatch_color,
+            11.0,
+        );
 
         let (from, to) = (self.x(pause.from), self.x(pause.to));
         let candidates = labels::paused_client(pause.duration());
-        // Leave space for a second label, which says that the client has lost the lock.
+        // Leave space for a second label, which says what the client believes.
         let lost = client.lock_lost_at.map_or(to, |lost| self.x(lost).min(to));
         let end = if lost - from > 100.0 && to - lost > 66.0 { lost } else { to };
         let label = self.bar_label(candidates, from, end, lane.middle(), ColorRole::Foreground);
@@ -155,22 +177,6 @@ impl DiagramBuilder<'_> {
         let background = LabelBackground::Solid(ColorRole::Client(client.id, Shade::Faint));
         let icon = Some(Icon::Snowflake(client.id));
         self.queue_label(Priority::Fault, Label { constraints, background, icon, ..label });
-        if let Some(lost) = client.lock_lost_at.filter(|&lost| pause.to > lost) {
-            let candidates = labels::lock_lost();
-            let from = self.x(lost);
-            let label =
-                self.bar_label(candidates, from, to - 8.0, lane.middle(), ColorRole::Danger);
-            let constraints =
-                LabelConstraints { anchor: LabelAnchor::Start(from + 12.0), ..label.constraints };
-            self.queue_label(
-                Priority::Routine,
-                Label {
-                    constraints,
-                    background: LabelBackground::Solid(ColorRole::Background),
-                    ..label
-                },
-            );
-        }
     }
 
     fn label_activity(&mut self, lane: Lane, client: &ClientAttempt) {
@@ -185,22 +191,30 @@ impl DiagramBuilder<'_> {
         let active_until =
             client.hangs.first().map_or(active_until, |hang| active_until.min(hang.from));
         if active_from < active_until {
-            let partition =
-                client.first_full_partition().filter(|partition| partition.span.to > acquired);
-            let from = self
-                .x(active_from.max(partition.map_or(Time::ZERO, |partition| partition.span.from)));
-            let candidates = labels::holder_activity(self.run.holder_activity(client), service);
+            let activity = self.run.holder_activity(client);
+            // The label covers only the time for which it is true.
+            let span = match (activity, client.first_full_partition(), client.write_sent_at) {
+                (HolderActivity::Partitioned, Some(partition), _) => partition.span,
+                (HolderActivity::AwaitingReply, _, Some(from)) => Interval { from, to: NEVER },
+                _ => Interval { from: Time::ZERO, to: NEVER },
+            };
+            let (from, to) =
+                (self.x(active_from.max(span.from)), self.x(active_until.min(span.to)));
+            let candidates = labels::holder_activity(activity, service);
             let color = ColorRole::Client(client.id, Shade::Text);
-            let label =
-                self.bar_label(candidates, from, self.x(active_until), lane.middle(), color);
+            let label = self.bar_label(candidates, from, to, lane.middle(), color);
             self.queue_label(Priority::Routine, label);
         }
         let Some(lost) = client.lock_lost_at.filter(|_| client.hangs.is_empty()) else { return };
-        let candidates = labels::stale_holder(self.run.stale_holder_reason(client), service);
-        let (from, to) = (self.x(lost.max(active_from)), self.x(client.hold_ended_at));
-        let label = self.bar_label(candidates, from, to, lane.middle(), ColorRole::Foreground);
-        let constraints = LabelConstraints { is_bold: false, ..label.constraints };
-        self.queue_label(Priority::Detail, Label { constraints, ..label });
+        let candidates = labels::stale_holder(self.run.stale_holder_reason(client));
+        let (from, to) = (self.x(lost), self.x(client.hold_ended_at));
+        let label = self.bar_label(candidates, from + 3.0, to, lane.middle(), ColorRole::Danger);
+        let background = LabelBackground::Solid(ColorRole::Client(client.id, Shade::Faint));
+        let label = Label { background, ..label };
+        let constraints =
+            LabelConstraints { font_size: 12, margin: 0.0, min_x: from + 4.0, ..label.constraints };
+        let small = Label { constraints, ..label.clone() }.regular();
+        self.queue_alternatives(Priority::Detail, vec![label, small]);
     }
 
     /// Draws a heavy line above a client while it is partitioned from the lock service.
@@ -209,17 +223,27 @@ impl DiagramBuilder<'_> {
         let y = lane.top + if is_flat { 1.0 } else { -5.0 };
         for partition in client.partitions.iter().filter(|partition| partition.server.is_none()) {
             let (from, end) = (self.x(partition.span.from), self.x(partition.span.to));
-            self.space.reserve((from, y - 2.0, end, y + 2.0), ObstacleKind::Solid);
+            self.space.reserve(Rect::new(from, y - 2.0, end, y + 2.0), ObstacleKind::Line);
             if !self.has_reached(partition.span.from) {
                 continue;
             }
             let to = self.visible_x(partition.span.to);
             let stroke = Stroke::new(ColorRole::Foreground, 3.0);
-            self.line(Layer::Marker, (from, y), (to, y), stroke);
+            self.line(Layer::Marker, Point::new(from, y), Point::new(to, y), stroke);
             if !is_flat {
-                self.line(Layer::Marker, (from, y - 4.0), (from, y + 4.0), stroke);
+                self.line(
+                    Layer::Marker,
+                    Point::new(from, y - 4.0),
+                    Point::new(from, y + 4.0),
+                    stroke,
+                );
                 if partition.span.to != NEVER && to >= end - 1.0 {
-                    self.line(Layer::Marker, (to, y - 4.0), (to, y + 4.0), stroke);
+                    self.line(
+                        Layer::Marker,
+                        Point::new(to, y - 4.0),
+                        Point::new(to, y + 4.0),
+                        stroke,
+                    );
                 }
             }
         }
@@ -235,20 +259,24 @@ impl DiagramBuilder<'_> {
                 Route::ToService(_) | Route::FromService(_) => (lane.top, -11.0),
                 Route::ToStorage | Route::FromStorage => (lane.bottom(), 11.0),
             };
-            let x = self.x(delayed.at).clamp(self.left + 5.0, self.right - 5.0);
-            self.space.reserve((x - 6.0, y - 6.0, x + 6.0, y + 1.0), ObstacleKind::Solid);
+            let x = self.x(delayed.at).within(self.left + 5.0, self.right - 5.0);
+            self.space.reserve(Rect::new(x - 6.0, y - 6.0, x + 6.0, y + 1.0), ObstacleKind::Solid);
             if self.has_reached(delayed.at) {
                 match delayed.delay {
                     Some(_) => {
                         let style = Style::fill(ColorRole::Background)
                             .with_stroke(ColorRole::Foreground, 2.0);
-                        self.circle(Layer::Top, (x, y), 4.0, style);
+                        self.circle(Layer::Top, Point::new(x, y), 4.0, style);
                     }
-                    None => self.draw_cross((x, y), 4.5, Stroke::new(ColorRole::Foreground, 2.5)),
+                    None => self.draw_cross(
+                        Point::new(x, y),
+                        4.5,
+                        Stroke::new(ColorRole::Foreground, 2.5),
+                    ),
                 }
             }
             let candidates = labels::delayed_message(client.id, delayed, self.run.setup());
-            self.label_marker(candidates, (x + 9.0, y + label_offset), delayed.at);
+            self.label_marker(candidates, Point::new(x + 9.0, y + label_offset), delayed.at);
         }
     }
 
@@ -256,11 +284,11 @@ impl DiagramBuilder<'_> {
     /// or, if another label is in the way, inside the client's bar.
     fn draw_failed_renewal(&mut self, lane: Lane, client: &ClientAttempt) {
         let Some((due, cause)) = self.run.failed_renewal(client) else { return };
-        let (x, y) = (self.x(due).clamp(self.left + 7.0, self.right - 7.0), lane.top);
-        self.space.reserve((x - 7.0, y - 6.0, x + 7.0, y + 5.0), ObstacleKind::Solid);
+        let (x, y) = (self.x(due).within(self.left + 7.0, self.right - 7.0), lane.top);
+        self.space.reserve(Rect::new(x - 7.0, y - 6.0, x + 7.0, y + 5.0), ObstacleKind::Solid);
         if self.has_reached(due) {
-            self.draw_cross((x, y), 5.5, Stroke::new(ColorRole::Background, 6.0));
-            self.draw_cross((x, y), 4.5, Stroke::new(ColorRole::Danger, 2.5));
+            self.draw_cross(Point::new(x, y), 5.5, Stroke::new(ColorRole::Background, 6.0));
+            self.draw_cross(Point::new(x, y), 4.5, Stroke::new(ColorRole::Danger, 2.5));
         }
         let label = |anchor, y, color| {
             let label = self.floating_label(labels::failed_renewal(cause), anchor, y, due, color);
@@ -285,37 +313,37 @@ impl DiagramBuilder<'_> {
     /// Draws a clock icon on the lane's top edge wherever the client's clock is changed.
     fn draw_clock_changes(&mut self, lane: Lane, client: &ClientAttempt) {
         for clock in &client.clock_changes {
-            let x = self.x(clock.at).clamp(self.left + 7.0, self.right - 7.0);
+            let x = self.x(clock.at).within(self.left + 7.0, self.right - 7.0);
             let is_small = self.options.layout == Layout::Sidebar;
             let radius = if is_small { 4.0 } else { 7.0 };
             let y = lane.top;
-            self.space.reserve((x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
+            self.space.reserve(Rect::new(x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
             if self.has_reached(clock.at) {
                 self.circle(
                     Layer::Top,
-                    (x, y),
+                    Point::new(x, y),
                     radius,
                     Style::fill(ColorRole::Background).with_stroke(ColorRole::Foreground, 2.0),
                 );
                 if !is_small {
-                    self.draw_clock_hands((x, y));
+                    self.draw_clock_hands(Point::new(x, y));
                 }
             }
             let candidates = labels::clock_change(client.id, clock);
-            self.label_marker(candidates, (x + 12.0, y - 11.0), clock.at);
+            self.label_marker(candidates, Point::new(x + 12.0, y - 11.0), clock.at);
         }
     }
 
     /// Labels a marker on the edge of a client's lane with text that starts near `(x, y)`. The
     /// sidebar layout has no room for these labels.
-    fn label_marker(&mut self, candidates: Vec<String>, (x, y): Point, since: Time) {
+    fn label_marker(&mut self, candidates: Vec<String>, Point { x, y }: Point, since: Time) {
         if self.options.layout == Layout::Sidebar {
             return;
         }
         let label =
             self.floating_label(candidates, LabelAnchor::Start(x), y, since, ColorRole::Foreground);
         let constraints = LabelConstraints {
-            max_offset: 24.0,
+            max_offset: 60.0,
             font_size: 13,
             is_bold: false,
             ..label.constraints
@@ -331,16 +359,20 @@ impl DiagramBuilder<'_> {
         let pauses_at = |at: Time| client.pauses.iter().any(|pause| pause.from == at);
         let repeats = self.run.is_recurring();
         for &at in client.lease_checks.iter().filter(|&&at| !repeats || pauses_at(at)) {
-            let (x, y) = (self.x(at).clamp(self.left + 7.0, self.right - 7.0), lane.top);
-            self.space.reserve((x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
+            let (x, y) = (self.x(at).within(self.left + 7.0, self.right - 7.0), lane.top);
+            self.space.reserve(Rect::new(x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
             if self.has_reached(at) {
                 self.circle(
                     Layer::Top,
-                    (x, y),
+                    Point::new(x, y),
                     7.0,
                     Style::fill(ColorRole::Background).with_stroke(ColorRole::Foreground, 2.0),
                 );
-                let check_mark = [(x - 3.5, y), (x - 1.0, y + 2.8), (x + 3.5, y - 2.8)];
+                let check_mark = [
+                    Point::new(x - 3.5, y),
+                    Point::new(x - 1.0, y + 2.8),
+                    Point::new(x + 3.5, y - 2.8),
+                ];
                 self.path(Layer::Top, &check_mark, Stroke::new(ColorRole::Foreground, 1.8));
             }
             let anchor = LabelAnchor::Beside(x - 12.0, x + 12.0);
@@ -357,14 +389,13 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws a cross where a client crashes or shuts down, and a vertical bar where it aborts its
-    /// work.
+    /// Draws a cross where a client crashes or shuts down.
     fn draw_termination(&mut self, lane: Lane, client: &ClientAttempt) {
         if let Some(crashed) = client.crashed_at.or(client.shut_down_at) {
             let (x, y) = (self.x(crashed) + 12.0, lane.middle());
-            self.space.reserve((x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
+            self.space.reserve(Rect::new(x - 8.0, y - 8.0, x + 8.0, y + 8.0), ObstacleKind::Solid);
             if self.has_reached(crashed) {
-                self.draw_cross((x, y), 7.0, Stroke::new(ColorRole::Foreground, 3.5));
+                self.draw_cross(Point::new(x, y), 7.0, Stroke::new(ColorRole::Foreground, 3.5));
             }
             let candidates = labels::client_exit(client);
             let label = self.floating_label(
@@ -389,17 +420,33 @@ impl DiagramBuilder<'_> {
     /// records the positions that already have a mark, in multiples of its width.
     fn draw_abort(&mut self, lane: Lane, client: &ClientAttempt, drawn: &mut Vec<(ClientId, i32)>) {
         const WIDTH: f64 = 4.0;
-        let Some((at, _)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) else { return };
+        let Some((at, reason)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) else {
+            return;
+        };
         let mark = (client.id, (self.x(at) / WIDTH) as i32);
         if !drawn.contains(&mark) {
             drawn.push(mark);
-            let corner = (self.x(at) - 1.0, lane.top - 4.0);
+            let corner = Point::new(self.x(at) - 1.0, lane.top - 4.0);
             self.rect(
                 Layer::Marker,
                 corner,
-                (WIDTH, lane.height + 8.0),
+                Size::new(WIDTH, lane.height + 8.0),
                 Style::fill(ColorRole::Foreground),
             );
+            // During playback, a speech bubble says the same.
+            if self.now().is_none() {
+                let (x, color) = (self.x(at), ColorRole::Foreground);
+                let label = self.bar_label(
+                    labels::abort(reason),
+                    x + 2.0,
+                    self.right + 5.0,
+                    lane.middle(),
+                    color,
+                );
+                let constraints = LabelConstraints { max_offset: 3.0, ..label.constraints };
+                let background = LabelBackground::Solid(ColorRole::Background);
+                self.queue_label(Priority::Detail, Label { constraints, background, ..label });
+            }
         }
     }
 }

@@ -1,5 +1,6 @@
 //! Draws the bottom lane of the checker's diagrams, with one marker per payment or unit of work.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::run::AcceptedWrite;
 use locksim_model::{ClientId, Time};
 
@@ -47,8 +48,8 @@ impl DiagramBuilder<'_> {
     }
 
     fn draw_request(&mut self, client: ClientId, sent: Time, arrived: Time) {
-        let from = (self.x(sent), self.lanes.client(client).bottom());
-        let to = (self.x(arrived), self.lanes.storage.top + 2.0);
+        let from = Point::new(self.x(sent), self.lanes.client(client).bottom());
+        let to = Point::new(self.x(arrived), self.lanes.storage.top + 2.0);
         self.reserve_line(from, to);
         self.arrow(from, to, Stroke::new(ColorRole::Client(client, Shade::Outline), 1.5));
     }
@@ -59,7 +60,7 @@ impl DiagramBuilder<'_> {
             self.x(accepted.at).max(self.left + half_width).min(self.right - half_width - 4.0),
             self.lanes.storage.middle(),
         );
-        let area = |x: f64| (x - half_width, y - half_height, x + half_width, y + half_height);
+        let area = |x: f64| Rect::around(Point::new(x, y), half_width, half_height);
         // Shift a marker sideways if it would overlap another.
         let mut positions =
             [0.0, -2.5, 2.5].into_iter().map(|offset| preferred_x + offset * half_width);
@@ -72,10 +73,10 @@ impl DiagramBuilder<'_> {
         self.space.reserve(area(x), ObstacleKind::Solid);
         if is_repeat(accepted) {
             let style = Style::fill(ColorRole::DangerSurface).with_stroke(ColorRole::Danger, 2.0);
-            let size = (half_width * 2.0 + 8.0, half_height * 2.0 + 8.0);
+            let size = Size::new(half_width * 2.0 + 8.0, half_height * 2.0 + 8.0);
             self.round_rect(
                 Layer::Text,
-                (x - half_width - 4.0, y - half_height - 4.0),
+                Point::new(x - half_width - 4.0, y - half_height - 4.0),
                 size,
                 6.0,
                 style,
@@ -83,8 +84,8 @@ impl DiagramBuilder<'_> {
         }
         self.round_rect(
             Layer::Text,
-            (x - half_width, y - half_height),
-            (half_width * 2.0, half_height * 2.0),
+            Point::new(x - half_width, y - half_height),
+            Size::new(half_width * 2.0, half_height * 2.0),
             3.0,
             Self::holder_style(client),
         );
@@ -92,10 +93,14 @@ impl DiagramBuilder<'_> {
         match resource {
             Resource::Effect => {
                 let text = labels::invoice(&accepted.write, self.run.workload());
-                self.centered_text(Layer::Text, (x, y), &text, 12, color);
+                self.centered_text(Layer::Text, Point::new(x, y), &text, 12, color);
             }
             Resource::Data | Resource::Work => {
-                let check_mark = [(x - 5.0, y), (x - 1.5, y + 4.0), (x + 5.0, y - 4.0)];
+                let check_mark = [
+                    Point::new(x - 5.0, y),
+                    Point::new(x - 1.5, y + 4.0),
+                    Point::new(x + 5.0, y - 4.0),
+                ];
                 self.path(Layer::Text, &check_mark, Stroke::new(color, 2.0));
             }
         }

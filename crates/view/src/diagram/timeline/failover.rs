@@ -1,47 +1,38 @@
 //! Draws a failover as two rows of the lock lane: the server that fails, above the server that
 //! takes over.
 
-use locksim_analysis::run::{Failover, FailoverEffect, Interval, NEVER, Tenure};
+use crate::diagram::geometry::{Point, Size};
+use locksim_analysis::run::{Failover, FailoverEffect, Interval, NEVER, ServiceFaultKind, Tenure};
 use locksim_model::Time;
 use locksim_model::event::LockEndReason;
 
 use super::lanes::Lane;
 use super::lock::SERVER_DOWN_STYLE;
 use super::placement::Label;
+use super::replication::replication;
 use super::{DiagramBuilder, Layer, Priority};
-use crate::diagram::collision::LabelConstraints;
+use crate::diagram::collision::{LabelConstraints, ObstacleKind};
+use crate::diagram::geometry::Rect;
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::Style;
 use crate::text::labels;
 use crate::text::labels::LabelVariants;
 
-/// The gap between the two rows, in pixels.
-const ROW_GAP: f64 = 4.0;
-
 impl DiagramBuilder<'_> {
-    /// Returns the rows of the old and the new server.
-    fn failover_rows(&self) -> [Lane; 2] {
-        let lane = self.lanes.lock;
-        let height = (lane.height - ROW_GAP) / 2.0;
-        [lane.top, lane.bottom() - height].map(|top| Lane { top, height })
-    }
-
-    /// Returns the row of the server that manages the lock at `at`. Without a failover, that is the
-    /// whole lock lane.
-    pub fn lock_row_at(&self, at: Time) -> Lane {
-        self.run.failover().map_or(self.lanes.lock, |failover| {
-            self.failover_rows()[usize::from(at >= failover.span.from)]
-        })
-    }
-
     pub fn draw_failover(&mut self, failover: &Failover) {
-        let [old, new] = self.failover_rows();
+        let [old, new] = self.lanes.failover_rows();
         let Interval { from: failed_at, to: replaced_at } = failover.span;
         self.draw_row_names(failover);
-        let size = (self.playhead_x() - self.left, new.height);
-        self.rect(Layer::Background, (self.left, new.top), size, Style::fill(ColorRole::Surface));
+        let size = Size::new(self.playhead_x() - self.left, new.height);
+        self.rect(
+            Layer::Background,
+            Point::new(self.left, new.top),
+            size,
+            Style::fill(ColorRole::Surface),
+        );
         self.draw_failed_server(old, failover);
+        self.merge(replication(self.run, failover, &self.lanes, self.viewport()));
 
         let lost = failover.holder.filter(|(_, effect)| *effect != FailoverEffect::Preserved);
         let next =
@@ -64,21 +55,14 @@ impl DiagramBuilder<'_> {
     }
 
     fn draw_row_names(&mut self, failover: &Failover) {
-        let names = labels::failover_lanes(failover, self.run.setup().service.kind());
         let size = self.server_font_size();
-        // Both rows use the same variant, so that their names stay parallel.
-        let fits =
-            |name: &LabelVariants| text_width(&name[0], size, false) < self.lanes.sizes.gutter;
-        let variant = usize::from(!names.iter().all(fits));
-        for (row, name) in self.failover_rows().into_iter().zip(&names) {
-            self.text(
-                Layer::Text,
-                (0.0, row.middle()),
-                &name[variant],
-                size,
-                false,
-                ColorRole::Foreground,
-            );
+        let fits = |name: &String| text_width(name, size, false) < self.lanes.sizes.gutter;
+        let mut pairs =
+            labels::failover_rows(failover, self.run.setup().service.kind()).into_iter();
+        let names = pairs.find(|names| names.iter().all(fits));
+        for (row, name) in self.lanes.failover_rows().into_iter().zip(names.iter().flatten()) {
+            let at = Point::new(0.0, row.middle());
+            self.text(Layer::Text, at, name, size, false, ColorRole::Foreground);
         }
     }
 
@@ -88,10 +72,15 @@ impl DiagramBuilder<'_> {
         let from = self.x(span.from);
         self.rect(
             Layer::Bar,
-            (from, row.top),
-            (self.playhead_x() - from, row.height),
+            Point::new(from, row.top),
+            Size::new(self.playhead_x() - from, row.height),
             SERVER_DOWN_STYLE,
         );
+        let icon = Point::new((from + 9.0).min(self.right - 8.0), row.middle());
+        self.space.reserve(Rect::around(icon, 8.0, 7.0), ObstacleKind::Solid);
+        if self.has_reached(span.from) {
+            self.draw_fault_icon(ServiceFaultKind::ReplicaPromoted, icon);
+        }
         let candidates = match self.run.client_on_old_primary(span.from) {
             Some(client) => labels::old_primary(client),
             None => labels::failed_server(failover),
@@ -112,14 +101,20 @@ impl DiagramBuilder<'_> {
         let style = Style::fill(ColorRole::Client(tenure.client, Shade::Faint))
             .with_stroke(ColorRole::Client(tenure.client, Shade::Outline), 1.0);
         let from = self.x(span.from);
-        self.rect(Layer::Bar, (from, row.top), (self.visible_x(span.to) - from, row.height), style);
-        let is_elected = failover.is_election && span.to == failover.span.to;
-        self.label_row(
-            row,
-            span,
-            labels::replicated_lock(tenure.client, is_elected),
-            ColorRole::Foreground,
+        self.rect(
+            Layer::Bar,
+            Point::new(from, row.top),
+            Size::new(self.visible_x(span.to) - from, row.height),
+            style,
         );
+        let split = failover.span.from.clamp(span.from, span.to.max(span.from));
+        for (span, is_election) in [
+            (Interval { to: split, ..span }, false),
+            (Interval { from: split, ..span }, failover.is_election),
+        ] {
+            let candidates = labels::replicated_lock(tenure.client, is_election);
+            self.label_row(row, span, candidates, ColorRole::Foreground);
+        }
     }
 
     fn label_row(

@@ -1,17 +1,19 @@
 //! Drag handles for the end of the first lease and the end of the scenario's fault.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::Run;
 use locksim_analysis::run::NEVER;
 use locksim_model::event::LockEndReason;
 use locksim_model::{ClientId, Duration, Time};
 use locksim_params::{Key, PauseMeaning, Scenario, schema};
 
-use super::{DiagramBuilder, Layer};
-use crate::diagram::collision::ObstacleKind;
+use super::placement::Label;
+use super::{DiagramBuilder, Layer, Priority};
+use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
-use crate::text::format_duration;
+use crate::text::{format_duration, labels};
 
 /// The setting that a handle changes.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -150,7 +152,7 @@ impl DiagramBuilder<'_> {
             let x = self.x(handle.at).min(self.right - 5.0);
             positions.push(HandlePosition { handle, x, top: lane.top, height: lane.height });
             let (top, bottom) = (lane.top - 6.0, lane.bottom() + 6.0);
-            self.space.reserve((x - 7.0, top, x + 7.0, bottom), ObstacleKind::Solid);
+            self.space.reserve(Rect::new(x - 7.0, top, x + 7.0, bottom), ObstacleKind::Solid);
             let (fill, mark) = if dragged.is_some() {
                 (ColorRole::Foreground, ColorRole::Background)
             } else {
@@ -159,16 +161,28 @@ impl DiagramBuilder<'_> {
             let style = Style::fill(fill).with_stroke(ColorRole::Foreground, 2.0);
             self.round_rect(
                 Layer::Top,
-                (x - 5.0, top + 1.0),
-                (10.0, lane.height + 10.0),
+                Point::new(x - 5.0, top + 1.0),
+                Size::new(10.0, lane.height + 10.0),
                 5.0,
                 style,
             );
             let middle = lane.middle();
-            self.line(Layer::Top, (x, middle - 6.0), (x, middle + 6.0), Stroke::new(mark, 2.0));
+            self.line(
+                Layer::Top,
+                Point::new(x, middle - 6.0),
+                Point::new(x, middle + 6.0),
+                Stroke::new(mark, 2.0),
+            );
             if let Some((_, duration)) = dragged {
                 let y = if lane == self.lanes.lock { lane.bottom() + 8.0 } else { lane.top - 30.0 };
                 self.draw_duration_tooltip(x, y, duration);
+            } else if handle.is_fault() && self.options.has_drag_hint {
+                let candidates = labels::drag_hint(self.run.params().pause_meaning());
+                let (anchor, y) = (LabelAnchor::Beside(x + 6.0, x + 12.0), bottom + 8.0);
+                let hint = self.floating_label(candidates, anchor, y, Time::ZERO, ColorRole::Muted);
+                let constraints =
+                    LabelConstraints { max_offset: 30.0, font_size: 12, ..hint.constraints };
+                self.queue_label(Priority::Routine, Label { constraints, ..hint }.regular());
             }
         }
         positions
@@ -179,17 +193,17 @@ impl DiagramBuilder<'_> {
         let text = format_duration(duration);
         let width = text_width(&text, 14, true) + 14.0;
         let left = (x - width / 2.0).max(self.left).min(self.right - width);
-        self.space.reserve((left, y, left + width, y + 23.0), ObstacleKind::Solid);
+        self.space.reserve(Rect::new(left, y, left + width, y + 23.0), ObstacleKind::Solid);
         self.round_rect(
             Layer::Top,
-            (left, y),
-            (width, 23.0),
+            Point::new(left, y),
+            Size::new(width, 23.0),
             5.0,
             Style::fill(ColorRole::Foreground),
         );
         self.centered_text(
             Layer::Top,
-            (left + width / 2.0, y + 11.5),
+            Point::new(left + width / 2.0, y + 11.5),
             &text,
             14,
             ColorRole::Background,

@@ -1,5 +1,6 @@
 //! Draws a scheduled job: its due times, skipped runs, and delivered or missing emails.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::run::{AcceptedWrite, ClientAttempt, NEVER};
 use locksim_model::Time;
 
@@ -18,11 +19,11 @@ impl DiagramBuilder<'_> {
             return;
         };
         let (x, y) = (self.x(at).max(self.left + 4.0), lane.middle());
-        self.space.reserve((x - 5.0, y - 5.0, x + 5.0, y + 5.0), ObstacleKind::Solid);
+        self.space.reserve(Rect::new(x - 5.0, y - 5.0, x + 5.0, y + 5.0), ObstacleKind::Solid);
         if self.has_reached(at) {
             self.circle(
                 Layer::Marker,
-                (x, y),
+                Point::new(x, y),
                 4.0,
                 Style::fill(ColorRole::Background)
                     .with_stroke(ColorRole::Client(client.id, Shade::Outline), 2.0),
@@ -77,8 +78,8 @@ impl DiagramBuilder<'_> {
             if self.has_reached(job.due) {
                 self.line(
                     Layer::Background,
-                    (x, self.lanes.sizes.top),
-                    (x, lane.bottom() + 6.0),
+                    Point::new(x, self.lanes.sizes.top),
+                    Point::new(x, lane.bottom() + 6.0),
                     Stroke::new(ColorRole::Border, 1.0),
                 );
             }
@@ -122,8 +123,8 @@ impl DiagramBuilder<'_> {
                 );
                 self.rect(
                     Layer::Bar,
-                    (from, lane.top + 4.0),
-                    (self.visible_x(until) - from, lane.height - 8.0),
+                    Point::new(from, lane.top + 4.0),
+                    Size::new(self.visible_x(until) - from, lane.height - 8.0),
                     style,
                 );
             }
@@ -153,23 +154,23 @@ impl DiagramBuilder<'_> {
             let style = Style::fill(ColorRole::DangerSurface).with_stroke(ColorRole::Danger, 2.0);
             self.round_rect(
                 Layer::Text,
-                (x - half_width - 5.0, y - half_height - 5.0),
-                (half_width * 2.0 + 10.0, half_height * 2.0 + 10.0),
+                Point::new(x - half_width - 5.0, y - half_height - 5.0),
+                Size::new(half_width * 2.0 + 10.0, half_height * 2.0 + 10.0),
                 6.0,
                 style,
             );
         }
         self.round_rect(
             Layer::Text,
-            (x - half_width, y - half_height),
-            (half_width * 2.0, half_height * 2.0),
+            Point::new(x - half_width, y - half_height),
+            Size::new(half_width * 2.0, half_height * 2.0),
             3.0,
             Self::holder_style(client),
         );
         let flap = [
-            (x - half_width + 2.0, y - half_height + 2.0),
-            (x, y + 2.0),
-            (x + half_width - 2.0, y - half_height + 2.0),
+            Point::new(x - half_width + 2.0, y - half_height + 2.0),
+            Point::new(x, y + 2.0),
+            Point::new(x + half_width - 2.0, y - half_height + 2.0),
         ];
         self.path(Layer::Text, &flap, Stroke::new(ColorRole::Client(client, Shade::Text), 1.6));
     }

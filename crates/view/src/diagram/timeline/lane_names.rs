@@ -1,9 +1,10 @@
 //! Draws the lane names in the gutter to the left of the time axis, where nothing can overlap them.
 
+use crate::diagram::geometry::Point;
 use locksim_model::StorageCheckKind;
 
 use super::lanes::Lane;
-use super::{DiagramBuilder, Layer, Layout};
+use super::{DiagramBuilder, Layer};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::text::{
@@ -15,7 +16,7 @@ impl DiagramBuilder<'_> {
     pub fn draw_lane_names(&mut self) {
         if !self.run.has_per_server_faults() && self.run.failover().is_none() {
             self.draw_lane_name(
-                self.lanes.lock,
+                self.lanes.servers(),
                 "Lock service",
                 &[service_name(self.run.setup().service.kind())],
             );
@@ -52,7 +53,7 @@ impl DiagramBuilder<'_> {
     /// Draws a lane's name, with the first subtitle that fits below it. In narrow layouts, a long
     /// name is shortened to its first word.
     pub fn draw_lane_name(&mut self, lane: Lane, name: &str, subtitles: &[&str]) {
-        let is_wide = matches!(self.options.layout, Layout::Wide | Layout::Embedded);
+        let is_wide = self.options.layout.is_wide();
         let (size, small) = if is_wide { (self.font_size, 13) } else { (12, 11) };
         let max_width = self.lanes.sizes.gutter;
         let first_word = name.split(' ').next().unwrap_or(name);
@@ -68,7 +69,7 @@ impl DiagramBuilder<'_> {
         let half = subtitle.map_or(0.0, |_| f64::from(size) * 0.56);
         self.text(
             Layer::Text,
-            (0.0, lane.middle() - half),
+            Point::new(0.0, lane.middle() - half),
             name,
             size,
             is_wide,
@@ -78,7 +79,7 @@ impl DiagramBuilder<'_> {
             let small = if text_width(subtitle, small, false) < max_width { small } else { 12 };
             self.text(
                 Layer::Text,
-                (0.0, lane.middle() + half),
+                Point::new(0.0, lane.middle() + half),
                 subtitle,
                 small,
                 false,

@@ -1,11 +1,15 @@
 //! The vertical layout of a diagram. From top to bottom, the lanes are the lock, the clients and
 //! storage.
 
+use crate::diagram::geometry::Rect;
 use locksim_analysis::Run;
-use locksim_model::{ClientId, StorageCheckKind};
+use locksim_analysis::run::Failover;
+use locksim_model::{ClientId, ServerId, StorageCheckKind, Time};
 
 use super::handles::{Handle, handles};
+use super::headline::Headline;
 use super::{DrawOptions, Layout};
+use crate::text::Verdict;
 
 /// A horizontal band of the diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -26,6 +30,11 @@ impl Lane {
     pub fn bottom(&self) -> f64 {
         self.top + self.height
     }
+
+    /// Returns the part of the lane between two x coordinates.
+    pub fn between(&self, left: f64, right: f64) -> Rect {
+        Rect::new(left, self.top, right, self.bottom())
+    }
 }
 
 /// The dimensions of a layout, in pixels.
@@ -41,8 +50,10 @@ pub struct Sizes {
     pub gap: f64,
     /// The margin above the first lane.
     pub top: f64,
-    /// The space below the storage lane, for labels and fragments of lost data.
-    pub footer: f64,
+    /// The height of a row that shows the state that decides a run.
+    pub row: f64,
+    /// The height of the labels below the storage lane.
+    pub labels: f64,
     /// The font size.
     pub font_size: i32,
     /// The radius of token circles, or zero if they are hidden.
@@ -51,52 +62,78 @@ pub struct Sizes {
     pub axis: f64,
     /// The height of the flag above the axis that marks where lost updates begin.
     pub flag: f64,
-    /// The height of the lock lane when it contains several servers.
-    pub servers: f64,
+    /// The height of the row of one server, if it has a name.
+    pub server: f64,
 }
 
 impl Layout {
     /// Returns the dimensions of this layout.
     pub fn sizes(self) -> Sizes {
-        let sizes = |[
-            gutter,
-            bar,
-            storage,
-            gap,
-            top,
-            footer,
-            token_radius,
-            axis,
-            flag,
-            servers,
-        ]: [f64; 10],
-                     font_size| {
-            Sizes {
-                gutter,
-                bar,
-                storage,
-                gap,
-                top,
-                footer,
-                font_size,
-                token_radius,
-                axis,
-                flag,
-                servers,
-            }
+        let wide = Sizes {
+            gutter: 118.0,
+            bar: 36.0,
+            storage: 48.0,
+            gap: 30.0,
+            top: 8.0,
+            row: 19.0,
+            labels: 26.0,
+            font_size: 15,
+            token_radius: 13.0,
+            axis: 22.0,
+            flag: 16.0,
+            server: 17.0,
         };
+        let phone = Sizes {
+            gutter: 56.0,
+            bar: 28.0,
+            storage: 40.0,
+            gap: 26.0,
+            row: 16.0,
+            labels: 22.0,
+            font_size: 13,
+            token_radius: 11.0,
+            server: 15.0,
+            ..wide
+        };
+        let embedded = Sizes { gap: 24.0, top: 6.0, axis: 20.0, flag: 0.0, ..phone };
         match self {
-            Layout::Wide => sizes([118.0, 38.0, 62.0, 32.0, 8.0, 44.0, 13.0, 24.0, 19.0, 50.0], 15),
-            Layout::Phone => sizes([56.0, 28.0, 44.0, 26.0, 8.0, 36.0, 11.0, 22.0, 18.0, 40.0], 13),
-            Layout::Embedded => {
-                sizes([104.0, 26.0, 40.0, 24.0, 6.0, 32.0, 11.0, 20.0, 0.0, 35.0], 14)
-            }
+            Layout::Wide => wide,
+            Layout::Phone => phone,
+            Layout::Embedded => Sizes { gutter: 104.0, bar: 26.0, font_size: 14, ..embedded },
             Layout::EmbeddedPhone => {
-                sizes([56.0, 22.0, 36.0, 24.0, 6.0, 30.0, 10.0, 19.0, 0.0, 28.0], 13)
+                Sizes { bar: 22.0, storage: 36.0, token_radius: 10.0, ..embedded }
             }
-            Layout::Sidebar => sizes([56.0, 20.0, 34.0, 20.0, 3.0, 25.0, 0.0, 0.0, 0.0, 25.0], 13),
+            Layout::Sidebar => Sizes {
+                bar: 20.0,
+                storage: 34.0,
+                gap: 20.0,
+                top: 3.0,
+                token_radius: 0.0,
+                axis: 0.0,
+                ..embedded
+            },
         }
     }
+}
+
+/// The space between a lane and the row below it, in pixels.
+const ROW_GAP: f64 = 3.0;
+
+/// The space between the two rows of a failover, in which the lock is replicated, in pixels.
+const REPLICATION_GAP: f64 = 14.0;
+
+/// The height of all servers together if they have no names, in pixels.
+const STRIPS_HEIGHT: f64 = 28.0;
+
+/// What a run has below its storage lane.
+#[derive(Clone, Copy, PartialEq, Debug)]
+pub struct Footer {
+    /// The row with storage's highest token or version, if storage checks either.
+    pub state: Option<Lane>,
+    /// The labels of reads, writes and jobs.
+    pub labels: Lane,
+    /// The run's headline, which has no height unless two runs are compared.
+    pub headline: Lane,
 }
 
 /// The vertical positions of a diagram's lanes and axis.
@@ -104,52 +141,68 @@ impl Layout {
 pub struct Lanes {
     /// The layout's dimensions, adjusted for the run.
     pub sizes: Sizes,
-    /// The lock service lane.
+    /// The lock service lane, with all of its rows.
     pub lock: Lane,
+    /// The last row of a multi-server lock's lane, which shows who has a majority.
+    pub majority: Option<Lane>,
     /// The client lanes, starting with A.
     pub clients: Vec<Lane>,
     /// The storage lane.
     pub storage: Lane,
-    /// The storage lane of a comparison run that differs only in its storage.
-    pub compared_storage: Option<Lane>,
+    /// The rows below the storage lane.
+    pub footer: Footer,
+    /// The storage lane and the footer of a comparison run that differs only in its storage.
+    pub compared: Option<(Lane, Footer)>,
     /// The y coordinate of the axis line.
     pub axis_y: f64,
     /// The total diagram height.
     pub height: f64,
 }
 
+/// Hands out lanes from top to bottom.
+struct Stack {
+    /// The top edge of the next lane.
+    y: f64,
+}
+
+impl Stack {
+    fn push(&mut self, gap: f64, height: f64) -> Lane {
+        let lane = Lane { top: self.y + gap, height };
+        self.y = lane.bottom();
+        lane
+    }
+
+    fn push_footer(
+        &mut self,
+        run: &Run,
+        verdict: Option<&Verdict>,
+        sizes: Sizes,
+        options: &DrawOptions,
+    ) -> Footer {
+        let has_state = run.initial_storage_state().is_some() && options.protects.is_none();
+        let state = has_state.then(|| self.push(ROW_GAP, sizes.row));
+        let labels = self.push(0.0, sizes.labels);
+        let headline = verdict.map(|verdict| Headline::new(verdict, options.width, options.layout));
+        let headline = self.push(0.0, headline.map_or(0.0, |headline| headline.height));
+        // Keep the row's space wherever fencing can be switched on, so that doing so moves nothing.
+        let can_fence = run.setup().profile().has_tokens && options.layout != Layout::Sidebar;
+        if can_fence && !has_state && verdict.is_none() {
+            self.push(ROW_GAP, sizes.row);
+        }
+        Footer { state, labels, headline }
+    }
+}
+
 impl Lanes {
     /// Lays out the lanes for a run.
     pub fn new(run: &Run, options: &DrawOptions) -> Lanes {
-        let mut sizes = options.layout.sizes();
-        if options.is_upper_diagram {
-            (sizes.axis, sizes.flag) = (0.0, 0.0);
-        }
-        let clients = run.first_attempts.len();
-        // Lanes shrink as clients are added, but the storage lane grows to fit one label per
-        // client.
-        let scale = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
-        if clients > 2 {
-            sizes.bar = (sizes.bar * scale).round();
-            sizes.gap = (sizes.gap * scale).round();
-            sizes.font_size = if clients > 3 { sizes.font_size.min(14) } else { sizes.font_size };
-            sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font_size + 3));
-        }
-        let is_sidebar = options.layout == Layout::Sidebar;
-        if is_sidebar && run.setup().check.kind() == StorageCheckKind::Fencing {
-            sizes.token_radius = 10.0;
-        }
-        let mut y = sizes.top;
-        let mut lane = |height: f64, gap: f64| {
-            let lane = Lane { top: y, height };
-            y += height + gap;
-            lane
-        };
-        let server = if options.layout == Layout::Wide { 18.0 } else { 15.0 };
+        let mut sizes = Lanes::sizes_for(run, options);
         let height = match run.multi_server_count() {
-            Some(servers) if run.has_per_server_faults() => servers as f64 * server,
-            Some(_) => sizes.servers,
-            None if run.failover().is_some() => sizes.servers.max(2.0 * server + 6.0),
+            Some(servers) if run.has_per_server_faults() => {
+                servers as f64 * sizes.server + ROW_GAP + sizes.row
+            }
+            Some(_) => STRIPS_HEIGHT + ROW_GAP + sizes.row,
+            None if run.failover().is_some() => 2.0 * sizes.server + REPLICATION_GAP,
             None => sizes.bar,
         };
         // Flags appear only for a single update with a fault to drag. Otherwise, a tall lock lane
@@ -160,35 +213,89 @@ impl Lanes {
         {
             sizes.flag = (sizes.flag - (height - sizes.bar).max(0.0)).max(0.0);
         }
-        let lock = lane(height, sizes.gap);
-        let clients = (0..clients).map(|_| lane(sizes.bar, sizes.gap)).collect();
-        let storage = lane(sizes.storage, sizes.footer + options.compared.map_or(0.0, |_| 32.0));
-        let compared_storage = options.compared.map(|_| lane(sizes.storage, sizes.footer));
-        let axis_y = y + sizes.flag;
-        Lanes {
-            sizes,
-            lock,
-            clients,
-            storage,
-            compared_storage,
-            axis_y,
-            height: axis_y + sizes.axis,
+        let mut stack = Stack { y: 0.0 };
+        let lock = stack.push(sizes.top, height);
+        let majority = run
+            .multi_server_count()
+            .map(|_| Lane { top: lock.bottom() - sizes.row, height: sizes.row });
+        let clients = run.first_attempts.iter().map(|_| stack.push(sizes.gap, sizes.bar)).collect();
+        let storage = stack.push(sizes.gap, sizes.storage);
+        let footer = stack.push_footer(run, options.headline, sizes, options);
+        let compared = options.compared.map(|other| {
+            let storage = stack.push(sizes.gap + 6.0, sizes.storage);
+            (storage, stack.push_footer(&other.run, Some(&other.verdict), sizes, options))
+        });
+        let axis_y = stack.y + sizes.flag;
+        let height = axis_y + sizes.axis;
+        Lanes { sizes, lock, majority, clients, storage, footer, compared, axis_y, height }
+    }
+
+    /// Returns the layout's dimensions. Client lanes shrink to make room for more clients or for
+    /// named servers, while the storage lane grows to fit one label per client.
+    fn sizes_for(run: &Run, options: &DrawOptions) -> Sizes {
+        let mut sizes = options.layout.sizes();
+        if options.is_upper_diagram {
+            (sizes.axis, sizes.flag) = (0.0, 0.0);
         }
+        let clients = run.first_attempts.len();
+        let mut scale: f64 = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
+        if run.has_per_server_faults() && matches!(options.layout, Layout::Wide | Layout::Phone) {
+            scale = scale.min(0.84);
+        }
+        sizes.bar = (sizes.bar * scale).round();
+        sizes.gap = (sizes.gap * scale).round();
+        sizes.font_size = if clients > 3 { sizes.font_size.min(14) } else { sizes.font_size };
+        sizes.storage = sizes.storage.max(clients as f64 * f64::from(sizes.font_size + 3));
+        if options.layout == Layout::Sidebar
+            && run.setup().check.kind() == StorageCheckKind::Fencing
+        {
+            sizes.token_radius = 10.0;
+        }
+        sizes
     }
 
-    /// Returns the bottom edge of the last lane.
+    /// Returns the bottom edge of the last storage lane.
     pub fn bottom(&self) -> f64 {
-        self.compared_storage.unwrap_or(self.storage).bottom()
+        self.compared.map_or(self.storage, |(storage, _)| storage).bottom()
     }
 
-    /// Returns all lanes, from top to bottom.
+    /// Returns all lanes and the rows below storage, from top to bottom.
     pub fn all(&self) -> Vec<Lane> {
-        let lanes = [self.lock].into_iter().chain(self.clients.iter().copied());
-        lanes.chain([self.storage]).chain(self.compared_storage).collect()
+        let mut all = [&[self.lock], self.clients.as_slice()].concat();
+        for (storage, footer) in [(self.storage, self.footer)].into_iter().chain(self.compared) {
+            all.push(storage);
+            all.extend(footer.state);
+        }
+        all
     }
 
     /// Returns a client's lane.
     pub fn client(&self, id: ClientId) -> Lane {
         self.clients[id.index()]
+    }
+
+    /// Returns the part of the lock lane above the row of the majority.
+    pub(super) fn servers(&self) -> Lane {
+        let bottom = self.majority.map_or(self.lock.bottom(), |row| row.top - ROW_GAP);
+        Lane { height: bottom - self.lock.top, ..self.lock }
+    }
+
+    /// Returns the row of one server of a multi-server lock.
+    pub(super) fn server(&self, run: &Run, server: ServerId) -> Lane {
+        let height = self.servers().height / f64::from(run.setup().servers());
+        Lane { top: self.lock.top + server.index() as f64 * height, height }
+    }
+
+    /// Returns the rows of the old and the new server of a failover.
+    pub(super) fn failover_rows(&self) -> [Lane; 2] {
+        let height = self.sizes.server;
+        [self.lock.top, self.lock.bottom() - height].map(|top| Lane { top, height })
+    }
+
+    /// Returns the row of the server that manages the lock at `at`. Without a failover, that is the
+    /// whole lock lane.
+    pub(super) fn lock_row_at(&self, run: &Run, at: Time) -> Lane {
+        let row = |failover: Failover| self.failover_rows()[usize::from(at >= failover.span.from)];
+        run.failover().map_or(self.lock, row)
     }
 }

@@ -1,11 +1,11 @@
 //! Draws the storage lane for leader election. Consecutive writes by the same client form one
 //! block.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::run::{AcceptedWrite, Interval, NEVER};
 use locksim_model::ClientId;
 
 use super::builder::outline_color;
-use super::writes::rect_around;
 use super::{DiagramBuilder, Layer, Priority};
 use crate::diagram::collision::ObstacleKind;
 use crate::diagram::palette::{ColorRole, Shade};
@@ -32,8 +32,13 @@ struct WriteSequence {
 impl DiagramBuilder<'_> {
     pub fn draw_terms(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
-        let size = (self.playhead_x() - self.left, lane.height);
-        self.rect(Layer::Background, (self.left, lane.top), size, Style::fill(ColorRole::Surface));
+        let size = Size::new(self.playhead_x() - self.left, lane.height);
+        self.rect(
+            Layer::Background,
+            Point::new(self.left, lane.top),
+            size,
+            Style::fill(ColorRole::Surface),
+        );
 
         let writes = || {
             run.accepted_writes
@@ -63,7 +68,7 @@ impl DiagramBuilder<'_> {
 
         self.draw_leader_arrows();
         if let Some(loss) = run.last_lost_update() {
-            self.draw_loss(loss, None);
+            self.draw_loss(loss);
         }
         if let Some(rejected) = run.rejected_writes.first() {
             self.draw_rejection(rejected);
@@ -88,8 +93,8 @@ impl DiagramBuilder<'_> {
         };
         self.rect(
             Layer::Bar,
-            (from, lane.top),
-            (self.visible_x(span.to) - from, lane.height),
+            Point::new(from, lane.top),
+            Size::new(self.visible_x(span.to) - from, lane.height),
             style,
         );
         let label = self.bar_label(candidates, from, self.x(span.to), lane.middle(), color);
@@ -137,13 +142,13 @@ impl DiagramBuilder<'_> {
             return;
         }
         let (x, y) = (self.x(last.at) + 22.0, self.lanes.storage.top - 6.0);
-        let area = rect_around((x, y), 10.0, 2.0);
-        if area.2 < self.right && self.space.is_free(area, ObstacleKind::Line) {
+        let area = Rect::around(Point::new(x, y), 10.0, 2.0);
+        if area.right < self.right && self.space.is_free(area, ObstacleKind::Line) {
             self.space.reserve(area, ObstacleKind::Solid);
             let style = Style::fill(ColorRole::Client(leader.id, Shade::Outline));
             for x in [x - 7.0, x, x + 7.0] {
                 if x <= self.playhead_x() {
-                    self.circle(Layer::Marker, (x, y), 1.8, style);
+                    self.circle(Layer::Marker, Point::new(x, y), 1.8, style);
                 }
             }
         }

@@ -1,15 +1,15 @@
 //! Draws the lock lane, which shows the holder from the lock service's point of view.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::run::{DelayedMessage, Overlap, ServiceFault, ServiceFaultKind, Tenure};
 use locksim_model::{Duration, Time};
 
 use super::lanes::Lane;
 use super::placement::{Label, LabelBackground, Visibility};
-use super::writes::rect_around;
 use super::{DiagramBuilder, Layer, Layout, PlacementRequest, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind, PlacedLabel};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Stroke, Style};
+use crate::diagram::shape::{Stroke, Style};
 use crate::text::labels;
 
 /// The style of a lock server that is unavailable.
@@ -24,10 +24,15 @@ impl DiagramBuilder<'_> {
         let lane = self.lanes.lock;
         let run = self.run;
         for (index, tenure) in self.visible_tenures() {
-            self.draw_grant_line(self.lock_row_at(tenure.span.from), index, tenure);
+            // A leader replies only once the rest of its cluster has the lock.
+            let replier = match run.failover() {
+                Some(failover) if failover.is_election => lane,
+                Some(_) | None => self.lanes.lock_row_at(run, tenure.span.from),
+            };
+            self.draw_grant_line(replier, index, tenure);
         }
-        if run.multi_server_count().is_some() {
-            self.draw_servers(lane);
+        if let Some(majority) = self.lanes.majority {
+            self.draw_servers(majority);
         } else if let Some(failover) = run.failover() {
             self.draw_failover(&failover);
         } else {
@@ -42,9 +47,10 @@ impl DiagramBuilder<'_> {
             if !self.has_reached(span.from) {
                 continue;
             }
-            let lane = self.lock_row_at(span.from);
+            let lane = self.lanes.lock_row_at(run, span.from);
             let (from, to) = (self.x(span.from), self.visible_x(span.to));
-            let (at, size) = ((from, lane.top + 1.0), (to - from, lane.height - 2.0));
+            let (at, size) =
+                (Point::new(from, lane.top + 1.0), Size::new(to - from, lane.height - 2.0));
             self.rect(
                 Layer::Bar,
                 at,
@@ -62,7 +68,8 @@ impl DiagramBuilder<'_> {
             );
             self.queue_label(Priority::Fault, label);
         }
-        for fault in &run.service_faults {
+        // The rows of a failover already say what happens.
+        for fault in run.service_faults.iter().filter(|_| run.failover().is_none()) {
             self.request_placement(Priority::Fault, PlacementRequest::ServiceFault(*fault));
         }
     }
@@ -87,7 +94,12 @@ impl DiagramBuilder<'_> {
         let to = self.x(acquired).max(from);
         let top = self.lanes.client(tenure.client).top;
         let stroke = Stroke::new(ColorRole::Client(tenure.client, Shade::Outline), 2.0);
-        self.line(Layer::Message, (from + 1.0, lane.bottom()), (to + 1.0, top), stroke);
+        self.line(
+            Layer::Message,
+            Point::new(from + 1.0, lane.bottom()),
+            Point::new(to + 1.0, top),
+            stroke,
+        );
     }
 
     /// Draws a tenure as a bar. The bar has its full height until the lease expires, and continues
@@ -101,13 +113,13 @@ impl DiagramBuilder<'_> {
         let (min_x, expiry_x) = (self.x(tenure.span.from), self.visible_x(tenure.lease_expired_at));
         let to = self.visible_x(tenure.span.to);
         let style = Self::holder_style(tenure.client);
-        let size = ((expiry_x - min_x).max(3.0), lane.height);
-        self.round_rect(Layer::Bar, (min_x, lane.top), size, 3.0, style);
+        let size = Size::new((expiry_x - min_x).max(3.0), lane.height);
+        self.round_rect(Layer::Bar, Point::new(min_x, lane.top), size, 3.0, style);
         if to - expiry_x > 3.0 {
             self.rect(
                 Layer::Bar,
-                (expiry_x - 2.0, lane.middle() - 4.0),
-                (to - expiry_x + 2.0, 8.0),
+                Point::new(expiry_x - 2.0, lane.middle() - 4.0),
+                Size::new(to - expiry_x + 2.0, 8.0),
                 style,
             );
         }
@@ -147,15 +159,17 @@ impl DiagramBuilder<'_> {
             lane.middle(),
             ColorRole::Client(tenure.client, Shade::Text),
         );
+        let font_size = if lane.height < 20.0 { self.server_font_size() } else { self.font_size };
+        let constraints = LabelConstraints { font_size, ..label.constraints };
         let constraints = match to - min_x < 40.0 {
             true => LabelConstraints {
                 anchor: LabelAnchor::Middle((min_x + expiry_x) / 2.0),
                 min_x,
                 max_x: expiry_x,
                 margin: 0.0,
-                ..label.constraints
+                ..constraints
             },
-            false => label.constraints,
+            false => constraints,
         };
         // An obstacle such as an outage can push the label along the bar. Past the last renewal, the
         // label must not mention renewals, because it would suggest that one happened there.
@@ -179,11 +193,21 @@ impl DiagramBuilder<'_> {
         let free_x = within.map(|later| self.x(later.span.to)).fold(from, f64::max);
         if self.has_reached(tenure.span.to) {
             let solid = Stroke::new(color, 1.5);
-            self.line(Layer::Background, (from - 1.0, lane.top + 2.0), (from - 1.0, y), solid);
+            self.line(
+                Layer::Background,
+                Point::new(from - 1.0, lane.top + 2.0),
+                Point::new(from - 1.0, y),
+                solid,
+            );
             let dashed = Stroke { dashes: Some((5.0, 3.0)), ..solid };
-            self.line(Layer::Background, (from - 1.0, y), (to, y), dashed);
+            self.line(Layer::Background, Point::new(from - 1.0, y), Point::new(to, y), dashed);
             if has_deadline {
-                self.line(Layer::Background, (to, y), (to, lane.bottom()), solid);
+                self.line(
+                    Layer::Background,
+                    Point::new(to, y),
+                    Point::new(to, lane.bottom()),
+                    solid,
+                );
             }
         }
         let candidates = labels::unused_lease(tenure.client, has_deadline);
@@ -210,11 +234,16 @@ impl DiagramBuilder<'_> {
         let renewals: Vec<_> = renewals.copied().collect();
         for &at in self.thin_out(&renewals, 12.0, |at| (**at, **at)) {
             let x = self.x(at);
-            self.space
-                .reserve((x - 3.0, lane.top - 1.0, x + 3.0, lane.top + 2.0), ObstacleKind::Solid);
+            self.space.reserve(
+                Rect::new(x - 3.0, lane.top - 1.0, x + 3.0, lane.top + 2.0),
+                ObstacleKind::Solid,
+            );
             if self.has_reached(at) {
-                let corners =
-                    [(x - 5.0, lane.top - 1.0), (x + 5.0, lane.top - 1.0), (x, lane.top + 5.0)];
+                let corners = [
+                    Point::new(x - 5.0, lane.top - 1.0),
+                    Point::new(x + 5.0, lane.top - 1.0),
+                    Point::new(x, lane.top + 5.0),
+                ];
                 self.polygon(Layer::Marker, corners, Style::fill(ColorRole::Background));
             }
         }
@@ -225,7 +254,8 @@ impl DiagramBuilder<'_> {
     fn draw_outage(&mut self, lane: Lane, fault: &ServiceFault) {
         let (from, to) = (self.x(fault.span.from), self.visible_x(fault.span.to));
         if self.has_reached(fault.span.from) {
-            let (at, size) = ((from, lane.top + 4.0), (to - from, lane.height - 8.0));
+            let (at, size) =
+                (Point::new(from, lane.top + 4.0), Size::new(to - from, lane.height - 8.0));
             self.rect(Layer::Marker, at, size, SERVER_DOWN_STYLE);
         }
         // Place this label immediately, so that the label of the bar underneath has to avoid the
@@ -242,7 +272,7 @@ impl DiagramBuilder<'_> {
             constraints: LabelConstraints { font_size: 13, is_bold: false, ..label.constraints },
             ..label
         });
-        self.space.reserve((from, lane.top, end, lane.bottom()), ObstacleKind::Solid);
+        self.space.reserve(Rect::new(from, lane.top, end, lane.bottom()), ObstacleKind::Solid);
     }
 
     /// Returns the x coordinate of the first grant after `at`, if there is one.
@@ -263,7 +293,7 @@ impl DiagramBuilder<'_> {
         let x = self.x(fault.span.from).max(self.left + 7.0).min(self.right - 7.0);
         let is_unavailable =
             matches!(fault.kind, ServiceFaultKind::Leaderless | ServiceFaultKind::Outage);
-        if is_unavailable && self.run.failover().is_none() {
+        if is_unavailable {
             self.draw_outage(lane, fault);
         }
         let strip = self.affected_server_lane(fault);
@@ -271,21 +301,25 @@ impl DiagramBuilder<'_> {
         let icon_x = if strip.is_some() { (x + 9.0).min(self.right - 7.0) } else { x };
         let placed = match strip {
             Some(strip) if self.label_fault_in_lane(fault, icon_x + 11.0, strip) => None,
-            _ => self.place_fault_label(fault, (icon_x - 7.0, y), strip.is_some()),
+            _ => self.place_fault_label(fault, Point::new(icon_x - 7.0, y), strip.is_some()),
         };
-        let label_icon = placed.as_ref().map(|placed| (placed.x + 7.0, y));
+        let label_icon = placed.as_ref().map(|placed| Point::new(placed.x + 7.0, y));
         // Without a label, draw only the icon. If the icon does not fit either, draw only the line.
         let lone_icon = match strip {
-            Some(strip) => Some((icon_x, strip.middle())),
-            None => placed.is_none().then_some((x, y)),
+            Some(strip) => Some(Point::new(icon_x, strip.middle())),
+            None => placed.is_none().then_some(Point::new(x, y)),
         };
         let lone_icon = lone_icon
-            .filter(|&at| self.space.is_free(rect_around(at, 8.0, 8.0), ObstacleKind::Solid));
+            .filter(|&at| self.space.is_free(Rect::around(at, 8.0, 8.0), ObstacleKind::Solid));
         let icons: Vec<Point> = label_icon.into_iter().chain(lone_icon).collect();
         for &icon in &icons {
-            self.space.reserve(rect_around(icon, 8.0, 8.0), ObstacleKind::Solid);
+            self.space.reserve(Rect::around(icon, 8.0, 8.0), ObstacleKind::Solid);
         }
-        let line = [(x, lane.top - 3.0), (x, lane.bottom()), label_icon.unwrap_or((x, y))];
+        let line = [
+            Point::new(x, lane.top - 3.0),
+            Point::new(x, lane.bottom()),
+            label_icon.unwrap_or(Point::new(x, y)),
+        ];
         if strip.is_none() {
             self.reserve_line(line[0], line[1]);
         }
@@ -296,9 +330,10 @@ impl DiagramBuilder<'_> {
             self.path(Layer::Marker, &line, Stroke::new(ColorRole::Foreground, 2.0));
         }
         if let Some(placed) = &placed {
-            let (at, size) = ((placed.x - 2.0, y - 8.0), (placed.width + 4.0, 16.0));
+            let (at, size) =
+                (Point::new(placed.x - 2.0, y - 8.0), Size::new(placed.width + 4.0, 16.0));
             self.rect(Layer::Message, at, size, Style::fill(ColorRole::Background));
-            let at = (placed.x + FAULT_ICON_WIDTH, y);
+            let at = Point::new(placed.x + FAULT_ICON_WIDTH, y);
             self.text(Layer::Text, at, &placed.text, self.font_size, true, ColorRole::Foreground);
         }
         for icon in icons {
@@ -314,7 +349,7 @@ impl DiagramBuilder<'_> {
     fn place_fault_label(
         &mut self,
         fault: &ServiceFault,
-        (x, y): Point,
+        Point { x, y }: Point,
         has_own_icon: bool,
     ) -> Option<PlacedLabel> {
         let (candidates, at) = (labels::service_fault(self.run, fault), fault.span.from);
@@ -337,7 +372,7 @@ impl DiagramBuilder<'_> {
         alternatives.iter().find_map(|constraints| self.space.place(&label.candidates, constraints))
     }
 
-    fn draw_fault_icon(&mut self, kind: ServiceFaultKind, at: Point) {
+    pub fn draw_fault_icon(&mut self, kind: ServiceFaultKind, at: Point) {
         self.circle(
             Layer::Top,
             at,
@@ -359,8 +394,8 @@ impl DiagramBuilder<'_> {
     }
 
     /// Draws the hands of a clock icon.
-    pub fn draw_clock_hands(&mut self, (x, y): Point) {
-        let hands = [(x, y - 4.0), (x, y), (x + 3.0, y + 1.5)];
+    pub fn draw_clock_hands(&mut self, Point { x, y }: Point) {
+        let hands = [Point::new(x, y - 4.0), Point::new(x, y), Point::new(x + 3.0, y + 1.5)];
         self.path(Layer::Top, &hands, Stroke::new(ColorRole::Foreground, 1.6));
     }
 
@@ -390,13 +425,18 @@ impl DiagramBuilder<'_> {
         let Some([first, last]) = self.outer_lanes(overlap) else { return };
         let (from, to) = (self.x(overlap.span.from), self.visible_x(overlap.span.to));
         let (top, bottom) = (first.top - 4.0, last.bottom() + 4.0);
-        let size = (to - from, bottom - top);
-        self.rect(Layer::Background, (from, top), size, Style::fill(ColorRole::DangerSurface));
+        let size = Size::new(to - from, bottom - top);
+        self.rect(
+            Layer::Background,
+            Point::new(from, top),
+            size,
+            Style::fill(ColorRole::DangerSurface),
+        );
         for x in [from, to] {
             self.line(
                 Layer::Background,
-                (x, top),
-                (x, bottom),
+                Point::new(x, top),
+                Point::new(x, bottom),
                 Stroke::new(ColorRole::Danger, 1.5),
             );
         }

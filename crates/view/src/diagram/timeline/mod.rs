@@ -10,30 +10,37 @@ mod builder;
 mod client_view;
 mod clients;
 mod comparison;
+mod drawing;
 mod effects;
 mod failover;
 mod handles;
+mod headline;
 mod jobs;
 mod lane_names;
 mod lanes;
 mod leader;
 mod lock;
 mod loss_flag;
+mod markers;
 mod placement;
 mod progress;
 mod reads;
+mod replication;
 mod servers;
 mod speech;
+mod state_row;
 mod storage;
 mod time;
 mod writes;
 
+pub use comparison::ComparedRun;
 pub(crate) use comparison::has_same_client_behavior;
 pub use handles::{Handle, HandleKind, HandlePosition, handles};
-pub use lanes::{Lane, Lanes};
+pub use lanes::{Footer, Lane, Lanes};
 use locksim_analysis::Run;
 use locksim_analysis::run::{Interval, ServiceFault};
 use locksim_model::{Duration, Time};
+pub use markers::StepMarker;
 use placement::Label;
 use speech::SpeechBubble;
 use writes::OptionalArrow;
@@ -43,6 +50,7 @@ use super::collision::FreeSpace;
 use super::shape::Shape;
 use super::story::Playhead;
 use crate::Resource;
+use crate::text::{Verdict, VerdictStep};
 
 /// A diagram layout, chosen by placement and available width.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
@@ -61,11 +69,15 @@ pub enum Layout {
 
 impl Layout {
     /// The minimum width of the wide layouts, in pixels.
-    const WIDE_MIN_WIDTH: f64 = 600.0;
+    pub const WIDE_MIN_WIDTH: f64 = 600.0;
 
     /// Returns the full-page layout for a width.
     pub(crate) fn for_page(width: f64) -> Layout {
         if width < Layout::WIDE_MIN_WIDTH { Layout::Phone } else { Layout::Wide }
+    }
+
+    fn is_wide(self) -> bool {
+        matches!(self, Layout::Wide | Layout::Embedded)
     }
 
     /// Returns the embedded layout for a width.
@@ -82,7 +94,13 @@ pub struct DrawOptions<'a> {
     /// The layout.
     pub layout: Layout,
     /// The comparison run, if any.
-    pub compared: Option<&'a Run>,
+    pub compared: Option<&'a ComparedRun>,
+    /// The verdict whose title stands below the storage lane, to tell two compared runs apart.
+    pub headline: Option<&'a Verdict>,
+    /// The steps of the explanation that get a numbered marker.
+    pub steps: &'a [VerdictStep],
+    /// The number of the step whose marker is highlighted, starting at 1.
+    pub highlighted_step: Option<usize>,
     /// The time at which the two runs first differ.
     pub diverges_at: Option<Time>,
     /// Whether this is the upper of two stacked diagrams. Only the lower diagram shows the time
@@ -94,6 +112,8 @@ pub struct DrawOptions<'a> {
     pub playhead: Option<&'a Playhead>,
     /// The durations that the user may drag, and which therefore get a handle.
     pub handles: &'a [HandleKind],
+    /// Whether to say that the fault's handle can be dragged.
+    pub has_drag_hint: bool,
     /// The handle being dragged and the duration that it represents.
     pub drag: Option<(Handle, Duration)>,
     /// The time ranges in which the end of the fault leads to a lost update.
@@ -110,6 +130,10 @@ impl DrawOptions<'_> {
             width,
             layout,
             compared: None,
+            headline: None,
+            steps: &[],
+            highlighted_step: None,
+            has_drag_hint: false,
             diverges_at: None,
             is_upper_diagram: false,
             axis: None,
@@ -139,6 +163,8 @@ pub struct Diagram {
     pub lanes: Lanes,
     /// The positions of the drag handles.
     pub handle_positions: Vec<HandlePosition>,
+    /// The visible markers of the explanation's steps.
+    pub markers: Vec<StepMarker>,
 }
 
 /// Returns a time axis that fits `runs` into a diagram of the given width and layout.
@@ -149,7 +175,7 @@ pub fn axis(runs: &[&Run], width: f64, layout: Layout) -> TimeAxis {
 /// Draws a run and its comparison run, if any. The comparison appears as a second storage lane if
 /// only storage differs, and otherwise as a second diagram on the same axis.
 pub fn draw(run: &Run, options: &DrawOptions) -> Diagram {
-    match options.compared.filter(|other| !has_same_client_behavior(run, other)) {
+    match options.compared.filter(|other| !has_same_client_behavior(run, &other.run)) {
         Some(other) => comparison::draw_stacked_runs(run, other, options),
         None => draw_single_run(run, options),
     }
@@ -171,12 +197,14 @@ fn draw_single_run(run: &Run, options: &DrawOptions) -> Diagram {
     } else {
         builder.draw_storage();
     }
+    builder.draw_footer(options.headline);
     builder.draw_compared_storage();
     builder.draw_axis_breaks();
     builder.draw_divergence();
     builder.draw_answer_mask();
     builder.draw_speech_bubbles();
     let handle_positions = builder.draw_handles();
+    builder.place_markers();
     // Labels fill the remaining space in priority order.
     builder.place_labels();
     builder.draw_axis();
@@ -188,6 +216,8 @@ fn draw_single_run(run: &Run, options: &DrawOptions) -> Diagram {
 /// The z-order of shapes, from back to front.
 #[derive(Clone, Copy, Debug)]
 enum Layer {
+    /// Shading behind all lanes.
+    Backdrop,
     /// Background fills and guide lines.
     Background,
     /// Messages between lanes.
@@ -216,9 +246,10 @@ struct DiagramBuilder<'a> {
     font_size: i32,
     space: FreeSpace,
     requests: Vec<(Priority, PlacementRequest)>,
-    /// The primary run's storage lane, set while the comparison's storage lane is being drawn.
-    upper_storage: Option<Lane>,
-    layers: [Vec<Shape>; 7],
+    /// The line above the comparison's storage lane, set while that lane is being drawn.
+    divider_y: Option<f64>,
+    layers: [Vec<Shape>; 8],
+    markers: Vec<StepMarker>,
 }
 
 /// The order in which labels are placed, from first to last.

@@ -1,13 +1,14 @@
 //! Places labels after the rest of the diagram has been laid out.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{ClientId, Time};
 
-use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
-use crate::diagram::collision::{LabelAnchor, LabelConstraints, PlacedLabel};
+use super::{DiagramBuilder, Layer, PlacementRequest, Priority, StepMarker};
+use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind, PlacedLabel};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Stroke, Style};
+use crate::diagram::shape::{Stroke, Style};
 
 /// A label that has not been placed yet. It has several candidate texts, from longest to shortest,
 /// and shows the first that fits.
@@ -19,6 +20,35 @@ pub struct Label {
     pub visibility: Visibility,
     pub background: LabelBackground,
     pub icon: Option<Icon>,
+}
+
+impl Label {
+    /// Returns a bold label at the start of a bar.
+    pub fn in_bar(candidates: Vec<String>, bar: Rect, font_size: i32, color: ColorRole) -> Label {
+        let constraints = LabelConstraints {
+            anchor: LabelAnchor::Start(bar.left + 8.0),
+            max_offset: f64::INFINITY,
+            min_x: bar.left + 5.0,
+            max_x: bar.right - 5.0,
+            y: bar.center().y,
+            font_size,
+            is_bold: true,
+            icon_width: 0.0,
+            margin: 3.0,
+        };
+        let (visibility, background) = (Visibility::WithBar, LabelBackground::Transparent);
+        Label { candidates, constraints, color, visibility, background, icon: None }
+    }
+
+    /// Returns this label in the regular font weight.
+    pub fn regular(self) -> Label {
+        Label { constraints: LabelConstraints { is_bold: false, ..self.constraints }, ..self }
+    }
+
+    /// Returns this label, hidden until playback reaches `at`.
+    pub fn since(self, at: Time) -> Label {
+        Label { visibility: Visibility::Since(at), ..self }
+    }
 }
 
 /// When a label is visible during playback.
@@ -62,25 +92,7 @@ impl DiagramBuilder<'_> {
         y: f64,
         color: ColorRole,
     ) -> Label {
-        let constraints = LabelConstraints {
-            anchor: LabelAnchor::Start(from + 8.0),
-            max_offset: f64::INFINITY,
-            min_x: from + 5.0,
-            max_x: to - 5.0,
-            y,
-            font_size: self.font_size,
-            is_bold: true,
-            icon_width: 0.0,
-            margin: 3.0,
-        };
-        Label {
-            candidates,
-            constraints,
-            color,
-            visibility: Visibility::WithBar,
-            background: LabelBackground::Transparent,
-            icon: None,
-        }
+        Label::in_bar(candidates, Rect::new(from, y, to, y), self.font_size, color)
     }
 
     /// Returns a bold label that can be placed anywhere along the axis.
@@ -143,6 +155,23 @@ impl DiagramBuilder<'_> {
         }
     }
 
+    /// Reserves the space of every step's marker, and draws those that playback has reached.
+    pub fn place_markers(&mut self) {
+        let (run, options) = (self.run, self.options);
+        let mut placed = Vec::new();
+        for event in options.steps.iter().filter_map(|step| run.trace.events.get(step.event)) {
+            let marker =
+                StepMarker::at(&placed, event, run, &self.lanes, self.viewport(), &self.space);
+            self.space.reserve(marker.area, ObstacleKind::Solid);
+            placed.push(marker);
+            if self.has_reached(event.at) {
+                let shapes = marker.shapes(options.highlighted_step == Some(marker.number));
+                self.layers[Layer::Top as usize].extend(shapes);
+                self.markers.push(marker);
+            }
+        }
+    }
+
     /// Places a label immediately, without queuing it. Returns whether the label fits.
     pub fn place_label(&mut self, label: &Label) -> bool {
         let placed = self.space.place(&label.candidates, &label.constraints);
@@ -154,19 +183,28 @@ impl DiagramBuilder<'_> {
             return;
         };
         let LabelConstraints { y, font_size, is_bold, icon_width, .. } = label.constraints;
-        // Text widths are overestimates, so narrow the background to avoid excess padding.
+        // Text widths are overestimates, so the background is slightly narrower.
         let (font, estimated_width) =
-            (f64::from(font_size), text_width(&text, font_size, is_bold) * 0.93);
+            (f64::from(font_size), text_width(&text, font_size, is_bold) * 0.98);
         if let LabelBackground::Solid(color) = label.background {
-            let at = (placed.x - 4.0, y - font * 0.65);
-            let size = (icon_width + estimated_width + 8.0, font * 1.3);
+            let at = Point::new(placed.x - 4.0, y - font * 0.65);
+            let size = Size::new(icon_width + estimated_width + 8.0, font * 1.3);
             self.round_rect(Layer::Text, at, size, 3.0, Style::fill(color));
         }
-        self.text(Layer::Text, (placed.x + icon_width, y), &text, font_size, is_bold, label.color);
+        self.text(
+            Layer::Text,
+            Point::new(placed.x + icon_width, y),
+            &text,
+            font_size,
+            is_bold,
+            label.color,
+        );
         match label.icon {
-            Some(Icon::Snowflake(client)) => self.draw_snowflake((placed.x + 7.0, y), client),
-            Some(Icon::Lost) => self.draw_lost_icon((placed.x + 9.0, y)),
-            Some(Icon::Late) => self.draw_late_icon((placed.x + 9.0, y)),
+            Some(Icon::Snowflake(client)) => {
+                self.draw_snowflake(Point::new(placed.x + 7.0, y), client)
+            }
+            Some(Icon::Lost) => self.draw_lost_icon(Point::new(placed.x + 9.0, y)),
+            Some(Icon::Late) => self.draw_late_icon(Point::new(placed.x + 9.0, y)),
             None => {}
         }
     }
@@ -190,35 +228,34 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    fn draw_snowflake(&mut self, (x, y): Point, client: ClientId) {
-        for arm in 0..3 {
-            let angle = f64::from(arm) * std::f64::consts::FRAC_PI_3 + std::f64::consts::FRAC_PI_6;
-            let (dx, dy) = (6.5 * angle.cos(), 6.5 * angle.sin());
-            let stroke = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
-            self.line(Layer::Text, (x - dx, y - dy), (x + dx, y + dy), stroke);
+    fn draw_snowflake(&mut self, center: Point, client: ClientId) {
+        let stroke = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
+        for steps in [2, 6, 10] {
+            self.line(Layer::Text, center.polar(-6.5, steps), center.polar(6.5, steps), stroke);
         }
     }
 
     /// Draws an octagon with a cross.
-    fn draw_lost_icon(&mut self, (x, y): Point) {
-        let corner = |corner: u8| {
-            let angle = (f64::from(corner) + 0.5) * std::f64::consts::FRAC_PI_4;
-            (x + 8.5 * angle.cos(), y + 8.5 * angle.sin())
-        };
-        self.polygon(Layer::Top, (0..8).map(corner), Style::fill(ColorRole::Danger));
-        self.draw_cross((x, y), 3.0, Stroke::new(ColorRole::OnDanger, 2.0));
+    fn draw_lost_icon(&mut self, center: Point) {
+        let (near, far) = (3.25, 7.85);
+        let half = [(far, near), (near, far), (-near, far), (-far, near)];
+        let corners =
+            [1.0, -1.0].map(|side| half.map(|(dx, dy)| center.offset(side * dx, side * dy)));
+        self.polygon(Layer::Top, corners.concat(), Style::fill(ColorRole::Danger));
+        self.draw_cross(center, 3.0, Stroke::new(ColorRole::OnDanger, 2.0));
     }
 
     /// Draws a triangle with an exclamation mark.
-    fn draw_late_icon(&mut self, (x, y): Point) {
-        let corners = [(x, y - 9.0), (x + 9.0, y + 7.0), (x - 9.0, y + 7.0)];
+    fn draw_late_icon(&mut self, Point { x, y }: Point) {
+        let corners =
+            [Point::new(x, y - 9.0), Point::new(x + 9.0, y + 7.0), Point::new(x - 9.0, y + 7.0)];
         self.polygon(Layer::Top, corners, Style::fill(ColorRole::Foreground));
-        self.line(Layer::Top, (x, y - 3.0), (x, y + 1.5), Stroke::new(ColorRole::Background, 2.2));
-        self.circle(Layer::Top, (x, y + 4.6), 1.3, Style::fill(ColorRole::Background));
-    }
-
-    pub fn draw_cross(&mut self, (x, y): Point, reach: f64, stroke: Stroke) {
-        self.line(Layer::Top, (x - reach, y - reach), (x + reach, y + reach), stroke);
-        self.line(Layer::Top, (x + reach, y - reach), (x - reach, y + reach), stroke);
+        self.line(
+            Layer::Top,
+            Point::new(x, y - 3.0),
+            Point::new(x, y + 1.5),
+            Stroke::new(ColorRole::Background, 2.2),
+        );
+        self.circle(Layer::Top, Point::new(x, y + 4.6), 1.3, Style::fill(ColorRole::Background));
     }
 }

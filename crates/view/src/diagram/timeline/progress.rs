@@ -1,5 +1,6 @@
 //! Draws the intervals in which a client hangs or no client works.
 
+use crate::diagram::geometry::{Point, Size};
 use locksim_analysis::run::{ClientAttempt, Interval, NEVER};
 use locksim_model::{ClientId, WorkloadKind};
 
@@ -39,8 +40,8 @@ impl DiagramBuilder<'_> {
         candidates: Vec<String>,
     ) {
         let (from, fill) = (self.x(span.from), ColorRole::Client(client, Shade::Faint));
-        let size = (self.visible_x(span.to) - from, lane.height - 4.0);
-        self.rect(Layer::Bar, (from, lane.top + 2.0), size, Style::fill(fill));
+        let size = Size::new(self.visible_x(span.to) - from, lane.height - 4.0);
+        self.rect(Layer::Bar, Point::new(from, lane.top + 2.0), size, Style::fill(fill));
         let label =
             self.bar_label(candidates, from, self.x(span.to), lane.middle(), ColorRole::Foreground);
         self.queue_label(Priority::Fault, label);
@@ -67,8 +68,8 @@ impl DiagramBuilder<'_> {
         let (from, y) = (self.x(idle.from), (lanes[0].bottom() + lanes[1].top) / 2.0);
         self.rect(
             Layer::Background,
-            (from, top),
-            (self.visible_x(idle.to) - from, bottom - top),
+            Point::new(from, top),
+            Size::new(self.visible_x(idle.to) - from, bottom - top),
             Style::fill(background),
         );
         let candidates = labels::downtime(idle);

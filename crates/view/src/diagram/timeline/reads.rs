@@ -1,11 +1,11 @@
 //! Draws each read as a dashed arrow from storage to its client, labeled with the result.
 
 use super::placement::{Label, LabelBackground};
-use super::writes::rect_around;
 use super::{DiagramBuilder, Layer, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
+use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Stroke, Style};
+use crate::diagram::shape::{Stroke, Style};
 use crate::text::labels;
 
 /// The radius of the dot at the start of a read without a token, in pixels.
@@ -16,7 +16,7 @@ impl DiagramBuilder<'_> {
         for read in &self.run.reads {
             // The comparison run has the same reads as the primary run, so its storage lane shows
             // only their fencing tokens.
-            if self.upper_storage.is_some() && read.token.is_none() {
+            if self.divider_y.is_some() && read.token.is_none() {
                 continue;
             }
             let storage = self.lanes.storage;
@@ -26,21 +26,22 @@ impl DiagramBuilder<'_> {
             let row = [0.74, 0.3][read.client.index() % 2];
             let is_inside = read.authors.is_empty();
             let depth = if is_inside { storage.height * row } else { 0.0 };
-            let served = (x(read.served_at), storage.top + depth);
-            let head = (x(read.received_at), self.lanes.client(read.client).bottom() + 1.0);
+            let served = Point::new(x(read.served_at), storage.top + depth);
+            let head =
+                Point::new(x(read.received_at), self.lanes.client(read.client).bottom() + 1.0);
             let token = read.token.and_then(|_| self.read_token_position(served, is_inside));
             let radius = token.map_or(DOT_RADIUS, |_| self.lanes.sizes.token_radius);
             let origin = token.unwrap_or(served);
             // The arrow follows a token that has moved too far to cover the arrow's tail.
-            let is_displaced = (origin.0 - served.0).hypot(origin.1 - served.1) > radius + 0.1;
+            let is_displaced = origin.distance(served) > radius + 0.1;
             let tail = if is_displaced { origin } else { served };
-            if self.upper_storage.is_none() {
+            if self.divider_y.is_none() {
                 self.reserve_line(tail, head);
                 if self.has_reached(read.received_at) {
                     self.arrow(tail, head, Stroke { color, width: 2.0, dashes: Some((5.0, 3.0)) });
                 }
             }
-            self.space.reserve(rect_around(origin, radius, radius), ObstacleKind::Solid);
+            self.space.reserve(Rect::around(origin, radius, radius), ObstacleKind::Solid);
             if self.has_reached(read.received_at) {
                 match read.token.filter(|_| token.is_some()) {
                     Some(token) => {
@@ -49,11 +50,11 @@ impl DiagramBuilder<'_> {
                     None => self.circle(Layer::Marker, origin, radius, Style::fill(color)),
                 }
             }
-            let y = if is_inside { tail.1 } else { storage.bottom() + 11.0 };
+            let y = if is_inside { tail.y } else { self.lanes.footer.labels.middle() };
             let clearance = radius + 4.0;
             let anchor = match is_inside {
-                true => LabelAnchor::Beside(tail.0 - clearance, tail.0 + clearance),
-                false => LabelAnchor::Middle(tail.0),
+                true => LabelAnchor::Beside(tail.x - clearance, tail.x + clearance),
+                false => LabelAnchor::Middle(tail.x),
             };
             let first_write = self.run.accepted_writes.first().filter(|_| is_inside);
             let max_x = first_write.map_or(self.right, |accepted| self.x(accepted.at));
@@ -78,20 +79,28 @@ impl DiagramBuilder<'_> {
     ///
     /// A token must not appear before a write that its read has seen. It therefore moves left only
     /// while storage is empty, and otherwise moves down, below the token of that write.
-    fn read_token_position(&self, (x, y): Point, is_empty: bool) -> Option<Point> {
+    fn read_token_position(&self, Point { x, y }: Point, is_empty: bool) -> Option<Point> {
         let radius = self.lanes.sizes.token_radius;
         let offsets: &[Point] = match is_empty {
-            true => &[(0.0, 0.0), (-1.0, 0.0), (-1.5, 0.0), (-2.0, 0.0), (-2.5, 0.0), (-3.0, 0.0)],
-            false => &[(0.0, 0.0), (-1.0, 0.0), (0.0, 2.1)],
+            true => &[
+                Point::new(0.0, 0.0),
+                Point::new(-1.0, 0.0),
+                Point::new(-1.5, 0.0),
+                Point::new(-2.0, 0.0),
+                Point::new(-2.5, 0.0),
+                Point::new(-3.0, 0.0),
+            ],
+            false => &[Point::new(0.0, 0.0), Point::new(-1.0, 0.0), Point::new(0.0, 2.1)],
         };
-        let position =
-            |(dx, dy): &Point| ((x + dx * radius).max(self.left + radius), y + dy * radius);
+        let position = |Point { x: dx, y: dy }: &Point| {
+            Point::new((x + dx * radius).max(self.left + radius), y + dy * radius)
+        };
         let is_free = |center: &Point| {
             let is_on_shield = |rejected| {
                 let (x, half_width) = self.shield_extent(rejected);
-                (center.0 - x).abs() < half_width + radius - 2.0
+                (center.x - x).abs() < half_width + radius - 2.0
             };
-            self.space.is_free(rect_around(*center, radius, radius), ObstacleKind::Solid)
+            self.space.is_free(Rect::around(*center, radius, radius), ObstacleKind::Solid)
                 && !self.run.rejected_writes.iter().any(is_on_shield)
         };
         offsets.iter().map(position).find(is_free)

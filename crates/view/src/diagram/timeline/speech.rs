@@ -1,12 +1,13 @@
-//! Draws the clients' speech bubbles.
+//! Draws the clients' speech bubbles, which appear only during playback.
 
+use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::run::ClientAttempt;
 use locksim_model::event::AbortReason;
 use locksim_model::{ClientId, Duration, Time};
 
 use super::lanes::Lane;
 use super::{DiagramBuilder, Layer, Layout, PlacementRequest, Priority};
-use crate::diagram::collision::{ObstacleKind, Rect};
+use crate::diagram::collision::ObstacleKind;
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Stroke, Style};
@@ -28,6 +29,7 @@ pub struct SpeechBubble {
 
 impl DiagramBuilder<'_> {
     pub fn draw_speech_bubbles(&mut self) {
+        let Some(now) = self.now() else { return };
         if self.options.layout == Layout::Sidebar || self.run.workload().is_scheduled() {
             return;
         }
@@ -48,7 +50,7 @@ impl DiagramBuilder<'_> {
                 self.options.protects.is_none()
                     || !matches!(it.kind, BubbleKind::WriteAccepted | BubbleKind::WriteRejected)
             };
-            if let Some(speech) = self.choose_bubble(client).filter(applies) {
+            if let Some(speech) = self.choose_bubble(client, now).filter(applies) {
                 let priority = if victims.contains(&client.id) {
                     Priority::Conflict
                 } else {
@@ -59,7 +61,7 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    fn choose_bubble(&self, client: &ClientAttempt) -> Option<SpeechBubble> {
+    fn choose_bubble(&self, client: &ClientAttempt, now: Time) -> Option<SpeechBubble> {
         let run = self.run;
         let bubble = |kind| SpeechBubble {
             client: client.id,
@@ -78,7 +80,6 @@ impl DiagramBuilder<'_> {
                 BubbleKind::WriteRejected
             }));
         }
-        let now = self.now();
         let is_stuck = run.trace.outcome.waiting.contains(&client.id) && self.has_reached(run.end);
         let Some(acquired) = client.acquired_at.filter(|&acquired| self.has_reached(acquired))
         else {
@@ -96,12 +97,12 @@ impl DiagramBuilder<'_> {
                 None => is_stuck.then(|| bubble(BubbleKind::StillWaiting)),
             };
         };
-        let hangs = client.hangs.iter().any(|hang| hang.contains(now.unwrap_or(run.end)));
+        let hangs = client.hangs.iter().any(|hang| hang.contains(now));
         if hangs || client.crashed_at.or(client.shut_down_at).is_some_and(|at| self.has_reached(at))
         {
             return None;
         }
-        if now.is_some_and(|now| client.is_paused(now)) {
+        if client.is_paused(now) {
             return Some(bubble(BubbleKind::Paused));
         }
         if let Some((_, reason)) = client.aborted.filter(|&(at, _)| self.has_reached(at)) {
@@ -160,8 +161,7 @@ impl DiagramBuilder<'_> {
                 ..bubble(BubbleKind::WriteAccepted)
             });
         }
-        now.is_some_and(|now| acquired <= now && now < client.hold_ended_at)
-            .then(|| bubble(BubbleKind::HoldsLock))
+        (acquired <= now && now < client.hold_ended_at).then(|| bubble(BubbleKind::HoldsLock))
     }
 
     /// Returns whether to show, at the current playback position, that a client has lost the lock
@@ -174,7 +174,7 @@ impl DiagramBuilder<'_> {
             || client.hold_ended_at.since(lost) > Duration::from_millis(300);
         let resumes = client.pauses.iter().map(|pause| pause.to).filter(|&to| to > lost);
         let resumed_at = resumes.min().unwrap_or(client.hold_ended_at).min(client.hold_ended_at);
-        matters && (self.now().is_none() || self.has_reached(resumed_at))
+        matters && self.has_reached(resumed_at)
     }
 
     /// Places a bubble next to the client's bar or, failing that, above the end of the bar.
@@ -188,7 +188,7 @@ impl DiagramBuilder<'_> {
         let stuck = self.run.trace.outcome.waiting.contains(&speech.client);
         if client.acquired_at.is_none() && stuck && self.has_reached(self.run.end) {
             let width = width_of(labels::bubble_text(speech.kind)[0]);
-            let area = (
+            let area = Rect::new(
                 self.right - width,
                 lane.middle() - height / 2.0,
                 self.right,
@@ -207,16 +207,20 @@ impl DiagramBuilder<'_> {
         };
         for text in labels::bubble_text(speech.kind) {
             let (left, top) = (end + 10.0, lane.middle() - height / 2.0);
-            let area = (left, top, left + width_of(text), top + height);
+            let area = Rect::new(left, top, left + width_of(text), top + height);
             // The area ahead of the playhead is still empty, so the bubble may cover it.
-            let is_ahead = self.now().is_some() && end > self.playhead_x() - 2.0;
-            if area.2 <= self.right + 1.0
+            let is_ahead = end > self.playhead_x() - 2.0;
+            if area.right <= self.right + 1.0
                 && (is_ahead || self.space.is_free(area, ObstacleKind::Line))
             {
-                self.space.reserve((left - 6.0, top, area.2, area.3), ObstacleKind::Solid);
+                self.space.reserve(
+                    Rect::new(left - 6.0, top, area.right, area.bottom),
+                    ObstacleKind::Solid,
+                );
                 self.draw_bubble(area, text, color);
-                let tip = (end + 4.0, lane.middle());
-                let [upper, lower] = [(left + 1.2, tip.1 - 5.0), (left + 1.2, tip.1 + 5.0)];
+                let tip = Point::new(end + 4.0, lane.middle());
+                let [upper, lower] =
+                    [Point::new(left + 1.2, tip.y - 5.0), Point::new(left + 1.2, tip.y + 5.0)];
                 self.polygon(Layer::Top, [upper, tip, lower], Style::fill(ColorRole::Background));
                 return self.path(Layer::Top, &[upper, tip, lower], Stroke::new(color, 1.5));
             }
@@ -241,25 +245,43 @@ impl DiagramBuilder<'_> {
             let max_left = self.right - width;
             for left in [end - width / 2.0, end - 16.0, end - width + 6.0] {
                 let left = left.max(self.left).min(max_left);
-                let area = (left, top, left + width, top + height);
+                let area = Rect::new(left, top, left + width, top + height);
                 let covers_tip = tip - 5.0 >= left && tip + 5.0 <= left + width;
                 if !covers_tip || !self.space.is_free(area, ObstacleKind::Line) {
                     continue;
                 }
-                self.space.reserve((left, top, area.2, area.3 + 5.0), ObstacleKind::Solid);
+                self.space.reserve(
+                    Rect::new(left, top, area.right, area.bottom + 5.0),
+                    ObstacleKind::Solid,
+                );
                 self.draw_bubble(area, text, color);
                 let y = top + height;
-                let corners = [(tip - 5.0, y - 1.0), (tip, y + 5.0), (tip + 5.0, y - 1.0)];
+                let corners = [
+                    Point::new(tip - 5.0, y - 1.0),
+                    Point::new(tip, y + 5.0),
+                    Point::new(tip + 5.0, y - 1.0),
+                ];
                 self.polygon(Layer::Top, corners, Style::fill(ColorRole::Background));
                 return self.path(Layer::Top, &corners, Stroke::new(color, 1.5));
             }
         }
     }
 
-    fn draw_bubble(&mut self, (left, top, right, bottom): Rect, text: &str, color: ColorRole) {
+    fn draw_bubble(
+        &mut self,
+        Rect { left, top, right, bottom }: Rect,
+        text: &str,
+        color: ColorRole,
+    ) {
         let style = Style::fill(ColorRole::Background).with_stroke(color, 1.5);
-        self.round_rect(Layer::Top, (left, top), (right - left, bottom - top), 6.0, style);
-        let middle = ((left + right) / 2.0, (top + bottom) / 2.0);
+        self.round_rect(
+            Layer::Top,
+            Point::new(left, top),
+            Size::new(right - left, bottom - top),
+            6.0,
+            style,
+        );
+        let middle = Point::new((left + right) / 2.0, (top + bottom) / 2.0);
         self.centered_text(Layer::Top, middle, text, self.font_size - 1, ColorRole::Foreground);
     }
 }

@@ -1,14 +1,16 @@
 //! Draws the time axis and the playhead.
 
+use crate::diagram::geometry::{Point, Rect};
 use locksim_model::Time;
 use locksim_params::MINUTES_THRESHOLD;
 
 use super::lanes::Lane;
+use super::replication::magnified_band;
 use super::{DiagramBuilder, Layer};
-use crate::diagram::collision::{ObstacleKind, Rect};
+use crate::diagram::collision::ObstacleKind;
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::ColorRole;
-use crate::diagram::shape::{Point, Shape, Stroke, Style};
+use crate::diagram::shape::{Shape, Stroke, Style};
 use crate::text::{format_exact, format_instant};
 
 const MINUTE: u64 = 60_000_000;
@@ -53,7 +55,7 @@ impl DiagramBuilder<'_> {
                 && self.run.accepted_writes.first().is_none_or(|it| self.x(it.at) > right);
             let storage = self.lanes.storage;
             for lane in self.lanes.all().into_iter().filter(|lane| !is_empty || *lane != storage) {
-                let area = (left - 1.0, lane.top - 2.0, right + 1.0, lane.bottom() + 2.0);
+                let area = Rect::new(left - 1.0, lane.top - 2.0, right + 1.0, lane.bottom() + 2.0);
                 self.space.reserve(area, ObstacleKind::Line);
                 if self.is_covered(lane, (left + right) / 2.0) {
                     self.draw_axis_break(area);
@@ -67,20 +69,23 @@ impl DiagramBuilder<'_> {
         let crosses = |shape: &Shape| {
             let Shape::Polygon { corners, .. } = shape else { return false };
             let reaches = |beyond: &dyn Fn(&Point) -> bool| corners.iter().any(beyond);
-            reaches(&|it| it.0 < x)
-                && reaches(&|it| it.0 > x)
-                && reaches(&|it| it.1 < lane.bottom())
-                && reaches(&|it| it.1 > lane.top)
+            reaches(&|it| it.x < x)
+                && reaches(&|it| it.x > x)
+                && reaches(&|it| it.y < lane.bottom())
+                && reaches(&|it| it.y > lane.top)
         };
-        self.layers[..Layer::AxisBreak as usize].iter().flatten().any(crosses)
+        self.layers[Layer::Background as usize..Layer::AxisBreak as usize]
+            .iter()
+            .flatten()
+            .any(crosses)
     }
 
-    fn draw_axis_break(&mut self, (left, top, right, bottom): Rect) {
+    fn draw_axis_break(&mut self, Rect { left, top, right, bottom }: Rect) {
         let teeth = ((bottom - top) / 8.0).round();
         let edge = |x: f64| {
             let tooth = move |tooth: u32| {
                 let side = if tooth.is_multiple_of(2) { -2.0 } else { 2.0 };
-                (x + side, top + (bottom - top) * f64::from(tooth) / teeth)
+                Point::new(x + side, top + (bottom - top) * f64::from(tooth) / teeth)
             };
             (0..=teeth as u32).map(tooth).collect::<Vec<Point>>()
         };
@@ -93,6 +98,9 @@ impl DiagramBuilder<'_> {
     }
 
     pub fn draw_axis(&mut self) {
+        if let Some(span) = self.axis.magnified() {
+            self.merge(magnified_band(span, &self.lanes, self.viewport()));
+        }
         if self.lanes.sizes.axis == 0.0 {
             return;
         }
@@ -101,18 +109,28 @@ impl DiagramBuilder<'_> {
         let breaks: Vec<(f64, f64)> =
             self.axis.breaks().map(|(l, r)| (self.left + l, self.left + r)).collect();
         for &(left, right) in &breaks {
-            self.line(Layer::Text, (from, y), (left, y), Stroke::new(ColorRole::Hairline, 1.0));
+            self.line(
+                Layer::Text,
+                Point::new(from, y),
+                Point::new(left, y),
+                Stroke::new(ColorRole::Hairline, 1.0),
+            );
             for x in [left, right] {
                 self.line(
                     Layer::Text,
-                    (x - 2.5, y + 4.0),
-                    (x + 2.5, y - 4.0),
+                    Point::new(x - 2.5, y + 4.0),
+                    Point::new(x + 2.5, y - 4.0),
                     Stroke::new(ColorRole::Muted, 1.5),
                 );
             }
             from = right;
         }
-        self.line(Layer::Text, (from, y), (self.right, y), Stroke::new(ColorRole::Hairline, 1.0));
+        self.line(
+            Layer::Text,
+            Point::new(from, y),
+            Point::new(self.right, y),
+            Stroke::new(ColorRole::Hairline, 1.0),
+        );
         self.draw_ticks(y, &breaks);
     }
 
@@ -134,14 +152,14 @@ impl DiagramBuilder<'_> {
         for &at in &ticks {
             self.line(
                 Layer::Text,
-                (self.x(at), y),
-                (self.x(at), y + 4.0),
+                Point::new(self.x(at), y),
+                Point::new(self.x(at), y + 4.0),
                 Stroke::new(ColorRole::Hairline, 1.0),
             );
         }
         // The first and last labels include the unit and take priority over the labels between
         // them.
-        let mut occupied: Vec<(f64, f64)> = Vec::new();
+
         let ends = [ticks.first(), ticks.last()].into_iter().flatten().map(|&at| (at, " s"));
         // In a long run, every label includes units, and whole minutes take priority.
         let is_long = self.axis.end() >= Time::ZERO + MINUTES_THRESHOLD;
@@ -155,15 +173,16 @@ impl DiagramBuilder<'_> {
             let (x, width) = (self.x(at), text_width(&label, FONT_SIZE, false));
             let left = (x - width / 2.0).min(self.right - width).max(self.left);
             let right = left + width;
-            let overlaps = occupied.iter().any(|&(from, to)| left < to + 5.0 && right > from - 5.0);
+            let area = Rect::new(left, y + 8.0, right, y + 18.0);
+            let overlaps = !self.space.is_free(area.inflated(5.0), ObstacleKind::Solid);
             let is_on_break = |&(from, to): &(f64, f64)| {
                 left < to + 3.0 && right > from - 3.0 && x >= from - 4.0 && x <= to + 4.0
             };
             if !overlaps && !breaks.iter().any(is_on_break) {
-                occupied.push((left, right));
+                self.space.reserve(area, ObstacleKind::Solid);
                 self.text(
                     Layer::Text,
-                    (left, y + 13.0),
+                    Point::new(left, y + 13.0),
                     &label,
                     FONT_SIZE,
                     false,
@@ -195,12 +214,13 @@ impl DiagramBuilder<'_> {
         };
         let x = self.x(now);
         for lane in self.lanes.all() {
-            let (top, bottom) = ((x, lane.top - 2.0), (x, lane.bottom() + 2.0));
+            let (top, bottom) = (Point::new(x, lane.top - 2.0), Point::new(x, lane.bottom() + 2.0));
             self.line(Layer::Marker, top, bottom, Stroke::new(ColorRole::Muted, 1.5));
         }
         if self.lanes.sizes.axis > 0.0 {
             let y = self.lanes.axis_y;
-            let corners = [(x, y), (x - 5.0, y + 8.0), (x + 5.0, y + 8.0)];
+            let corners =
+                [Point::new(x, y), Point::new(x - 5.0, y + 8.0), Point::new(x + 5.0, y + 8.0)];
             self.polygon(Layer::Top, corners, Style::fill(ColorRole::Foreground));
         }
         self.draw_message();
@@ -224,6 +244,12 @@ impl DiagramBuilder<'_> {
                 + 3.0;
         let x = self.playhead_x().max(self.left + radius);
         let y = from + (to - from) * progress;
-        self.draw_moving_token(message.client, (x, from), (x, y), radius, &message.label);
+        self.draw_moving_token(
+            message.client,
+            Point::new(x, from),
+            Point::new(x, y),
+            radius,
+            &message.label,
+        );
     }
 }

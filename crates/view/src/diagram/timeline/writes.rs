@@ -1,15 +1,16 @@
 //! Draws writes as arrows to storage, each with its token or version.
 
+use crate::diagram::geometry::{Point, Rect, Within as _};
 use locksim_analysis::run::WriteArrival;
 use locksim_model::{ClientId, Time};
 
-use super::builder::{lerp, outline_color};
-use super::lanes::Lane;
+use super::builder::outline_color;
+
 use super::placement::{Label, LabelBackground};
 use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::palette::{ColorRole, Shade};
-use crate::diagram::shape::{Point, Shape, Stroke, Style, Text};
+use crate::diagram::shape::{Shape, Stroke, Style, Text};
 use crate::text::{labels, token_or_version};
 
 /// The arrow for a routine write, which is omitted if it would cross a label.
@@ -28,8 +29,8 @@ impl DiagramBuilder<'_> {
                 self.thin_out(arrivals, self.min_bar_spacing(), |it| (it.write.sent_at, it.at));
         }
         for arrival in &arrivals {
-            match self.upper_storage {
-                Some(above) => self.draw_compared_write_arrow(arrival, above),
+            match self.divider_y {
+                Some(top) => self.draw_compared_write_arrow(arrival, top),
                 None => self.draw_write_arrow(arrival),
             }
         }
@@ -45,9 +46,9 @@ impl DiagramBuilder<'_> {
     }
 
     pub fn draw_optional_arrow(&mut self, OptionalArrow { client, sent, arrived }: OptionalArrow) {
-        let from = (self.x(sent), self.lanes.client(client).bottom());
-        let to = (self.x(arrived), self.lanes.storage.top);
-        let area = (from.0 - 2.0, from.1 + 1.0, to.0 + 2.0, to.1 - 1.0);
+        let from = Point::new(self.x(sent), self.lanes.client(client).bottom());
+        let to = Point::new(self.x(arrived), self.lanes.storage.top);
+        let area = Rect::new(from.x - 2.0, from.y + 1.0, to.x + 2.0, to.y - 1.0);
         if !self.space.is_free(area, ObstacleKind::Solid) {
             return;
         }
@@ -67,33 +68,37 @@ impl DiagramBuilder<'_> {
         }
     }
 
-    /// Draws a write's arrow from the primary storage lane to the comparison's storage lane.
-    fn draw_compared_write_arrow(&mut self, arrival: &WriteArrival, above: Lane) {
-        let (x, top, bottom) = (self.x(arrival.at), above.bottom(), self.lanes.storage.top);
-        self.space.reserve((x - 2.0, above.bottom(), x + 2.0, bottom), ObstacleKind::Line);
+    /// Draws a write's arrow from `top` to the comparison's storage lane.
+    fn draw_compared_write_arrow(&mut self, arrival: &WriteArrival, top: f64) {
+        let (x, bottom) = (self.x(arrival.at), self.lanes.storage.top);
+        self.space.reserve(Rect::new(x - 2.0, top, x + 2.0, bottom), ObstacleKind::Line);
         if self.has_reached(arrival.at) {
             let stroke = Stroke::new(ColorRole::Client(arrival.write.client, Shade::Outline), 2.0);
-            self.arrow((x, top), (x, bottom - self.arrow_clearance(arrival)), stroke);
+            self.arrow(
+                Point::new(x, top),
+                Point::new(x, bottom - self.arrow_clearance(arrival)),
+                stroke,
+            );
         }
     }
 
     /// Draws a write's arrow from its client to storage.
     fn draw_write_arrow(&mut self, arrival: &WriteArrival) {
         let client = arrival.write.client;
-        let from = (self.x(arrival.write.sent_at), self.lanes.client(client).bottom());
-        let to = (self.x(arrival.at), self.lanes.storage.top);
-        let at = |fraction: f64| lerp(from, to, fraction);
+        let from = Point::new(self.x(arrival.write.sent_at), self.lanes.client(client).bottom());
+        let to = Point::new(self.x(arrival.at), self.lanes.storage.top);
+        let at = |fraction: f64| from.lerp(to, fraction);
         self.reserve_line(from, to);
         let is_visible =
             self.has_reached(if arrival.is_slow { arrival.write.sent_at } else { arrival.at });
         if is_visible {
             let fraction = if arrival.is_slow && !self.has_reached(arrival.at) {
-                ((self.playhead_x() - from.0) / (to.0 - from.0)).clamp(0.0, 1.0)
+                ((self.playhead_x() - from.x) / (to.x - from.x)).within(0.0, 1.0)
             } else {
                 1.0
             };
             let stroke = Stroke::new(ColorRole::Client(client, Shade::Outline), 2.0);
-            let length = (to.0 - from.0).hypot(to.1 - from.1);
+            let length = from.distance(to);
             self.arrow(
                 from,
                 at(fraction.min(1.0 - self.arrow_clearance(arrival) / length)),
@@ -112,8 +117,8 @@ impl DiagramBuilder<'_> {
         }
         if arrival.is_slow && self.lanes.sizes.token_radius > 0.0 {
             let below = self.lanes.clients.get(client.index() + 1).unwrap_or(&self.lanes.storage);
-            let y = (from.1 + below.top) / 2.0;
-            let x = at((y - from.1) / (to.1 - from.1)).0;
+            let y = (from.y + below.top) / 2.0;
+            let x = at((y - from.y) / (to.y - from.y)).x;
             let latency = self.run.setup().latency;
             let delay = arrival.at.since(arrival.write.sent_at).saturating_sub(latency);
             let candidates = labels::slow_write(client, delay);
@@ -165,8 +170,8 @@ impl DiagramBuilder<'_> {
                 token_or_version(&arrival.write, self.run.setup())
             };
             let radius = if text.is_empty() { (radius * 0.55).max(4.5) } else { radius };
-            let center = (positions[index], self.lanes.storage.top);
-            self.space.reserve(rect_around(center, radius + 1.0, radius), ObstacleKind::Solid);
+            let center = Point::new(positions[index], self.lanes.storage.top);
+            self.space.reserve(Rect::around(center, radius + 1.0, radius), ObstacleKind::Solid);
             if self.has_reached(arrival.at) {
                 self.draw_token(arrival.write.client, center, radius, &text, false);
             }
@@ -219,15 +224,12 @@ impl DiagramBuilder<'_> {
         anchor: LabelAnchor,
         arrival: Time,
     ) -> Label {
-        let y = self.lanes.storage.bottom() + self.lanes.sizes.footer / 2.0;
-        Label {
-            background: LabelBackground::Transparent,
-            ..self.floating_label(candidates, anchor, y, arrival, ColorRole::Foreground)
+        let y = self.lanes.footer.labels.middle();
+        let label = self.floating_label(candidates, anchor, y, arrival, ColorRole::Foreground);
+        // The line at which two compared runs diverge passes behind these labels.
+        match self.options.diverges_at {
+            Some(_) => label,
+            None => Label { background: LabelBackground::Transparent, ..label },
         }
     }
-}
-
-/// Returns the rectangle centered on a point.
-pub fn rect_around((x, y): Point, half_width: f64, half_height: f64) -> (f64, f64, f64, f64) {
-    (x - half_width, y - half_height, x + half_width, y + half_height)
 }

@@ -5,7 +5,6 @@ use locksim_model::StorageCheckKind;
 use locksim_model::event::{RejectReason, Write};
 
 use super::Narrator;
-use crate::text::names::quoted_value;
 use crate::text::phrases::describe_rejection;
 
 impl Narrator<'_> {
@@ -50,11 +49,9 @@ impl Narrator<'_> {
             format!(" even though {client}’s lease has expired")
         };
         let effect = match accepted.unread_writer {
-            Some(_) => format!(
-                "The value {} is lost because {client} never read it.",
-                quoted_value(accepted.unread_writer)
-            ),
-            None => format!("The stored value is now {}.", quoted_value(Some(client))),
+            Some(writer) if writer == client => format!("It replaces a newer write by {client}."),
+            Some(writer) => format!("It replaces {writer}’s line, which {client} never read."),
+            None => format!("It adds {client}’s line to the file."),
         };
         format!("Storage accepts {client}’s write{caveat}. {effect}")
     }

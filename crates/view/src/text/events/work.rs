@@ -5,7 +5,6 @@ use locksim_model::event::{AbortReason, SkipReason};
 use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, WorkloadKind};
 
 use super::{Narrator, token_suffix};
-use crate::text::names::quoted_value;
 use crate::text::phrases::describe_lines;
 
 impl Narrator<'_> {
@@ -14,19 +13,21 @@ impl Narrator<'_> {
             WorkAnnotation::Read { value: stored, .. } => {
                 let fence = match self.setup.check.kind() {
                     StorageCheckKind::Fencing if self.setup.check.fences_reads() => {
-                        ", records its token in storage,"
+                        " Storage records its token."
                     }
-                    StorageCheckKind::LockValue => ", records its lock value in storage,",
+                    StorageCheckKind::LockValue => " Storage records its lock value.",
                     StorageCheckKind::Unchecked
                     | StorageCheckKind::Fencing
                     | StorageCheckKind::Conditional
                     | StorageCheckKind::IdempotencyKey
                     | StorageCheckKind::Transaction => "",
                 };
-                format!(
-                    "Client {me} reads the stored value ({}){fence} and starts working.",
-                    quoted_value(stored)
-                )
+                if self.setup.workload.kind().is_scheduled() {
+                    return format!("Client {me} starts the job.{fence}");
+                }
+                let content =
+                    stored.map_or("is empty".into(), |writer| format!("ends with {writer}’s line"));
+                format!("Client {me} reads the file, which {content}, and starts working.{fence}")
             }
             WorkAnnotation::WriteSent { .. } if self.setup.workload.kind().is_scheduled() => {
                 format!("Client {me} finishes the job and sends the email.")

@@ -4,8 +4,9 @@ use locksim_analysis::run::{
     ClientAttempt, ClockChange, DelayedMessage, HolderActivity, Interval, NEVER, RenewalFailure,
     StaleHolderReason,
 };
+use locksim_model::event::AbortReason;
 use locksim_model::{ClientId, Duration, ServiceKind, Setup};
-use locksim_params::Keyword;
+use locksim_params::{Keyword, PauseMeaning};
 
 use super::{LabelVariants, label_variants};
 use crate::text::faults::message_name;
@@ -33,11 +34,6 @@ pub fn paused_client(duration: Duration) -> LabelVariants {
     vec![format!("paused for {}", format_duration(duration)), "paused".into(), "pause".into()]
 }
 
-/// Labels a paused client that has lost the lock.
-pub fn lock_lost() -> LabelVariants {
-    label_variants(["has lost the lock", "lock lost", "no lock"])
-}
-
 /// Labels what a client is doing while it holds the lock.
 pub fn holder_activity(activity: HolderActivity, service: ServiceKind) -> LabelVariants {
     let service = service_name(service);
@@ -58,8 +54,8 @@ pub fn holder_activity(activity: HolderActivity, service: ServiceKind) -> LabelV
     }
 }
 
-/// Labels a client that keeps working after losing the lock.
-pub fn stale_holder(reason: StaleHolderReason, service: ServiceKind) -> LabelVariants {
+/// Labels a client that has lost the lock with what it believes.
+pub fn stale_holder(reason: StaleHolderReason) -> LabelVariants {
     match reason {
         StaleHolderReason::OldPrimary => {
             label_variants(["holds it only on the old primary", "on old primary", "has no lock"])
@@ -70,15 +66,11 @@ pub fn stale_holder(reason: StaleHolderReason, service: ServiceKind) -> LabelVar
         StaleHolderReason::IgnoresLoss => {
             label_variants(["lost the lock, but writes anyway", "writes anyway"])
         }
-        StaleHolderReason::ServiceLostLock => vec![
-            format!("{} lost the lock", service_name(service)),
-            "lock lost".into(),
-            "no lock".into(),
-        ],
         StaleHolderReason::Unaware => label_variants([
-            "still thinks it holds the lock",
+            "thinks it still holds the lock",
             "thinks it holds the lock",
-            "has no lock",
+            "thinks it holds it",
+            "unaware",
         ]),
     }
 }
@@ -114,6 +106,22 @@ pub fn clock_change(client: ClientId, clock: &ClockChange) -> LabelVariants {
 pub fn client_exit(client: &ClientAttempt) -> LabelVariants {
     let what = if client.crashed_at.is_some() { "crashes" } else { "shuts down" };
     vec![format!("{} {what}", client.id), what.into()]
+}
+
+/// Labels the point at which a client stops its work, or stops waiting for the lock.
+pub fn abort(reason: AbortReason) -> LabelVariants {
+    match reason {
+        AbortReason::SteppedDown => label_variants(["steps down"]),
+        _ if reason.was_waiting() => label_variants(["gives up"]),
+        _ => label_variants(["aborts"]),
+    }
+}
+
+/// Labels the handle of the scenario's fault until the user has dragged a handle.
+pub fn drag_hint(meaning: Option<PauseMeaning>) -> LabelVariants {
+    let specific =
+        (meaning == Some(PauseMeaning::Pause)).then(|| "drag to change the pause".into());
+    specific.into_iter().chain(label_variants(["drag to change", "drag"])).collect()
 }
 
 /// Labels a client whose work hangs.

@@ -1,15 +1,43 @@
 //! Labels for the lanes of the two servers in a failover.
 
 use locksim_analysis::run::{Failover, FailoverEffect};
-use locksim_model::{ClientId, ServiceKind};
+use locksim_model::{ClientId, Duration, ServiceKind};
 
 use super::{LabelVariants, label_variants};
-use crate::text::names::{capitalize, server_software_name};
+use crate::text::names::server_software_name;
 
-/// Returns the lane names of the server that fails and of the server that takes over.
-pub fn failover_lanes(failover: &Failover, service: ServiceKind) -> [LabelVariants; 2] {
-    let roles = if failover.is_election { ["leader", "follower"] } else { ["primary", "replica"] };
-    roles.map(|role| vec![format!("{} {role}", server_software_name(service)), capitalize(role)])
+/// Returns the names of the row that fails and of the row that takes over, from the longest pair to
+/// the shortest.
+pub fn failover_rows(failover: &Failover, service: ServiceKind) -> Vec<[String; 2]> {
+    let named = |role| format!("{} {role}", server_software_name(service));
+    match failover.is_election {
+        true => vec![
+            [named("leader"), "rest of cluster".into()],
+            ["leader", "rest of cluster"].map(String::from),
+            ["Leader", "Others"].map(String::from),
+        ],
+        false => vec![["primary", "replica"].map(named), ["Primary", "Replica"].map(String::from)],
+    }
+}
+
+/// Labels the message that copies the holder's lock to the server that takes over.
+pub fn replication(failover: &Failover) -> LabelVariants {
+    match failover.holder {
+        None => Vec::new(),
+        Some((_, FailoverEffect::NotReplicated)) => {
+            label_variants(["the copy never reaches the replica", "the copy never arrives"])
+        }
+        Some(_) if failover.is_election => {
+            label_variants(["copied to a majority before the reply", "copied first", "copied"])
+        }
+        Some(_) => label_variants(["copied to the replica", "copied"]),
+    }
+}
+
+/// Labels a short interval that the time axis magnifies.
+pub fn magnified(duration: Duration) -> LabelVariants {
+    let duration = format!("{} ms", duration.as_millis());
+    vec![format!("{duration}, magnified"), duration]
 }
 
 /// Labels the server that fails, with whether it has replicated the current lock.
@@ -25,7 +53,6 @@ pub fn failed_server(failover: &Failover) -> LabelVariants {
             format!("fails; {client}’s lock is replicated"),
         ],
         Some((client, FailoverEffect::NotReplicated)) => vec![
-            format!("fails before {client}’s lock reaches the replica"),
             format!("fails before replicating {client}’s lock"),
             format!("fails with {client}’s lock"),
         ],
@@ -56,11 +83,13 @@ pub fn missing_lock(client: ClientId) -> LabelVariants {
 
 /// Labels the copy of a client's lock on the server that takes over.
 ///
-/// `is_elected` means that the server holds this copy while it is elected leader.
-pub fn replicated_lock(client: ClientId, is_elected: bool) -> LabelVariants {
-    let elected = is_elected.then(|| format!("knows {client}’s lock and becomes the new leader"));
-    let others = [format!("knows {client}’s lock"), format!("{client}’s lock"), client.to_string()];
-    elected.into_iter().chain(others).collect()
+/// `is_election` means that the row stands for the other servers while they elect a leader.
+pub fn replicated_lock(client: ClientId, is_election: bool) -> LabelVariants {
+    let election = is_election.then(|| {
+        [format!("keeps {client}’s lock and elects a new leader"), format!("keeps {client}’s lock")]
+    });
+    let others = [format!("has {client}’s lock"), format!("{client}’s lock"), client.to_string()];
+    election.into_iter().flatten().chain(others).collect()
 }
 
 /// Labels the first tenure that a new primary grants after it has lost a lock. `holder` has the

@@ -1,9 +1,7 @@
 //! Labels for the lock service lane.
 
 use locksim_analysis::Run;
-use locksim_analysis::run::{
-    DisplacedHolder, NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure,
-};
+use locksim_analysis::run::{NEVER, Overlap, ServiceFault, ServiceFaultKind, Tenure};
 use locksim_model::{ClientId, Duration, WorkloadKind};
 
 use super::{LabelVariants, label_variants};
@@ -50,24 +48,23 @@ pub fn tenure(run: &Run, tenure: &Tenure, renewals: usize) -> LabelVariants {
 /// Labels a lock service fault and its effect on the holder.
 pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
     let at = fault.span.from;
-    let displaced = run.displaced_holder(at);
+    let displaced = run.displaced_holder(at).map(|holder| holder.client);
     let server = server_name(fault.server, run.setup());
     let service = service_name(run.setup().service.kind());
     let backend = backend_name(run.setup().service.kind());
-    let effect = |qualifier: &str| match (displaced, run.multi_server_count()) {
-        (Some(DisplacedHolder { client, servers_left }), Some(servers)) => {
-            format!(": {client} has{qualifier} {servers_left} of {servers}")
+    // The row of the majority shows the effect on a multi-server lock.
+    let effect = match (displaced, run.multi_server_count()) {
+        (Some(client), None) => format!(": {client}’s lock is lost"),
+        _ if run.keys.iter().any(|key| key.server == fault.server && key.span.to == at) => {
+            ": the key is gone".into()
         }
-        (Some(DisplacedHolder { client, .. }), None) => format!(": {client}’s lock is lost"),
-        (None, _) => String::new(),
+        _ => String::new(),
     };
-    let effects = [effect(" only"), effect("")];
 
     match fault.kind {
         ServiceFaultKind::ClockJumped => vec![
-            format!("the clock on {server} jumps ahead{}", effects[0]),
-            format!("{server}’s clock jumps{}", effects[1]),
-            format!("clock jumps{}", effects[1]),
+            format!("the clock on {server} jumps ahead{effect}"),
+            format!("clock jumps{effect}"),
             "clock jumps".into(),
         ],
         ServiceFaultKind::ClockSlewed(_) => {
@@ -81,7 +78,7 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
             ]
         }
         ServiceFaultKind::ReplicaPromoted => match displaced {
-            Some(DisplacedHolder { client, .. }) => vec![
+            Some(client) => vec![
                 format!("failover: the new primary never saw {client}’s lock"),
                 format!("failover: {client}’s lock is lost"),
                 "failover".into(),
@@ -109,8 +106,8 @@ pub fn service_fault(run: &Run, fault: &ServiceFault) -> LabelVariants {
         ],
         ServiceFaultKind::Revoked => label_variants(["the lock is revoked", "revoked"]),
         ServiceFaultKind::Restarted => vec![
-            format!("{server} restarts empty{}", effects[0]),
-            format!("{server} restarts{}", effects[1]),
+            format!("{server} restarts empty{effect}"),
+            format!("{server} restarts empty"),
             format!("{server} restarts"),
             "restart".into(),
         ],
@@ -136,25 +133,11 @@ pub fn overlap(overlap: &Overlap, run: &Run) -> LabelVariants {
 
 /// Labels a server that a client cannot reach.
 pub fn unreachable_server(id: ClientId) -> LabelVariants {
-    vec![format!("{id} partitioned"), format!("{id} isolated")]
+    vec![format!("{id} cannot reach it"), format!("{id} isolated")]
 }
 
-/// Labels the majority of servers on which a client acquired the lock: "A has 3 of 5 servers".
-pub fn quorum(run: &Run, tenure: &Tenure) -> LabelVariants {
-    let (client, of) =
-        (tenure.client, format!("{} of {}", tenure.server_count, run.setup().servers()));
-    let lease = lease_text(run, tenure).map(|lease| format!("{client} has {of} servers, {lease}"));
-    let others = [
-        format!("{client} has {of} servers"),
-        format!("{client}: {of}"),
-        format!("{client}: {}", of.replace(" of ", "/")),
-        client.to_string(),
-    ];
-    lease.into_iter().chain(others).collect()
-}
-
-/// Labels a lock key that a client has set on one server without holding a majority.
-pub fn minority_key(client: ClientId) -> LabelVariants {
+/// Labels a lock key that a client has set on one server.
+pub fn server_key(client: ClientId) -> LabelVariants {
     vec![format!("{client}’s key"), client.to_string()]
 }
 

@@ -3,12 +3,14 @@
 mod clients;
 mod failover;
 mod lock;
+mod state;
 mod storage;
 
 pub use clients::*;
 pub use failover::*;
 pub use lock::*;
 use locksim_model::WorkloadKind;
+pub use state::*;
 pub use storage::{rejected_write, *};
 
 /// The variants of a label, from longest to shortest.

@@ -250,7 +250,7 @@ fn offered_durations_have_handles_for_short_pauses_jobs_and_leaders() {
         ("workload=cron&scenario=late&lease=30&pause=2", HandleKind::Pause),
     ] {
         let scene = Scene::of(&Query::parse(query).0, Placement::Embedded);
-        let positions = scene.diagram_with_handles(&[kind], 336.0).handle_positions;
+        let positions = scene.marked_diagram(&[kind], 336.0).handle_positions;
         assert!(positions.iter().map(|position| position.handle.kind).eq([kind]), "{query}");
     }
 }
@@ -317,7 +317,8 @@ fn reads_are_labeled_and_tokens_appear_only_if_storage_checks_them() {
             assert_eq!(found, times, "{query}, {layout:?}: {expected} in {labels:?}");
         }
         let redlock = labels("service=redlock&scenario=clock-jump", width, layout);
-        let is_partition = |it: &&String| ["A partitioned", "A isolated"].contains(&it.as_str());
+        let is_partition =
+            |it: &&String| ["A cannot reach it", "A isolated"].contains(&it.as_str());
         assert_eq!(redlock.iter().filter(is_partition).count(), 2, "{layout:?}: {redlock:?}");
         let fenced = labels("storage=fencing&fence-reads=on&pause=5.2", width, layout);
         assert_eq!(fenced.iter().filter(|it| *it == "34").count(), 2, "{layout:?}");

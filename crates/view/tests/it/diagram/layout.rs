@@ -1,14 +1,17 @@
 //! Tests of the diagram layout and the animation timing, using random runs.
 
-use locksim_analysis::{Run, explain};
-use locksim_model::StorageCheckKind;
+use locksim_analysis::Run;
+use locksim_model::{StorageCheckKind, Time};
 use locksim_params::Params;
 use locksim_test_support::{long_setups, mixed_setups, query_string, resolve_query, sample, sweep};
 use locksim_view::diagram;
-use locksim_view::diagram::{DrawOptions, HandleKind, Layout, Scene, Story};
-use locksim_view::text::{step_log, verdict};
+use locksim_view::diagram::{
+    ComparedRun, Diagram, DrawOptions, HandleKind, Layout, Scene, Shape, Story,
+};
+use locksim_view::text::{Verdict, VerdictStep, labels, step_log};
 
 use crate::support::layout::find_layout_defect;
+use crate::support::verdict_of;
 
 /// The widths at which each run is drawn, in pixels, and the layout for each width.
 const SIZES: [(f64, Layout); 7] = [
@@ -21,7 +24,7 @@ const SIZES: [(f64, Layout); 7] = [
     (360.0, Layout::Sidebar),
 ];
 
-fn check_story(run: &Run, story: &Story) -> Result<(), String> {
+fn check_story(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String> {
     if !(7_900.0..=14_100.0).contains(&story.duration_ms) {
         return Err(format!("the story takes {} ms", story.duration_ms));
     }
@@ -31,7 +34,7 @@ fn check_story(run: &Run, story: &Story) -> Result<(), String> {
     }
     // The simulator counts lost updates, and the analysis separately works out whose writes were
     // overwritten. The two results must agree.
-    let verdict = verdict(run, &explain(run));
+
     if (run.trace.outcome.lost_updates > 0) == run.overwritten_clients().is_empty() {
         return Err(format!("{verdict:?}"));
     }
@@ -39,10 +42,12 @@ fn check_story(run: &Run, story: &Story) -> Result<(), String> {
 }
 
 /// Checks the diagram for layout defects at each width, both for the whole run and during playback.
-fn check_layout(run: &Run, story: &Story) -> Result<(), String> {
+fn check_layout(run: &Run, story: &Story, verdict: &Verdict) -> Result<(), String> {
     for (width, layout) in SIZES {
         let options = DrawOptions {
             handles: if layout == Layout::Sidebar { &[] } else { &HandleKind::ALL },
+            steps: if layout == Layout::Sidebar { &[] } else { &verdict.steps },
+            has_drag_hint: true,
             ..DrawOptions::new(width, layout)
         };
         let axis = diagram::axis(&[run], width, layout);
@@ -50,13 +55,71 @@ fn check_layout(run: &Run, story: &Story) -> Result<(), String> {
         let playheads = [None, Some(&playheads[0]), Some(&playheads[1])];
         for playhead in playheads {
             let diagram = diagram::draw(run, &DrawOptions { playhead, ..options.clone() });
-            if let Some(defect) = find_layout_defect(&diagram, playhead.is_none()) {
-                let now = playhead.map(|it| it.now);
+            let now = playhead.map(|it| it.now);
+            let defect = find_layout_defect(&diagram, now.is_none())
+                .or_else(|| find_marker_defect(run, options.steps, &diagram, now))
+                .or_else(|| find_row_defect(run, &diagram, now));
+            if let Some(defect) = defect {
                 return Err(format!("{layout:?}, {width} px, at {now:?}: {defect}"));
             }
         }
     }
     Ok(())
+}
+
+fn check_run(run: &Run) -> Result<(), String> {
+    let (story, verdict) = (Story::new(run), verdict_of(run));
+    check_story(run, &story, &verdict).and_then(|()| check_layout(run, &story, &verdict))
+}
+
+/// The farthest that other shapes may push a marker from its event in a random run, in pixels.
+const MAX_MARKER_DISTANCE: f64 = 80.0;
+
+/// Checks that exactly the steps that have happened by `now` have a marker, near their events.
+fn find_marker_defect(
+    run: &Run,
+    steps: &[VerdictStep],
+    diagram: &Diagram,
+    now: Option<Time>,
+) -> Option<String> {
+    (1..).zip(steps).find_map(|(number, step)| {
+        let at = run.trace.events[step.event].at;
+        let marker = diagram.markers.iter().find(|marker| marker.number == number);
+        let distance =
+            marker.map(|it| (it.area.center().x - diagram.axis_left - diagram.axis.x(at)).abs());
+        match (distance, now.is_none_or(|now| at <= now)) {
+            (None, true) => Some(format!("step {number} has no marker")),
+            (Some(_), false) => Some(format!("marker {number} comes before its event")),
+            (Some(distance), true) if distance > MAX_MARKER_DISTANCE => {
+                Some(format!("marker {number} is {distance:.0} px from its event"))
+            }
+            _ => None,
+        }
+    })
+}
+
+/// Checks that each label in a row of state is true wherever it stands, and is not ahead of `now`.
+fn find_row_defect(run: &Run, diagram: &Diagram, now: Option<Time>) -> Option<String> {
+    let rows = [
+        (diagram.lanes.majority, Run::majority_states as fn(&Run) -> _),
+        (diagram.lanes.footer.state, Run::storage_states),
+    ];
+    rows.into_iter().find_map(|(row, states)| {
+        let (row, states) = (row?, states(run));
+        diagram.shapes.iter().find_map(|shape| {
+            let Shape::Text(text) = shape else { return None };
+            if text.is_centered || text.at.y != row.middle() || text.at.x < diagram.axis_left {
+                return None;
+            }
+            let [from, to] = [text.bounds().left, text.bounds().right]
+                .map(|x| diagram.axis.time(x - diagram.axis_left));
+            let cell = states.iter().find(|cell| cell.span.contains(from))?;
+            let is_true = cell.span.contains(to)
+                && now.is_none_or(|now| cell.span.from <= now)
+                && labels::deciding_state(cell.state, run.setup()).contains(&text.content);
+            (!is_true).then(|| format!("“{}” is false from {from} s to {to} s", text.content))
+        })
+    })
 }
 
 /// The number of random runs to check.
@@ -70,9 +133,7 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
         let mut defects = Vec::new();
         for &params in inputs.iter().skip(thread).step_by(threads) {
             let run = Run::of(&params.resolve());
-            let story = Story::new(&run);
-            if let Err(defect) = check_story(&run, &story).and_then(|()| check_layout(&run, &story))
-            {
+            if let Err(defect) = check_run(&run) {
                 defects.push(format!("{defect}\n  ?{}", query_string(&params)));
             }
         }
@@ -104,9 +165,10 @@ fn compared_runs_have_no_layout_defects() {
         let same = Params { storage: StorageCheckKind::Conditional, ..params }.try_resolve();
         let lower = if pair % 2 == 0 { same.unwrap_or_default() } else { other.resolve() };
         let mut scene = Scene::new(upper.resolve());
-        scene.compared = Some(Run::of(&lower));
+        let run = Run::of(&lower);
+        scene.compared = Some(ComparedRun { verdict: verdict_of(&run), run });
         for width in [1_080.0, 820.0, 358.0, 288.0] {
-            if let Some(defect) = find_layout_defect(&scene.static_diagram(width), true) {
+            if let Some(defect) = find_layout_defect(&scene.marked_diagram(&[], width), true) {
                 defects.push(format!(
                     "{width} px: {defect}\n  ?{}\n  ?{}",
                     query_string(&upper),
@@ -141,12 +203,7 @@ fn diagram_and_log_stay_small_for_long_runs() {
         .chain([restless, cyclic, flapping, irregular].map(|run| *run.params()))
     {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
-        let story = Story::new(&run);
-        assert_eq!(
-            check_story(&run, &story).and_then(|()| check_layout(&run, &story)),
-            Ok(()),
-            "{query}"
-        );
+        assert_eq!(check_run(&run), Ok(()), "{query}");
         let shapes = diagram::draw(&run, &DrawOptions::new(1_080.0, Layout::Wide)).shapes.len();
         let lines = step_log(&run).len();
         assert!(shapes < 4_000 && lines < 300, "{shapes} shapes, {lines} lines: {query}");

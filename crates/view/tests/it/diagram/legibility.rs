@@ -1,12 +1,15 @@
 //! Tests that the diagrams of specific runs show what a first-time reader needs to see.
 
-use locksim_model::Time;
-use locksim_params::Query;
+use locksim_model::{Duration, StorageCheckKind, Time};
+use locksim_params::{Params, Query};
 use locksim_view::diagram::{
-    ColorRole, Diagram, HandleKind, Placement, Point, Scene, SceneOptions, Shape, Text,
+    ColorRole, Diagram, HandleDrag, HandleKind, Placement, Point, Rect, Scene, SceneOptions, Shape,
+    Text, handles,
 };
 
 use crate::support::layout::find_layout_defect;
+use crate::support::menus::menu_runs;
+use crate::support::verdict_of;
 
 /// The diagram widths on a desktop, next to a code listing, and on two phones, in pixels.
 const WIDTHS: [f64; 4] = [1_080.0, 600.0, 358.0, 288.0];
@@ -14,9 +17,7 @@ const WIDTHS: [f64; 4] = [1_080.0, 600.0, 358.0, 288.0];
 /// Draws a run as the page does, and checks that the diagram has no layout defects.
 fn draw(query: &str, width: f64) -> Diagram {
     let scene = Scene::of(&Query::parse(query).0, Placement::Page);
-    let axis = scene.axis(width);
-    let diagram = scene
-        .diagram(SceneOptions { handles: &HandleKind::ALL, ..SceneOptions::new(width, &axis) });
+    let diagram = scene.marked_diagram(&HandleKind::ALL, width);
     assert_eq!(find_layout_defect(&diagram, true), None, "{query} at {width} px");
     diagram
 }
@@ -46,20 +47,6 @@ fn client_polygons(diagram: &Diagram) -> impl Iterator<Item = &[Point]> {
 }
 
 #[test]
-fn fragments_of_lost_write_do_not_cover_stored_data() {
-    // At 288 px, the overwrite is too close to the right edge to have fragments.
-    for width in [1_080.0, 600.0, 358.0] {
-        let diagram = draw("", width);
-        let bottom = diagram.lanes.storage.bottom();
-        let fragments: Vec<&[Point]> = client_polygons(&diagram)
-            .filter(|corners| corners.iter().any(|it| it.1 > bottom + 0.5))
-            .collect();
-        assert!(!fragments.is_empty(), "{width} px");
-        assert!(fragments.concat().iter().all(|&(x, y)| y > bottom && x < width), "{width} px");
-    }
-}
-
-#[test]
 fn fenced_read_shows_its_token_next_to_other_tokens() {
     for query in [
         "storage=fencing&fence-reads=on&pause=5.2&retry-work=on",
@@ -68,7 +55,7 @@ fn fenced_read_shows_its_token_next_to_other_tokens() {
         for width in WIDTHS {
             let diagram = draw(query, width);
             // The tokens of writes are on the lane's top edge.
-            let is_on_read = |it: &&Text| it.is_centered && it.at.1 > diagram.lanes.storage.top;
+            let is_on_read = |it: &&Text| it.is_centered && it.at.y > diagram.lanes.storage.top;
             assert!(texts(&diagram, "34").iter().any(is_on_read), "{query} at {width} px");
         }
     }
@@ -79,7 +66,7 @@ fn label_after_outage_does_not_mention_earlier_renewals() {
     for width in WIDTHS {
         let diagram = draw("library=client-go&scenario=outage&pause=60", width);
         let after_renewals = x_at(&diagram, 2_370)..x_at(&diagram, 87_000);
-        let is_misplaced = |it: &&Text| after_renewals.contains(&it.at.0);
+        let is_misplaced = |it: &&Text| after_renewals.contains(&it.at.x);
         assert!(!texts(&diagram, "renewed").iter().any(is_misplaced), "{width} px");
     }
 }
@@ -91,8 +78,8 @@ fn unused_lease_starts_at_its_holder_and_passes_above_next_holder() {
         let (release, later) = (x_at(&diagram, 8_140), x_at(&diagram, 11_000));
         let is_lease_line = |shape: &Shape| {
             matches!(shape, Shape::Line { points, .. }
-                if points.iter().all(|it| it.1 < diagram.lanes.lock.top)
-                    && points[0].0 <= release && points[1].0 > later)
+                if points.iter().all(|it| it.y < diagram.lanes.lock.top)
+                    && points[0].x <= release && points[1].x > later)
         };
         assert!(diagram.shapes.iter().any(is_lease_line), "{width} px");
         assert!(texts(&diagram, "unused").iter().all(|it| it.content.starts_with("A’s")));
@@ -108,7 +95,7 @@ const LEADER_OUTAGE: &str = "workload=leader&scenario=outage&lease=15&deadline=2
 fn leader_has_arrows_for_its_first_and_last_writes() {
     let diagram = draw(LEADER_OUTAGE, 1_080.0);
     for millis in [600, 1_760, 6_980, 11_140, 15_780] {
-        let tip = (x_at(&diagram, millis), diagram.lanes.storage.top);
+        let tip = Point::new(x_at(&diagram, millis), diagram.lanes.storage.top);
         let is_arrowhead = |corners: &[Point]| corners.len() == 3 && corners[0] == tip;
         assert!(client_polygons(&diagram).any(is_arrowhead), "{millis} ms");
     }
@@ -119,7 +106,7 @@ fn failed_renewal_is_labeled_where_it_is_due() {
     let diagram = draw(LEADER_OUTAGE, 1_080.0);
     let labels = texts(&diagram, "renewal fails");
     assert_eq!(labels.len(), 1);
-    assert!((labels[0].at.0 - x_at(&diagram, 5_000)).abs() < 30.0);
+    assert!((labels[0].at.x - x_at(&diagram, 5_000)).abs() < 30.0);
 }
 
 #[test]
@@ -169,8 +156,9 @@ fn lease_overlap_keeps_meaningful_label_on_phone() {
 fn labels_do_not_cover_thin_server_strips() {
     for width in WIDTHS {
         let diagram = draw("service=redlock", width);
+        let majority = diagram.lanes.majority.expect("Redlock has a majority");
         let is_on_strips =
-            |it: &&Text| it.at.0 > diagram.axis_left && it.bounds().1 < diagram.lanes.lock.bottom();
+            |it: &&Text| it.at.x > diagram.axis_left && it.bounds().top < majority.top;
         assert!(!texts(&diagram, "").iter().any(is_on_strips), "{width} px");
         assert!(!texts(&diagram, "5 of 5").is_empty(), "{width} px");
     }
@@ -180,7 +168,7 @@ fn labels_do_not_cover_thin_server_strips() {
 fn fault_label_does_not_cover_next_grant() {
     for width in WIDTHS {
         let diagram = draw(REDLOCK_CLOCK_JUMP, width);
-        let (left, _, right, _) = texts(&diagram, "jumps")[0].bounds();
+        let Rect { left, right, .. } = texts(&diagram, "jumps")[0].bounds();
         assert!(right < x_at(&diagram, 270) || left > x_at(&diagram, 290), "{width} px");
     }
 }
@@ -194,7 +182,7 @@ fn server_lanes_add_little_height_on_phone() {
 fn row_of(diagram: &Diagram, part: &str) -> f64 {
     let matches = texts(diagram, part);
     assert_eq!(matches.len(), 1, "“{part}” at {} px", diagram.width);
-    matches[0].at.1
+    matches[0].at.y
 }
 
 #[test]
@@ -202,21 +190,146 @@ fn redis_failover_shows_replica_granting_lock_that_it_never_received() {
     let query = "service=redis&scenario=failover";
     let diagram = draw(query, 1_080.0);
     let [primary, replica] = ["Redis primary", "Redis replica"].map(|name| row_of(&diagram, name));
-    assert_eq!(row_of(&diagram, "fails before A’s lock reaches the replica"), primary);
-    assert_eq!(row_of(&diagram, "takes over without A’s lock"), replica);
+    assert_eq!(row_of(&diagram, "fails before replicating A’s lock"), primary);
+    assert_eq!(row_of(&diagram, "lacks A’s lock"), replica);
     assert_eq!(row_of(&diagram, "grants the lock to B"), replica);
     for width in WIDTHS {
         let diagram = draw(query, width);
-        assert!(row_of(&diagram, "fails ") < row_of(&diagram, " to B"));
-        assert_eq!(diagram.height, draw("", width).height);
+        assert!(
+            row_of(&diagram, "fails ")
+                < row_of(&diagram, if width < 300.0 { "the copy never" } else { " to B" })
+        );
+        assert_eq!(diagram.height, draw("service=redis", width).height, "{width} px");
     }
 }
 
 #[test]
-fn etcd_failover_shows_that_new_leader_knows_lock() {
+fn etcd_failover_shows_that_rest_of_cluster_keeps_lock() {
     for width in WIDTHS {
         let diagram = draw("scenario=failover", width);
-        assert_eq!(row_of(&diagram, "knows A’s lock"), row_of(&diagram, "ollower"));
+        let name = if width < 600.0 { "Others" } else { "rest of cluster" };
+        let (row, failure) = (row_of(&diagram, name), x_at(&diagram, 40));
+        assert!(
+            texts(&diagram, "A’s lock").iter().any(|it| it.at.y == row && it.at.x > failure),
+            "{width} px"
+        );
+    }
+}
+
+#[test]
+fn moment_of_failover_is_magnified_and_shows_what_becomes_of_copy() {
+    for (query, copy) in
+        [("scenario=failover", "copied"), ("service=redis&scenario=failover", "the copy never")]
+    {
+        for width in WIDTHS {
+            let diagram = draw(query, width);
+            assert!(x_at(&diagram, 40) - x_at(&diagram, 20) > 40.0, "{query} at {width} px");
+            assert!(row_of(&diagram, "20 ms") > diagram.lanes.axis_y);
+            assert!(row_of(&diagram, copy) < diagram.lanes.lock.bottom());
+        }
+    }
+}
+
+#[test]
+fn majority_row_follows_number_of_keys() {
+    let diagram = draw(REDLOCK_CLOCK_JUMP, 1_080.0);
+    let row = row_of(&diagram, "majority");
+    assert_eq!(
+        ["nobody: A has only 2 of 5", "B has 3 of 5"].map(|it| row_of(&diagram, it)),
+        [row; 2]
+    );
+    assert_eq!(texts(&diagram, "thinks it still holds the lock").len(), 1);
+}
+
+#[test]
+fn fencing_shows_highest_token() {
+    for width in WIDTHS {
+        let diagram = draw("storage=fencing", width);
+        assert_eq!(row_of(&diagram, "no token yet"), row_of(&diagram, "highest"));
+        assert!(texts(&diagram, "34").iter().any(|it| it.at.y == row_of(&diagram, "highest")));
+    }
+}
+
+#[test]
+fn speech_bubbles_appear_only_during_playback() {
+    let scene = Scene::of(&Query::parse("").0, Placement::Page);
+    let axis = scene.axis(1_080.0);
+    let playhead = scene.story().playhead_at(scene.story().duration_ms, &axis);
+    let options = SceneOptions { playhead: Some(&playhead), ..SceneOptions::new(1_080.0, &axis) };
+    assert_eq!(texts(&scene.diagram(options), "Still mine!").len(), 1);
+    assert!(texts(&draw("", 1_080.0), "!").is_empty());
+}
+
+#[test]
+fn each_compared_run_has_its_own_headline() {
+    for query in ["compare=storage:fencing", "compare=pause:3"] {
+        let diagram = draw(query, 1_080.0);
+        let [upper, lower] = [
+            "B’s write is lost.",
+            if query.ends_with('3') { "Nothing is lost." } else { "B’s write is safe." },
+        ]
+        .map(|title| row_of(&diagram, title));
+        let storages = texts(&diagram, "Storage");
+        assert!(
+            storages[0].at.y < upper && upper < storages[1].at.y && storages[1].at.y < lower,
+            "{query}"
+        );
+    }
+}
+
+#[test]
+fn markers_of_menu_runs_stand_at_their_events() {
+    for run in menu_runs() {
+        let (query, steps) = (run.resolved.print(), verdict_of(&run).steps);
+        for width in [1_080.0, 358.0] {
+            let diagram = draw(&query, width);
+            assert_eq!(diagram.markers.len(), steps.len(), "{query}");
+            for (marker, step) in diagram.markers.iter().zip(&steps) {
+                let x = diagram.axis_left + diagram.axis.x(run.trace.events[step.event].at);
+                assert!(
+                    marker.area.inflated(32.0).intersects(Rect::new(x, 0.0, x, diagram.height)),
+                    "{query} at {width} px: {marker:?}, {x}"
+                );
+            }
+        }
+    }
+}
+
+#[test]
+fn neither_fencing_nor_dragging_moves_lane() {
+    let positions =
+        |Diagram { lanes, height, .. }| (lanes.lock, lanes.clients, lanes.storage, height);
+    for run in menu_runs().filter(|run| run.params().storage == StorageCheckKind::Unchecked) {
+        let params = *run.params();
+        for (placement, width) in [(Placement::Page, 1_080.0), (Placement::Embedded, 336.0)] {
+            let scene = |params: Params| Scene::of(&params.resolve().into(), placement);
+            let (before, query) = (scene(params).static_diagram(width), run.resolved.print());
+            let fenced = Params { storage: StorageCheckKind::Fencing, ..params };
+            assert_eq!(
+                positions(scene(fenced).static_diagram(width)),
+                positions(before.clone()),
+                "{query}"
+            );
+            for handle in handles(&run) {
+                for duration in [1, 20].map(Duration::from_secs) {
+                    let dragged = match handle.kind {
+                        HandleKind::Lease => Params { lease: duration, ..params },
+                        HandleKind::Pause => Params { pause: duration, ..params },
+                    };
+                    let drag = HandleDrag { handle, duration, axis: before.axis.clone() };
+                    let options = SceneOptions {
+                        drag: Some(&drag),
+                        ..SceneOptions::new(width, &before.axis)
+                    };
+                    assert_eq!(
+                        positions(scene(dragged).diagram(options)),
+                        positions(before.clone()),
+                        "{query}: {drag:?}",
+                        drag = (handle.kind, duration)
+                    );
+                }
+            }
+        }
     }
 }
 
@@ -224,6 +337,6 @@ fn etcd_failover_shows_that_new_leader_knows_lock() {
 fn holder_quiz_does_not_reveal_effect_of_failover() {
     let query = Query::parse("service=redis&scenario=failover&quiz=holder").0;
     let diagram =
-        Scene::of(&query, Placement::Page).static_or_quiz_diagram(query.view.quiz, 1_080.0);
-    assert!(texts(&diagram, "A’s lock").is_empty());
+        Scene::of(&query, Placement::Page).marked_or_quiz_diagram(query.view.quiz, 1_080.0);
+    assert!(["A’s lock", "cop"].iter().all(|part| texts(&diagram, part).is_empty()));
 }

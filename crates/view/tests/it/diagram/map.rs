@@ -10,7 +10,7 @@ use locksim_test_support::{
 use locksim_view::diagram::map::{
     CodeLine, Defense, Selection, StripLayout, client_code, storage_code,
 };
-use locksim_view::diagram::{Placement, Scene, Shape, titled_diagram};
+use locksim_view::diagram::{Placement, Rect, Scene, Shape, titled_diagram};
 use locksim_view::text::map::{describe_strip, headline, storage_state};
 
 /// Queries with a band that is narrower than a pixel, with many bands, and with the longest lines.
@@ -241,7 +241,7 @@ fn image_has_map_only_if_page_shows_it_and_no_text_is_clipped() {
         };
         assert_eq!(texts().any(|it| it.content.starts_with("lock = ")), has_map);
         for text in texts() {
-            let (left, _, right, bottom) = text.bounds();
+            let Rect { left, right, bottom, .. } = text.bounds();
             assert!(
                 0.0 <= left && right <= image.width && bottom <= image.height,
                 "{}",

@@ -11,9 +11,9 @@ const LONG_QUERY: &str =
 
 fn assert_same(one: &Scene, other: &Scene, input: &str) {
     let traces =
-        |it: &Scene| (it.run.trace.clone(), it.compared.as_ref().map(|it| it.trace.clone()));
+        |it: &Scene| (it.run.trace.clone(), it.compared.as_ref().map(|it| it.run.trace.clone()));
     assert!(traces(one) == traces(other), "{input}");
-    assert_eq!(one.verdict, other.verdict, "{input}");
+    assert_eq!((&one.verdict, one.title()), (&other.verdict, other.title()), "{input}");
 }
 
 #[test]
@@ -29,7 +29,7 @@ fn scene_is_same_whether_built_incrementally_or_directly() {
         while pending.advance(7) {}
         let worker_spec = SceneSpec::of(&Query::parse(&spec.query_string()).0);
         let incremental = pending
-            .finish(Placement::Page, |_| Some(worker_spec.verdict()))
+            .finish(Placement::Page, |_, _| Some(worker_spec.verdicts()))
             .expect("the verdict is available");
         assert_same(&incremental, &direct, &input);
         if let Some(quick) = Scene::try_quick(spec, Placement::Page) {

@@ -1,17 +1,18 @@
 //! Detection of layout defects in a diagram. The tests of `locksim-check` include this file too.
 
-use locksim_view::diagram::{ColorRole, Diagram, Shape, Text};
+use locksim_view::diagram::{ColorRole, Diagram, Point, Rect, Shape, StepMarker, Text};
 
 /// Returns the bounding box of a label's glyphs. It is slightly narrower than `Text::bounds`, which
 /// overestimates the width.
-fn glyph_bounds(text: &Text) -> (f64, f64, f64, f64) {
-    let (left, top, right, bottom) = text.bounds();
-    let inset = (right - left) * 0.035;
-    (left + inset, top, right - inset, bottom)
+fn glyph_bounds(text: &Text) -> Rect {
+    let bounds = text.bounds();
+    let inset = bounds.width() * 0.035;
+    Rect { left: bounds.left + inset, right: bounds.right - inset, ..bounds }
 }
 
-fn overlaps(one: (f64, f64, f64, f64), other: (f64, f64, f64, f64)) -> bool {
-    one.0 < other.2 - 1.0 && one.2 > other.0 + 1.0 && one.1 < other.3 - 1.0 && one.3 > other.1 + 1.0
+/// Returns whether two areas overlap by more than a pixel.
+fn overlaps(one: Rect, other: Rect) -> bool {
+    one.intersects(other.inflated(-1.0))
 }
 
 /// Returns whether the shape at `index` is an arrow shaft or an edge of an axis break.
@@ -24,22 +25,20 @@ fn is_arrow_or_axis_break(shapes: &[Shape], index: usize) -> bool {
 }
 
 /// Returns whether a polyline passes through `area`.
-fn crosses(points: &[(f64, f64)], area: (f64, f64, f64, f64)) -> bool {
+fn crosses(points: &[Point], area: Rect) -> bool {
     points.windows(2).any(|ends| {
-        let ((x, y), (dx, dy)) = (ends[0], (ends[1].0 - ends[0].0, ends[1].1 - ends[0].1));
-        let steps = (dx.hypot(dy) / 3.0).ceil().max(1.0);
-        let mut fractions = (0..=steps as u32).map(|step| f64::from(step) / steps);
-        fractions.any(|fraction| {
-            let (x, y) = (x + dx * fraction, y + dy * fraction);
-            overlaps((x, y, x, y), area)
-        })
+        let steps = (ends[0].distance(ends[1]) / 3.0).ceil().max(1.0);
+        let mut samples =
+            (0..=steps as u32).map(|step| ends[0].lerp(ends[1], f64::from(step) / steps));
+        samples.any(|point| overlaps(Rect::around(point, 0.0, 0.0), area))
     })
 }
 
 /// Returns a description of the first layout defect in a diagram, if any.
 ///
 /// A label must not be clipped or overlap another label, and a lane name must not extend into its
-/// lane. If `is_at_rest` is set, no circle, arrow or axis break may cover a label either.
+/// lane. A marker must be within the diagram. If `is_at_rest` is set, no marker, circle, arrow or axis
+/// break may cover a label either.
 pub fn find_layout_defect(diagram: &Diagram, is_at_rest: bool) -> Option<String> {
     let texts: Vec<&Text> = diagram
         .shapes
@@ -51,22 +50,33 @@ pub fn find_layout_defect(diagram: &Diagram, is_at_rest: bool) -> Option<String>
         .collect();
     for (index, text) in texts.iter().enumerate() {
         let area = glyph_bounds(text);
-        if !(area.0.is_finite() && area.1.is_finite()) {
+        if !(area.left.is_finite() && area.top.is_finite()) {
             return Some(format!("“{}” has no finite position", text.content));
         }
-        if area.0 < -1.0
-            || area.2 > diagram.width + 1.0
-            || area.1 < -1.0
-            || area.3 > diagram.height + 1.0
+        if area.left < -1.0
+            || area.right > diagram.width + 1.0
+            || area.top < -1.0
+            || area.bottom > diagram.height + 1.0
         {
             return Some(format!("“{}” is clipped", text.content));
         }
-        if area.0 < diagram.axis_left / 2.0 && area.2 > diagram.axis_left + 1.0 {
+        if area.left < diagram.axis_left / 2.0 && area.right > diagram.axis_left + 1.0 {
             return Some(format!("“{}” extends into its lane", text.content));
         }
         if let Some(other) = texts[..index].iter().find(|other| overlaps(area, glyph_bounds(other)))
         {
             return Some(format!("“{}” overlaps “{}”", text.content, other.content));
+        }
+    }
+    let frame = Rect::new(0.0, 0.0, diagram.width, diagram.height);
+    for StepMarker { number, area } in &diagram.markers {
+        if !frame.inflated(0.5 - area.width()).intersects(*area) {
+            return Some(format!("marker {number} is clipped"));
+        }
+        let is_covered =
+            |text: &&&Text| text.at != area.center() && overlaps(glyph_bounds(text), *area);
+        if let Some(text) = texts.iter().find(is_covered).filter(|_| is_at_rest) {
+            return Some(format!("marker {number} covers “{}”", text.content));
         }
     }
     // During playback, an in-flight message may pass over labels.
@@ -78,8 +88,8 @@ pub fn find_layout_defect(diagram: &Diagram, is_at_rest: bool) -> Option<String>
             continue;
         };
         let covers = |later: &Shape| match later {
-            Shape::Circle { center: (x, y), radius, .. } if *radius > 4.0 => {
-                overlaps((x - radius, y - radius, x + radius, y + radius), glyph_bounds(text))
+            Shape::Circle { center, radius, .. } if *radius > 4.0 => {
+                overlaps(Rect::around(*center, *radius, *radius), glyph_bounds(text))
             }
             _ => false,
         };

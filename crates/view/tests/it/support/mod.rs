@@ -1,6 +1,7 @@
 //! Shared helpers for the view tests.
 
 pub mod layout;
+pub mod menus;
 
 use locksim_analysis::{Run, explain};
 use locksim_params::ResolvedQuery;

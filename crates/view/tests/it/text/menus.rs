@@ -5,52 +5,11 @@ use std::mem::discriminant;
 
 use locksim_analysis::explanation::{Chain, Ending, StepKind};
 use locksim_analysis::{Run, explain};
-use locksim_model::{ServiceKind, StorageCheckKind, WorkloadKind};
-use locksim_params::presets::{ChoiceTracker, UserChoice};
-use locksim_params::{Keyword, Params, Scenario};
 use locksim_test_support::query_string;
+use locksim_view::text::{line_of_event, step_log};
 
+use crate::support::menus::{Column, menu_columns, menu_runs};
 use crate::support::verdict_of;
-
-/// The runs of one scenario, with or without fencing, on every service that allows that.
-struct Column {
-    name: String,
-    runs: Vec<Run>,
-}
-
-/// Returns what a visitor reaches by choosing a service, a workload and a scenario, and by then
-/// switching fencing on.
-fn menu_columns() -> Vec<Column> {
-    let mut columns = Vec::new();
-    for &workload in WorkloadKind::ALL {
-        for &scenario in Scenario::for_workload(workload) {
-            for storage in [StorageCheckKind::Unchecked, StorageCheckKind::Fencing] {
-                let choose = |&service: &ServiceKind| {
-                    let mut tracker = ChoiceTracker::default();
-                    let choices = [
-                        UserChoice::Service(service),
-                        UserChoice::Workload(workload),
-                        UserChoice::Scenario(scenario),
-                    ];
-                    let params = (choices.into_iter())
-                        .fold(Params::default(), |params, choice| tracker.apply(&params, choice));
-                    (params.supports_storage_check(storage))
-                        .then(|| Run::of(&Params { storage, ..params }.resolve()))
-                };
-                let name = [workload.keyword(), scenario.keyword(), storage.keyword()].join(", ");
-                columns.push(Column {
-                    name,
-                    runs: ServiceKind::ALL.iter().filter_map(choose).collect(),
-                });
-            }
-        }
-    }
-    columns
-}
-
-pub fn menu_runs() -> impl Iterator<Item = Run> {
-    menu_columns().into_iter().flat_map(|column| column.runs)
-}
 
 /// Runs with the same explanation share an entry, so that a reviewer reads it only once.
 #[test]
@@ -139,4 +98,22 @@ fn services_that_end_differently_have_different_mechanisms() {
         }
     }
     assert!(pairs > 100, "only {pairs} pairs of services end differently");
+}
+
+#[test]
+fn every_step_of_menu_run_has_line_of_log_at_its_time_or_summary() {
+    for run in menu_runs() {
+        let lines = step_log(&run);
+        for step in verdict_of(&run).steps {
+            let line = line_of_event(&lines, step.event).expect("the log has lines");
+            let query = query_string(run.params());
+            let is_summary = line.text.contains("the same way as");
+            assert!(
+                line.at == run.trace.events[step.event].at || is_summary,
+                "{query}: {} {}",
+                step.text,
+                line.text
+            );
+        }
+    }
 }

@@ -1,11 +1,15 @@
 //! Tests of the table that shows the outcome for each service and scenario.
 
-use locksim_analysis::table::{best_storage_check, column_params, rows};
+use locksim_analysis::table::{
+    Assumption, TableCheck, assumption, best_storage_check, cells, column_params, rows,
+    run_for_cell,
+};
 use locksim_model::OutcomeClass::Protected;
-use locksim_model::{ServiceKind, StorageCheckKind};
-use locksim_params::Params;
+use locksim_model::{Duration, FaultKind, Outcome, OutcomeClass, ServiceKind, StorageCheckKind};
+use locksim_params::{Params, RenewalChoice, Resolved, Scenario};
 use locksim_test_support::run;
 use locksim_view::text::outcome_label;
+use locksim_view::text::table::column_check;
 
 #[test]
 fn table_matches_expected_outcomes_with_default_durations() {
@@ -27,4 +31,47 @@ fn table_matches_expected_outcomes_with_default_durations() {
         );
         assert!(classes(best_storage_check(&lock)).all(|class| class >= Protected), "{service:?}");
     }
+}
+
+#[test]
+fn service_without_tokens_says_so_and_stays_unprotected() {
+    let params = Params::default();
+    for check in [TableCheck::Fencing, TableCheck::FencedReads] {
+        let cell = |service| *run_for_cell(&params, service, Scenario::Pause, check).params();
+        assert_eq!(column_check(&params, ServiceKind::Redlock, check).as_deref(), Some("no token"));
+        assert_eq!(cell(ServiceKind::Redlock).storage, StorageCheckKind::Unchecked);
+        assert_eq!(column_check(&params, ServiceKind::Etcd, check).as_deref(), Some("token"));
+        assert_eq!(cell(ServiceKind::Etcd).fence_reads, check == TableCheck::FencedReads);
+    }
+}
+
+#[test]
+fn every_footnote_is_used_and_its_assumption_decides_its_cells() {
+    let mut used = Vec::new();
+    for (service, scenario) in cells() {
+        let cell = run_for_cell(&Params::default(), service, scenario, TableCheck::Unchecked);
+        let Some(assumption) = assumption(&cell) else { continue };
+        let mut without = *cell.to_custom().params();
+        match assumption {
+            Assumption::NoRenewal | Assumption::RenewsUntilWrite => {
+                without.renew = RenewalChoice::On
+            }
+            Assumption::IgnoresExpiry => without.abort_on_lease_loss = true,
+            Assumption::BareMajority => {
+                without.faults = without
+                    .faults
+                    .filter_map(|_, fault| (fault.kind != FaultKind::Partition).then_some(fault))
+            }
+            Assumption::LaggingReplica => without.lag = Duration::ZERO,
+        }
+        let loses = |run: Resolved| Outcome::of(run.setup()).class() == OutcomeClass::Corrupted;
+        assert!(
+            loses(cell) && !loses(without.resolve()),
+            "{service:?}, {scenario:?}: {assumption:?}"
+        );
+        if !used.contains(&assumption) {
+            used.push(assumption);
+        }
+    }
+    assert_eq!(used.len(), 5, "{used:?}");
 }

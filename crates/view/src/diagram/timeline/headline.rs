@@ -1,0 +1,45 @@
+//! Draws the headline of each run of a comparison below that run's storage.
+
+use super::Layout;
+use super::lanes::Lane;
+use crate::diagram::geometry::Point;
+use crate::diagram::metrics::wrap;
+use crate::diagram::palette::ColorRole;
+use crate::diagram::shape::{Shape, Text};
+use crate::text::Verdict;
+
+/// The distance between two lines, as a multiple of the font size.
+const LINE_HEIGHT: f64 = 1.3;
+
+/// The title of a verdict, wrapped to the width of the time axis.
+pub struct Headline {
+    lines: Vec<String>,
+    font_size: i32,
+    color: ColorRole,
+    /// The height in pixels. A narrow diagram always has room for two lines, so that a longer title
+    /// does not move the run below it.
+    pub height: f64,
+}
+
+impl Headline {
+    /// Wraps the title for a diagram that is `width` pixels wide.
+    pub fn new(verdict: &Verdict, width: f64, layout: Layout) -> Headline {
+        let (font_size, min_lines) = if layout.is_wide() { (17, 1) } else { (14, 2) };
+        let lines = wrap(&verdict.title, font_size, true, width - layout.sizes().gutter - 2.0);
+        let color = if verdict.is_failure { ColorRole::Danger } else { ColorRole::Foreground };
+        let height =
+            (lines.len().max(min_lines) as f64 * LINE_HEIGHT * f64::from(font_size)).ceil();
+        Headline { lines, font_size, color, height }
+    }
+
+    /// Returns the lines, starting at `left` and centered vertically in `lane`.
+    pub fn shapes(self, left: f64, lane: Lane) -> impl Iterator<Item = Shape> {
+        let Headline { lines, font_size, color, .. } = self;
+        let step = LINE_HEIGHT * f64::from(font_size);
+        let first = lane.middle() - step * (lines.len() as f64 - 1.0) / 2.0;
+        (0..).zip(lines).map(move |(index, line)| {
+            let at = Point::new(left, first + f64::from(index) * step);
+            Shape::Text(Text { is_bold: true, ..Text::new(line, at, font_size, color) })
+        })
+    }
+}

@@ -1,0 +1,129 @@
+//! The step log, in which the steps of the explanation are marked.
+
+use std::sync::Arc;
+
+use leptos::prelude::*;
+use locksim_model::Time;
+use locksim_view::diagram::Scene;
+use locksim_view::text::{
+    LogLine, facts, format_duration, format_instant, line_of_event, nowrap_duration, status_at,
+    step_log,
+};
+
+use crate::app::browser;
+use crate::app::context::{use_drag, use_playback, use_player, use_quiz, use_run, use_timeline};
+
+/// The log, with the state of the run at the playhead and the legend of the diagram.
+#[component]
+pub fn Log() -> impl IntoView {
+    let (run, timeline, drag, quiz) = (use_run(), use_timeline(), use_drag(), use_quiz());
+    // Rebuilding the list for every position of a handle would cost frames.
+    let scene = Memo::new_with_compare(
+        move |previous: Option<&Arc<Scene>>| {
+            previous.filter(|_| drag.is_pointer_down()).cloned().unwrap_or_else(|| run.scene())
+        },
+        |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),
+    );
+    let now = Memo::new(move |_| timeline.frame().playhead.as_ref().map(|playhead| playhead.now));
+    let state = move || match now.get() {
+        Some(now) if !run.scene().run.is_client_view => {
+            format!(
+                "{}: {}",
+                format_duration(now.since(Time::ZERO)),
+                status_at(&run.scene().run, now)
+            )
+        }
+        Some(_) | None => "Select a step to jump to it.".into(),
+    };
+    view! {
+        // The log would reveal the answer to a quiz question.
+        <section class="steps" aria-label="Step log" hidden=move || run.is_pending() || quiz.open_question().is_some()>
+            <header><h2>"Step log"</h2><PlaybackOptions /></header>
+            <p class="current-state js">{state}</p>
+            {move || view! { <Entries scene=scene.get() now /> }}
+            <div inner_html=include_str!("../../../assets/legend.html")></div>
+        </section>
+    }
+}
+
+/// The log entries of a run, followed by a summary of its most important facts.
+#[component]
+fn Entries(
+    scene: Arc<Scene>,
+    /// The time of the playhead, or `None` if the whole run is displayed.
+    now: Memo<Option<Time>>,
+) -> impl IntoView {
+    let playback = use_playback();
+    let lines = step_log(&scene.run);
+    // Client A cannot know the facts of the whole run.
+    let facts = if scene.run.is_client_view { Vec::new() } else { facts(&scene.run.trace, &lines) };
+    let facts = facts.into_iter().map(|fact| view! { <li>{fact}</li> }).collect_view();
+    let times: Vec<Time> = lines.iter().map(|line| line.at).collect();
+    // The time of the last step before the playhead.
+    let current = Memo::new(move |_| {
+        let now = now.get()?;
+        times[..times.partition_point(|&at| at <= now)].last().copied()
+    });
+    let marked: Vec<Option<u32>> = (scene.verdict.steps.iter())
+        .map(|step| line_of_event(&lines, step.event).map(|line| line.number))
+        .collect();
+    let loss = scene.run.last_lost_update().map(|loss| loss.event);
+    let entry = move |LogLine { number, at, text, event_index, .. }| {
+        let seek = move |_| {
+            playback.seek(at);
+            browser::scroll_into_view(".diagram");
+        };
+        let class = move || match current.get() {
+            Some(current) if current == at => "current",
+            Some(current) if current < at => "later",
+            _ if Some(event_index) == loss => "bad",
+            _ => "",
+        };
+        let markers = (1_u8..).zip(&marked).filter(|(_, line)| **line == Some(number));
+        let markers = markers.map(|(step, _)| view! { <b class="marker" data-step=step></b> });
+        view! {
+            <li class=class aria-current=move || (current.get() == Some(at)).then_some("step")>
+                <button data-id=format!("line-{number}") on:click=seek>
+                    <time>{nowrap_duration(&format_instant(at))}</time>
+                    <span>{markers.collect_view()}{text}</span>
+                </button>
+            </li>
+        }
+    };
+    view! {
+        <ol class="log">{lines.into_iter().map(entry).collect_view()}</ol>
+        <ul class="facts">{facts}</ul>
+    }
+}
+
+/// The playback speeds, as multiples of the normal speed.
+const SPEEDS: [(f64, &str); 5] =
+    [(0.25, "0.25×"), (0.5, "0.5×"), (1.0, "1×"), (2.0, "2×"), (4.0, "4×")];
+
+/// The speed and repeat controls.
+#[component]
+fn PlaybackOptions() -> impl IntoView {
+    let player = use_player();
+    let speed = |(index, (factor, name)): (usize, (f64, &'static str))| {
+        view! { <option value=index.to_string() selected=factor == 1.0>{name}</option> }
+    };
+    // Options are identified by index, because parsing floats would add 12 kB to the binary.
+    let choose = move |index: String| {
+        let chosen = index.parse().ok().and_then(|index: usize| SPEEDS.get(index));
+        player.set_speed(chosen.map_or(1.0, |(factor, _)| *factor));
+    };
+    view! {
+        <p class="playback-options js">
+            <label>
+                "Speed "
+                <select data-id="speed" on:change:target=move |event| choose(event.target().value())>
+                    {SPEEDS.into_iter().enumerate().map(speed).collect_view()}
+                </select>
+            </label>
+            <label>
+                <input type="checkbox" data-id="repeat" on:change:target=move |event| player.set_repeats(event.target().checked()) />
+                " Repeat"
+            </label>
+        </p>
+    }
+}

@@ -1,0 +1,46 @@
+//! The frame that every panel has: a title and a close button.
+
+use leptos::prelude::*;
+
+use crate::app::context::{use_panels, use_quiz, use_tools, use_url};
+use crate::app::controllers::tools::Tool;
+use crate::app::lazy::views::{Chunk, Lazy};
+use crate::app::state::panels::Panel;
+
+/// The title and the close button of a panel or dialog.
+#[component]
+pub fn PanelHeader(title: &'static str, #[prop(into)] on_close: Callback<()>) -> impl IntoView {
+    view! {
+        <header>
+            <h2 tabindex="-1">{title}</h2>
+            <button class="remove" aria-label="Close" title="Close (Escape)" on:click=move |_| on_close.run(())>"×"</button>
+        </header>
+    }
+}
+
+/// The panels that edit the run, of which at most one is open.
+#[component]
+pub fn Panels() -> impl IntoView {
+    view! {
+        <LazyPanel panel=Panel::Options chunk=Chunk::Options />
+        <LazyPanel panel=Panel::Faults chunk=Chunk::Faults />
+        <LazyPanel panel=Panel::Compare chunk=Chunk::Compare />
+    }
+}
+
+/// A panel whose code is fetched when it is first opened.
+#[component]
+fn LazyPanel(panel: Panel, chunk: Chunk) -> impl IntoView {
+    let (url, quiz, panels, tools) = (use_url(), use_quiz(), use_panels(), use_tools());
+    // A panel would reveal an outcome that is still hidden.
+    let is_open = Memo::new(move |_| {
+        panels.is_open(panel) && !url.is_client_view() && quiz.open_question().is_none()
+    });
+    let tool = Tool::Panel(panel);
+    view! {
+        <section class="panel" aria-label=tool.name() hidden=move || !is_open.get() || url.is_presenting()>
+            <PanelHeader title=tool.name() on_close=move || tools.switch_off(tool) />
+            <Lazy chunk is_wanted=is_open />
+        </section>
+    }
+}

@@ -1,0 +1,129 @@
+//! Switches the tools of the Tools menu on and off, and moves the focus to match.
+
+use leptos::prelude::*;
+use locksim_params::{Quiz, QuizSubject};
+use locksim_view::diagram::Placement;
+
+use super::navigator::Navigator;
+use super::playback::Playback;
+use crate::app::browser;
+use crate::app::state::panels::{Panel, PanelState};
+use crate::app::state::quiz::QuizState;
+use crate::app::state::url::UrlState;
+
+/// A tool that stays on until the user switches it off.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Tool {
+    Panel(Panel),
+    Map,
+    ClientView,
+    Quiz,
+}
+
+impl Tool {
+    /// Returns the label of the tool's button, which is also its `data-id`.
+    pub fn name(self) -> &'static str {
+        match self {
+            Tool::Panel(Panel::Options) => "Options",
+            Tool::Panel(Panel::Faults) => "Faults",
+            Tool::Panel(Panel::Compare) => "Compare",
+            Tool::Map => "Failure map",
+            Tool::ClientView => "See it as A",
+            Tool::Quiz => "Guess first",
+        }
+    }
+}
+
+/// The controller behind the Tools menu, the close buttons and Escape.
+#[derive(Clone, Copy)]
+pub struct Tools {
+    url: UrlState,
+    quiz: QuizState,
+    panels: PanelState,
+    navigator: Navigator,
+    playback: Playback,
+}
+
+impl Tools {
+    /// Creates the controller from the state in the Leptos context.
+    pub fn from_context() -> Tools {
+        Tools {
+            url: expect_context(),
+            quiz: expect_context(),
+            panels: expect_context(),
+            navigator: expect_context(),
+            playback: expect_context(),
+        }
+    }
+
+    pub fn is_on(self, tool: Tool) -> bool {
+        match tool {
+            Tool::Panel(panel) => self.panels.is_open(panel),
+            Tool::Map => self.url.query().shows_map(),
+            Tool::ClientView => self.url.is_client_view(),
+            Tool::Quiz => self.quiz.open_question().is_some(),
+        }
+    }
+
+    /// Returns whether the outcome is hidden from the user. Every other tool would reveal it.
+    pub fn hides_outcome(self) -> bool {
+        self.is_on(Tool::ClientView) || self.is_on(Tool::Quiz)
+    }
+
+    pub fn switch_on(self, tool: Tool) {
+        let target = match tool {
+            Tool::Panel(panel) => {
+                self.panels.open(panel);
+                ".panel:not([hidden]) > header h2"
+            }
+            Tool::Map => {
+                self.url.update_view(|view| view.map = true);
+                ".map-slot > header h2"
+            }
+            Tool::ClientView | Tool::Quiz => {
+                self.panels.close_all();
+                self.navigator.edit_view(|view| match tool {
+                    Tool::Quiz => view.quiz = Some(Quiz { subject: QuizSubject::Stored, at: None }),
+                    _ => view.client_view = true,
+                });
+                self.playback.reveal();
+                "#simulator .play"
+            }
+        };
+        let is_page = self.url.place() == Placement::Page;
+        request_animation_frame(move || {
+            // An embedded figure must not scroll its host page.
+            browser::focus_in_place(target);
+            let panel = browser::find(".panel:has(h2:focus)").filter(|_| is_page);
+            match panel {
+                Some(panel)
+                    if browser::find(".diagram")
+                        .is_some_and(|it| browser::is_above(&it, &panel)) =>
+                {
+                    panel.scroll_into_view()
+                }
+                _ if is_page => browser::scroll_into_view(target),
+                _ => {}
+            }
+        });
+    }
+
+    /// Switches a tool off, and returns the focus to where it was switched on.
+    pub fn switch_off(self, tool: Tool) {
+        match tool {
+            Tool::Panel(panel) => self.navigator.close_panel(panel),
+            Tool::Map => self.url.update_view(|view| view.map = false),
+            Tool::ClientView => self.navigator.edit_view(|view| view.client_view = false),
+            Tool::Quiz => self.navigator.edit_view(|view| view.quiz = None),
+        }
+        let id = if self.url.place() == Placement::Page { "Tools" } else { tool.name() };
+        request_animation_frame(move || browser::focus(&format!("[data-id='{id}']")));
+    }
+
+    /// Closes the open panel or, if there is none, the map. Returns whether either was open.
+    pub fn close_topmost(self) -> bool {
+        let map = Some(Tool::Map).filter(|&map| self.is_on(map) && self.url.offers("tools"));
+        let open = self.panels.current().map(Tool::Panel).filter(|_| !self.hides_outcome());
+        open.or(map).map(|tool| self.switch_off(tool)).is_some()
+    }
+}
