@@ -45,14 +45,25 @@ pub struct Figure {
 }
 
 impl Figures {
+    /// Adds a compact diagram, for a list with many figures.
     pub fn add(&self, query: &'static str) -> Figure {
-        let scene = Scene::of(&Query::parse(query).0, Placement::Sidebar);
+        self.add_file("", query, Placement::Sidebar)
+    }
+
+    /// Adds a diagram at its full height, for the column beside the article's text.
+    fn add_to_article(&self, query: &'static str) -> Figure {
+        self.add_file("article-", query, Placement::Lesson)
+    }
+
+    fn add_file(&self, prefix: &str, query: &'static str, placement: Placement) -> Figure {
+        let scene = Scene::of(&Query::parse(query).0, placement);
         let name = if query.is_empty() {
             "default".into()
         } else {
-            query.replace(['=', '&', '.', ':', '~'], "-")
+            query.replace(['=', '&', '.', ',', ':', '~'], "-")
         };
-        let (file, diagram) = (format!("runs/{name}.svg"), scene.static_diagram(FIGURE_WIDTH));
+        let (file, diagram) =
+            (format!("runs/{prefix}{name}.svg"), scene.static_diagram(FIGURE_WIDTH));
         self.0.borrow_mut().insert(file.clone(), adaptive_svg_file(&diagram, &scene.alt_text()));
         Figure { query, scene, file, height: diagram.height }
     }

@@ -19,8 +19,11 @@ pub fn InlineFigure(
     /// rejected write.
     #[prop(optional)]
     autoplay: bool,
+    /// The placement, which selects the diagram's layout.
+    #[prop(default = Placement::Sidebar)]
+    placement: Placement,
 ) -> impl IntoView {
-    context::provide(&query.get_untracked().print(), Placement::Sidebar);
+    context::provide(&query.get_untracked().print(), placement);
     let (url, run, player) = (use_url(), use_run(), use_player());
     let (timeline, playback) = (use_timeline(), use_playback());
     Effect::new(move |has_shown: Option<()>| {

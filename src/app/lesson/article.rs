@@ -2,8 +2,9 @@
 
 use leptos::prelude::*;
 use locksim_params::{Query, ResolvedQuery};
+use locksim_view::diagram::Placement;
 use wasm_bindgen::JsCast as _;
-use web_sys::Element;
+use web_sys::{Element, ScrollIntoViewOptions, ScrollLogicalPosition};
 
 use crate::app::browser;
 use crate::app::components::inline_figure::InlineFigure;
@@ -18,6 +19,10 @@ pub fn connect_links() {
         let section = link.closest(".pair").ok().flatten();
         browser::set_aria_current(section.as_ref(), link);
         if let Some(figure) = section.and_then(|section| section.query_selector(".live").ok()?) {
+            // On a low screen, the figure is not pinned, so it may be out of view.
+            let options = ScrollIntoViewOptions::new();
+            options.set_block(ScrollLogicalPosition::Nearest);
+            figure.scroll_into_view_with_scroll_into_view_options(&options);
             show_inline_figure(figures, figure, Query::parse(query).0);
         }
     });
@@ -35,7 +40,12 @@ fn show_inline_figure(figures: MountedFigures, figure: Element, query: ResolvedQ
     let run = RwSignal::new(Query::parse(&before).0);
     figure.set_text_content(None);
     figures.update_value(|figures| figures.push((figure.clone(), run)));
-    mount_to(figure.unchecked_into(), move || view! { <InlineFigure query=run autoplay=true /> })
-        .forget();
+    // A figure that is pinned above its text has to leave room for that text.
+    let is_above_text = figure
+        .parent_element()
+        .is_some_and(|section| section.client_width() == figure.client_width());
+    let placement = if is_above_text { Placement::Sidebar } else { Placement::Lesson };
+    let view = move || view! { <InlineFigure query=run autoplay=true placement /> };
+    mount_to(figure.unchecked_into(), view).forget();
     run.set(query);
 }
