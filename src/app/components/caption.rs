@@ -26,7 +26,7 @@ const REPLAY_ICON: &str = "M10 3a7 7 0 1 0 7 7h-2.6A4.4 4.4 0 1 1 10 5.6V9l6-4.6
 pub fn Caption(
     /// The text that replaces the reason of the verdict, if any.
     #[prop(optional, into)]
-    takeaway: Signal<Option<&'static str>>,
+    takeaway: Signal<Option<String>>,
     /// Further buttons.
     #[prop(optional)]
     children: Option<Children>,
@@ -38,14 +38,11 @@ pub fn Caption(
     let explanation = move || match (quiz.answered(), takeaway.get()) {
         _ if run.is_pending() => String::new(),
         (Some((question, answer)), None) => feedback(&question.puzzle, answer),
-        (Some((question, answer)), Some(takeaway)) => {
-            let is_correct = answer == question.puzzle.correct_answer;
-            [if is_correct { "Correct. " } else { "Incorrect. " }, takeaway].concat()
-        }
+        (Some(_), Some(takeaway)) => takeaway,
         _ if !shows_whole_run() => String::new(),
         (None, takeaway) if quiz.open_question().is_none() => {
             let plain = || Some(verdict(run, player)).filter(|verdict| verdict.steps.is_empty());
-            takeaway.map(String::from).or_else(|| Some(plain()?.reason())).unwrap_or_default()
+            takeaway.or_else(|| Some(plain()?.reason())).unwrap_or_default()
         }
         // The other pages show an introduction above the timeline.
         _ if url.place() == Placement::Embedded => {

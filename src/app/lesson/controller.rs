@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use leptos::prelude::*;
-use locksim_view::course::{Activity, Control, LessonPosition, LessonQuery};
+use locksim_params::ResolvedQuery;
+use locksim_view::course::{Activity, LessonPosition, LessonQuery, grade_prediction};
 use locksim_view::diagram::Scene;
 
 use crate::app::browser;
@@ -80,6 +81,17 @@ impl Lesson {
             || self.activity().is_short_of_goal(&self.run.scene().run)
     }
 
+    /// Returns what the current run teaches, after the feedback on the reader's answer, if any.
+    pub fn takeaway(self) -> Option<String> {
+        let takeaway = self.activity().takeaway(&self.run.scene().run)?;
+        Some(match self.quiz.answered() {
+            Some((question, answer)) => {
+                format!("{} {takeaway}", grade_prediction(&question.puzzle, answer))
+            }
+            None => takeaway.into(),
+        })
+    }
+
     fn query(self) -> LessonQuery {
         let view = self.url.query().view;
         LessonQuery { position: self.position(), theme: view.theme, present: view.present }
@@ -100,13 +112,16 @@ impl Lesson {
 
     fn show(self, position: LessonPosition) {
         self.position.set(position);
-        let query = self.activity().opening_query().unwrap_or_default();
-        self.navigator.open(*query);
-        if let Activity::Experiment { control: Control::PauseSlider(range), .. } = self.activity() {
-            let longest = query.run().edit(|params| params.pause = *range.end());
+        self.show_run(&self.activity().opening_query().unwrap_or_default());
+        self.rewind_slides();
+    }
+
+    /// Shows a run of the current step. All runs of a slider share one time scale.
+    fn show_run(self, query: &ResolvedQuery) {
+        self.navigator.open(**query);
+        if let Some(longest) = self.activity().longest_slider_run() {
             self.timeline.keep_scale_of(Arc::new(Scene::new(longest)));
         }
-        self.rewind_slides();
     }
 
     /// Returns whether each keyframe is a slide. An experiment has two slides: its start and its goal.
@@ -122,9 +137,9 @@ impl Lesson {
     }
 
     /// Shows the end of the step, as if the reader had done what it asks for.
-    fn conclude(self) {
+    pub fn conclude(self) {
         if let Some(example) = self.activity().conclusion() {
-            self.navigator.open(*example.query());
+            self.show_run(&example.query());
         }
     }
 

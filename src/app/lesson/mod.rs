@@ -6,7 +6,9 @@ mod controller;
 use controller::Lesson;
 use leptos::prelude::*;
 use locksim_params::schema;
-use locksim_view::course::{Activity, Control, LessonPosition, NUMBERED_CHAPTERS, TAKEAWAYS};
+use locksim_view::course::{
+    Activity, Control, Example, LessonPosition, NUMBERED_CHAPTERS, Protection, TAKEAWAYS,
+};
 use locksim_view::diagram::Placement;
 use locksim_view::text::format_duration;
 use web_sys::HtmlElement;
@@ -18,7 +20,7 @@ use crate::app::components::map::SingleStrip;
 use crate::app::components::run_view::{Notices, RunView, init_page};
 use crate::app::components::site_frame;
 use crate::app::components::slides::{PresentButton, SlideControls};
-use crate::app::context::{use_navigator, use_run, use_url};
+use crate::app::context::{use_navigator, use_url};
 use crate::app::state::url::Change;
 
 /// Replaces the content of `root` with the lesson.
@@ -33,11 +35,11 @@ pub fn LessonPage(query: String) -> impl IntoView {
     init_page("", Placement::Lesson);
     site_frame::init();
     Effect::new(article::connect_links);
-    let (url, run, lesson) = (use_url(), use_run(), Lesson::start(&query));
-    let text = move || lesson.activity().takeaway(&run.scene().run);
-    // The map's takeaway is about all runs, so it goes above the map instead of into the verdict.
+    let (url, lesson) = (use_url(), Lesson::start(&query));
+    // The map's takeaway is about all runs, so it goes above the map, and the verdict stands alone.
     let shows_map = move || url.query().shows_map();
-    let takeaway = Signal::derive(move || text().filter(|_| !shows_map()));
+    let takeaway =
+        Signal::derive(move || if shows_map() { Some(String::new()) } else { lesson.takeaway() });
     let is_summary = move || matches!(lesson.activity(), Activity::Summary);
     let controls = (move || control(lesson.activity())).into_any();
     view! {
@@ -45,7 +47,7 @@ pub fn LessonPage(query: String) -> impl IntoView {
         <div class="lesson">
             <Heading lesson />
             <p class="premise" aria-live="polite">{move || lesson.position().step().premise}</p>
-            <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(text)}</p>
+            <p class="puzzle-status" role="status" hidden=move || !shows_map()>{move || shows_map().then(|| lesson.takeaway())}</p>
             <div class="tools" hidden=is_summary><RunView controls><Caption takeaway /></RunView></div>
             {move || is_summary().then(Summary)}
             <StepNavigation lesson />
@@ -94,13 +96,13 @@ fn control(activity: &'static Activity) -> Option<impl IntoView> {
     let (url, navigator) = (use_url(), use_navigator());
     let control = match control {
         Control::Switch(label) => {
-            let is_on = Signal::derive(move || url.run() == *goal.query().run());
+            let is_on = Signal::derive(move || goal.is_run(&url.run()));
             let on_change = Callback::new(move |is_on| {
                 navigator.open(*if is_on { goal } else { start }.query())
             });
             view! { <Switch label is_on on_change /> }.into_any()
         }
-        Control::PauseSlider(range) => {
+        Control::PauseSlider(range) | Control::ToleranceSlider { range, .. } => {
             let (key, pause) = (&schema::PAUSE, move || url.query().params.pause);
             view! {
                 <label for="pause-slider">"Pause"</label>
@@ -118,30 +120,59 @@ fn control(activity: &'static Activity) -> Option<impl IntoView> {
             }
             .into_any()
         }
+        Control::Choice(protections) => view! { <Choice protections goal /> }.into_any(),
         &Control::Strip(site) => view! { "Pause" <SingleStrip site /> }.into_any(),
         Control::Map { .. } => return None,
     };
     Some(view! { <div class="step-control">{control}</div> })
 }
 
-/// The bar with Back and Next. Next is emphasized once the reader has done what the step asks for.
+/// One button for each protection. The chosen one is marked as right or wrong.
+#[component]
+fn Choice(protections: &'static [Protection], goal: &'static Example) -> impl IntoView {
+    let (url, navigator) = (use_url(), use_navigator());
+    let button = move |Protection { label, example }: &'static Protection| {
+        let is_chosen = move || example.is_run(&url.run());
+        let mark = if goal.is_run(example.query().run()) { "right" } else { "wrong" };
+        view! {
+            <button aria-pressed=move || is_chosen().to_string() data-mark=move || is_chosen().then_some(mark) on:click=move |_| navigator.open(*example.query())>
+                {*label}
+            </button>
+        }
+    };
+    view! { <div class="answers" role="group" aria-label="Protections">{protections.iter().map(button).collect_view()}</div> }
+}
+
+/// The bar with Back and Next. Until the reader has done what the step asks for, Next is replaced by
+/// Show me, which does it. After the last step, it leads to the exercises.
 #[component]
 fn StepNavigation(lesson: Lesson) -> impl IntoView {
     let url = use_url();
+    // A step stays finished while the reader goes on trying its control.
+    let finished_step = Memo::new(move |previous: Option<&Option<LessonPosition>>| {
+        let position = Some(lesson.position());
+        position.filter(|_| previous == Some(&position) || !lesson.is_unfinished())
+    });
+    let is_finished = move || finished_step.read().is_some();
+    let is_last = move || lesson.position().next().is_none();
     let go = move |neighbor: fn(LessonPosition) -> Option<LessonPosition>| {
         let Some(position) = neighbor(lesson.position()) else { return };
-        // The button keeps the focus unless it becomes disabled or may scroll out of view.
+        // The button keeps the focus unless it becomes unavailable or may scroll out of view.
         if neighbor(position).is_none() || window().scroll_y() != Ok(0.0) {
             browser::focus(".chapter h1");
         }
         lesson.open(position);
     };
+    let advance = move |_| if is_finished() { go(LessonPosition::next) } else { lesson.conclude() };
     view! {
         <nav class="step-navigation" aria-label="Steps">
             <button class="btn" data-id="back" disabled=move || lesson.position().previous().is_none() on:click=move |_| go(LessonPosition::previous)>"Back"</button>
             <a data-id="open" href=move || ["./?", &url.query().print()].concat()>"Open in the simulator"</a>
             <PresentButton on_enter=move || lesson.rewind_slides() />
-            <button class="btn forward" class:primary=move || !lesson.is_unfinished() data-id="forward" disabled=move || lesson.position().next().is_none() on:click=move |_| go(LessonPosition::next)>"Next"</button>
+            <button class="btn forward" class:primary=is_finished data-id="forward" hidden=is_last on:click=advance>
+                {move || if is_finished() { "Next" } else { "Show me" }}
+            </button>
+            <a class="btn forward primary" href="exercises.html" hidden=move || !is_last()>"Start the exercises"</a>
         </nav>
     }
 }
@@ -157,11 +188,12 @@ fn Summary() -> impl IntoView {
     view! {
         <div class="summary">
             <ol>{takeaways}</ol>
-            <p class="row">
-                {LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS).map(chapter_link).collect_view()}
-                <a href="exercises.html">"Try the exercises"</a>
-                <a href="check.html">"Check your own lock"</a>
+            <p>
+                "Next, break and fix locks yourself in " <a href="exercises.html">"the exercises"</a>
+                ", change any setting in " <a href="./">"the simulator"</a>
+                ", or " <a href="check.html">"check your own lock"</a> "."
             </p>
+            <p class="row">{LessonPosition::chapter_starts().skip(NUMBERED_CHAPTERS).map(chapter_link).collect_view()}</p>
         </div>
     }
 }

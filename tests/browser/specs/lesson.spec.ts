@@ -13,6 +13,7 @@ import {
 } from "../simulator";
 
 const next = (page: Page) => page.getByRole("button", { name: "Next", exact: true });
+const showMe = (page: Page) => page.getByRole("button", { name: "Show me", exact: true });
 const title = (page: Page) => page.getByRole("heading", { level: 1 });
 const takeaway = (page: Page) => page.locator("#simulator .explanation");
 
@@ -21,15 +22,26 @@ async function openLesson(page: Page, query = "") {
   await expect(diagram(page)).toBeVisible();
 }
 
-/** Does what the premise of the current step says, by keyboard, or answers its question. */
-async function followInstruction(page: Page) {
+/**
+ * Does what the premise of the current step says, by keyboard, or answers its question. A choice
+ * calls `check` after each of its protections.
+ */
+async function followInstruction(page: Page, check: () => Promise<void>) {
   const [premise, answers] = [await page.locator(".premise").innerText(), page.locator(".answers button")];
   if (premise.includes("fewest defenses")) await page.getByRole("button", { name: "Compare-and-set" }).press("Enter");
   else if (premise.includes("Turn on")) await page.getByRole("switch").press("Space");
+  else if (premise.includes("longest pause"))
+    for (let step = 0; step < 6; step++) await page.getByRole("slider").press("ArrowLeft");
   else if (premise.includes("Drag the slider")) await page.getByRole("slider").press("End");
   else if (premise.includes("red band")) await page.getByRole("slider").press("PageDown");
   else if (premise.includes("what really happened"))
     await page.getByRole("button", { name: "Show what really happened" }).press("Enter");
+  else if (premise.includes("Choose the"))
+    for (const answer of await answers.all()) {
+      await answer.press("Enter");
+      await expect(answer).toHaveAttribute("aria-pressed", "true");
+      await check();
+    }
   else if (await answers.count()) await answers.first().press("Enter");
   while (await page.locator(".lk.playing").count()) await page.locator("#simulator .play").press("ArrowRight");
   await expect(next(page), "the instruction reaches the step's goal").toHaveClass(/primary/);
@@ -42,19 +54,24 @@ async function walk(page: Page, check: () => Promise<void>) {
   async function visit(progress: string) {
     await expect(page.locator(".chapter button")).toHaveText(progress);
     await check();
-    await followInstruction(page);
+    await followInstruction(page, check);
     await check();
     await next(page).press("Enter");
   }
   await openLesson(page);
-  for (let step = 1; step < 20; step++) await visit(`${step} of 20`);
+  for (let step = 1; step < 22; step++) await visit(`${step} of 22`);
   await expect(title(page)).toBeFocused();
   await expect(page.locator(".summary li")).toHaveCount(3);
   expect(await axeViolations(page, "#simulator")).toEqual([]);
-  await page.getByRole("link", { name: "Side chapter" }).press("Enter");
-  await expect(title(page)).toBeFocused();
-  for (const progress of ["Extra 1 of 2", "Extra 2 of 2"]) await visit(progress);
-  await expect(page).toHaveURL(/step=summary$/);
+  for (const [chapter, steps] of [
+    ["Every pause on one map", ["Extra 1 of 1"]],
+    ["Leader election", ["Extra 1 of 2", "Extra 2 of 2"]],
+  ] as const) {
+    await page.getByRole("link", { name: `Side chapter: ${chapter}` }).press("Enter");
+    await expect(title(page)).toBeFocused();
+    for (const progress of steps) await visit(progress);
+    await expect(page).toHaveURL(/step=summary$/);
+  }
   expect(errors).toEqual([]);
 }
 
@@ -64,7 +81,7 @@ for (const size of SCREENS) {
   }, async ({ page }) => {
     await page.setViewportSize(size);
     await walk(page, async () => {
-      await expectToFit(next(page));
+      await expectToFit(next(page).or(showMe(page)));
       // The full map may scroll.
       if (!HAS_PINNED_FONTS || page.url().endsWith("step=map")) return;
       const bar = (await page.getByRole("navigation", { name: "Steps" }).boundingBox())!;
@@ -95,7 +112,7 @@ test("the URL names the step through the list of chapters, a reload and Back", {
   await page.goto("./");
   await page.getByRole("link", { name: "Start the lesson" }).click();
   await expect(diagram(page)).toBeVisible();
-  await page.getByRole("button", { name: "1 of 20" }).click();
+  await page.getByRole("button", { name: "1 of 22" }).click();
   const chapters = page.locator("#chapters a");
   await expect(page.getByRole("navigation", { name: "Contents" }).getByRole("link")).toHaveText(
     await chapters.allTextContents(),
@@ -125,7 +142,79 @@ test("a question hides the outcome, and marks the chosen answer on its button", 
   await expect(page.getByRole("button", { name: "Wrong: Both" })).toBeFocused();
   await expect(page.getByRole("button", { name: "Right: Nothing" })).toBeVisible();
   await expect(caption(page)).toHaveText("Client B never acquires the lock.");
-  await expect(takeaway(page)).toContainText("Incorrect. A mutex disappears");
+  await expect(takeaway(page)).toContainText("Your answer “Both” is incorrect. A mutex disappears");
+});
+
+test("Show me does every step that the reader skips, and the last step leads on", async ({ page }) => {
+  test.slow();
+  await openLesson(page);
+  const withoutTask = [];
+  for (let step = 1; step < 22; step++) {
+    await expect(page.locator(".chapter button")).toHaveText(`${step} of 22`);
+    if (await showMe(page).isVisible()) {
+      const before = await takeaway(page).textContent();
+      await showMe(page).press("Enter");
+      await expect(next(page)).toBeFocused();
+      await expect(takeaway(page)).not.toHaveText(before!);
+      await expect(page.locator(".chapter button")).toHaveText(`${step} of 22`);
+    } else withoutTask.push(await title(page).textContent());
+    await next(page).press("Enter");
+  }
+  expect(withoutTask).toEqual(["A mutex between machines", "Redis fails over"]);
+  await expect(page.locator(".summary").getByRole("link", { name: "the simulator" })).toHaveAttribute("href", "./");
+  await page.getByRole("link", { name: "Start the exercises" }).press("Enter");
+  await expect(page).toHaveURL(/exercises\.html/);
+});
+
+test("a step stays finished while the reader goes on trying its control", async ({ page }) => {
+  await openLesson(page, "step=fencing");
+  await showMe(page).click();
+  await expect(page.getByRole("switch")).toBeChecked();
+  await page.getByRole("switch").click();
+  await expect(caption(page)).toHaveText("B’s write is lost.");
+  await expect(next(page)).toBeVisible();
+});
+
+test("a choice is answered by its run, and can be changed", async ({ page }) => {
+  await openLesson(page, "step=balance");
+  await page.getByRole("button", { name: "Token on writes" }).click();
+  await expect(page.getByRole("button", { name: "Wrong: Token on writes" })).toBeFocused();
+  await expect(caption(page)).toHaveText("A’s write is lost.");
+  await showMe(page).click();
+  await expect(page.getByRole("button", { name: "Right: Compare-and-set" })).toBeVisible();
+  await expect(caption(page)).toHaveText("A’s and B’s writes are safe.");
+});
+
+test("the puzzle shows all of storage's code, whichever defenses are on", { tag: "@layout" }, async ({ page }) => {
+  for (const size of SCREENS) {
+    await page.setViewportSize(size);
+    await openLesson(page, "step=map");
+    const bar = (await page.getByRole("navigation", { name: "Steps" }).boundingBox())!;
+    await expect(page.locator(".defenses button")).toHaveCount(6);
+    for (const defense of await page.locator(".defenses button").all()) {
+      await defense.click();
+      const { y, height } = (await page.locator(".storage-code").boundingBox())!;
+      expect(y + height, await defense.innerText()).toBeLessThanOrEqual(bar.y);
+    }
+  }
+});
+
+test("the article's figures keep their proportions, and a link reveals its figure on a low screen", async ({
+  page,
+}) => {
+  await openLesson(page);
+  for (const image of await page.locator(".pair img").all()) {
+    await image.scrollIntoViewIfNeeded();
+    await expect(image).toHaveJSProperty("complete", true);
+    const { shown, natural } = await image.evaluate((image: HTMLImageElement) => ({
+      shown: image.height / image.width,
+      natural: image.naturalHeight / image.naturalWidth,
+    }));
+    expect(shown).toBeCloseTo(natural, 2);
+  }
+  await page.setViewportSize({ width: 640, height: 360 });
+  await page.getByRole("link", { name: "A never pauses" }).click();
+  await expect(page.locator("#renewal canvas")).toBeInViewport();
 });
 
 test("an old link to a section of the article leads to the lesson's page", async ({ page }) => {
@@ -140,12 +229,15 @@ test("the slides carry out an experiment, show the map with its text, and go bac
   await page.keyboard.press("PageDown");
   await expect(takeaway(page)).toContainText("The red band is the gap");
   await page.keyboard.press("PageDown");
-  await expect(page).toHaveURL(/step=map&present=on$/);
-  await expect(page.locator(".map")).toBeVisible();
+  await expect(page).toHaveURL(/step=read-tokens&present=on$/);
   await page.keyboard.press("PageUp");
   await expect(takeaway(page)).toContainText("The red band is the gap");
   await page.keyboard.press("Escape");
   await expect(page).toHaveURL(/step=strip$/);
+  await page.goto("learn.html?step=map&present=on");
+  await expect(page.locator(".map")).toBeVisible();
+  await page.keyboard.press("PageDown");
+  await expect(page.locator(".puzzle-status")).toContainText("Solved with one defense");
 });
 
 test("on every slide at 1920 x 1080, the diagram or the map fills half the screen and all text is at least 24 px", {
@@ -163,9 +255,14 @@ test("on every slide at 1920 x 1080, the diagram or the map fills half the scree
   });
   await openLesson(page, "present=on");
   let slides = 0;
+  let hasOpenedMap = false;
   while (true) {
     await diagram(page).evaluate((canvas: any) => delete canvas.smallest);
-    await page.keyboard.press("PageDown");
+    if (await page.locator(".summary").isVisible()) {
+      if (hasOpenedMap) break;
+      await page.getByRole("link", { name: "Side chapter: Every pause on one map" }).click();
+      hasOpenedMap = true;
+    } else await page.keyboard.press("PageDown");
     if (await page.locator(".map-slot").isVisible()) await expect(page.locator(".map-strip i").first()).toBeVisible();
     const { area, smallest, height } = await diagram(page).evaluate((canvas: any) => {
       const map = document.querySelector(".map")?.getBoundingClientRect() ?? { width: 0, height: 0 };
@@ -184,7 +281,7 @@ test("on every slide at 1920 x 1080, the diagram or the map fills half the scree
     });
     expect(smallest, page.url()).toBeGreaterThanOrEqual(24);
     expect(height, page.url()).toBe(1080);
-    if (await page.locator(".summary").isVisible()) break;
+    if (await page.locator(".summary").isVisible()) continue;
     expect(area / 1920 / 1080, page.url()).toBeGreaterThanOrEqual(0.5);
     slides++;
   }

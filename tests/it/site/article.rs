@@ -72,6 +72,17 @@ const CLAIMS: &[(&str, &str, OutcomeClass)] = &[
     ("service=redlock&scenario=clock-jump", "from B", OutcomeClass::Corrupted),
     ("service=redlock&scenario=clock-jump&clock=slew", "from B", OutcomeClass::Safe),
     ("service=redlock&storage=value", "from B", OutcomeClass::Protected),
+    ("service=redis&scenario=delay&storage=conditional&work=2", "from B", OutcomeClass::Protected),
+    (
+        "service=redis&workload=cron&scenario=failover&work=3&every=10&starts=0,2",
+        "from A",
+        OutcomeClass::Duplicated,
+    ),
+    (
+        "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
+        "from B",
+        OutcomeClass::Protected,
+    ),
 ];
 
 #[test]

@@ -5,7 +5,7 @@ use std::ops::RangeInclusive;
 use locksim_analysis::Run;
 use locksim_analysis::failure_map::FaultSite;
 use locksim_model::Duration;
-use locksim_params::{Query, Quiz, ResolvedQuery};
+use locksim_params::{Query, Quiz, Resolved, ResolvedQuery};
 
 use crate::diagram::map::Defense;
 
@@ -58,7 +58,8 @@ pub enum Activity {
     Experiment {
         /// The only control that the step offers.
         control: Control,
-        /// The initial run. Its takeaway holds for every run that has not reached the goal.
+        /// The initial run. Its takeaway holds for every run that has not reached the goal, unless
+        /// the control has its own for that run.
         start: Example,
         /// A run that reaches the goal. Its takeaway holds for every such run.
         goal: Example,
@@ -73,6 +74,16 @@ pub enum Control {
     Switch(&'static str),
     /// A slider for the pause, in multiples of [`Control::SLIDER_STEP`]. The goal is a lost update.
     PauseSlider(RangeInclusive<Duration>),
+    /// A slider like [`Control::PauseSlider`], which starts at a pause that is too long. The goal is
+    /// the longest pause through which client A keeps its lock.
+    ToleranceSlider {
+        /// The pauses that the reader can select.
+        range: RangeInclusive<Duration>,
+        /// The takeaway for a pause that is shorter than the goal's.
+        too_short: &'static str,
+    },
+    /// One button for each protection. The goal is the example of the best one.
+    Choice(&'static [Protection]),
     /// One strip of the failure map. The goal is a lost update.
     Strip(FaultSite),
     /// The whole failure map. The goal is the same set of defenses as in the goal's run.
@@ -82,8 +93,16 @@ pub enum Control {
     },
 }
 
+/// An option of a [`Control::Choice`].
+pub struct Protection {
+    /// The label of its button.
+    pub label: &'static str,
+    /// A run with a fault that tests the protection.
+    pub example: Example,
+}
+
 impl Control {
-    /// The distance between two values of a [`Control::PauseSlider`].
+    /// The distance between two values of a slider.
     pub const SLIDER_STEP: Duration = Duration::from_millis(250);
 }
 
@@ -91,6 +110,11 @@ impl Example {
     /// Returns the parsed query.
     pub fn query(&self) -> ResolvedQuery {
         Query::parse(self.query_string).0
+    }
+
+    /// Returns whether `run` is this example's run.
+    pub fn is_run(&self, run: &Resolved) -> bool {
+        self.query().run() == run
     }
 }
 
@@ -120,12 +144,29 @@ impl Activity {
         }
     }
 
+    /// Returns the run that needs the longest time axis of all that a slider reaches, or `None` if
+    /// there is no slider. Its scale keeps the diagram still while the reader drags.
+    pub fn longest_slider_run(&self) -> Option<Resolved> {
+        let Activity::Experiment { control, goal, .. } = self else { return None };
+        let goal = *goal.query().run();
+        match control {
+            Control::PauseSlider(range) => Some(goal.edit(|params| params.pause = *range.end())),
+            // The diagram extends to the end of the lease that A renews after its pause.
+            Control::ToleranceSlider { .. } => Some(goal),
+            Control::Switch(_) | Control::Choice(_) | Control::Strip(_) | Control::Map { .. } => {
+                None
+            }
+        }
+    }
+
     /// Returns whether this is an experiment whose goal `run` does not reach.
     pub fn is_short_of_goal(&self, run: &Run) -> bool {
         let Activity::Experiment { control, goal, .. } = self else { return false };
         let goal = *goal.query().run();
         match control {
-            Control::Switch(_) => run.resolved != goal,
+            Control::Switch(_) | Control::ToleranceSlider { .. } | Control::Choice(_) => {
+                run.resolved != goal
+            }
             Control::PauseSlider(_) | Control::Strip(_) => run.overwritten_clients().is_empty(),
             Control::Map { .. } => Defense::ALL.iter().any(|defense| {
                 let baseline = goal.params().lease;
@@ -142,9 +183,19 @@ impl Activity {
             .any(|defense| defense.is_on(&run.resolved, run.params().lease));
         match self {
             _ if run.is_client_view => None,
-            Activity::Experiment { control, start, .. } if self.is_short_of_goal(run) => {
+            Activity::Experiment { control, start, goal } if self.is_short_of_goal(run) => {
                 match control {
                     Control::Map { redundant } if closes_gap => Some(redundant),
+                    Control::ToleranceSlider { too_short, .. }
+                        if run.params().pause < goal.query().params.pause =>
+                    {
+                        Some(too_short)
+                    }
+                    Control::Choice(protections) => {
+                        let mut examples = protections.iter().map(|protection| &protection.example);
+                        let chosen = examples.find(|example| example.is_run(&run.resolved));
+                        Some(chosen.unwrap_or(start).takeaway)
+                    }
                     _ => Some(start.takeaway),
                 }
             }

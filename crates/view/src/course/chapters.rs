@@ -4,7 +4,7 @@ use locksim_analysis::failure_map::{FaultSite, Statement};
 use locksim_model::Duration;
 use locksim_params::{Quiz, QuizSubject};
 
-use super::chapter::{Activity, Chapter, Control, Example, Step};
+use super::chapter::{Activity, Chapter, Control, Example, Protection, Step};
 
 /// The number of chapters on the main path. The rest are optional, and the summary links to them.
 pub const NUMBERED_CHAPTERS: usize = 8;
@@ -45,8 +45,25 @@ const fn quiz(subject: QuizSubject, millis: u64) -> Quiz {
 
 // The runs that fail in one step and are fixed in a later one.
 const CRASH_WITHOUT_EXPIRY: &str = "service=redis&scenario=crash&lease=none";
+const DELAYED_WRITE: &str = "service=redis&scenario=delay&work=2";
 const FENCING_GAP: &str = "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2";
 const LATE_TIMER: &str = "workload=cron&scenario=late&lease=30&pause=2";
+
+const BEFORE_CHOICE: &str = "Nothing fails in this run. Your choice will be tested with a fault.";
+
+// The best protection in each of the closing choices.
+const REPORT_WITH_REDIS: Example = Example {
+    query_string: "service=redis&workload=cron&scenario=failover&work=3&every=10&starts=0,2",
+    takeaway: "Redis with a lease is enough. It loses the lock in a failover, but a second report harms nobody. This lock is only for efficiency.",
+};
+const BALANCE_WITH_COMPARE_AND_SET: Example = Example {
+    query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
+    takeaway: "Compare-and-set keeps both deposits, however long A pauses. Here A’s write arrives first, so B retries.",
+};
+const PAYMENT_WITH_KEY: Example = Example {
+    query_string: "service=redis&workload=cron&scenario=failover&storage=idempotent&work=3&every=10&starts=0,2",
+    takeaway: "An idempotency key works even though Redis loses the lock in a failover. Both clients send the order, and the bank drops the second.",
+};
 
 /// All chapters, in order.
 pub static CHAPTERS: &[Chapter] = &[
@@ -146,14 +163,21 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "missed-renewal",
                 title: "Renewal and a longer lease",
-                premise: "The lease is now 10\u{a0}s, renewed every 3.3\u{a0}s. Client A has read the file. Just before the first renewal, its whole process pauses for 8\u{a0}s. It then writes without any check. Client B is waiting.",
-                activity: Activity::Prediction(
-                    quiz(QuizSubject::Loss, 3_330),
-                    Example {
-                        query_string: "service=redis&lease=10&pause-at=work~3.2&renew=on&work=4",
-                        takeaway: "The pause stopped the renewal thread too. A third of the lease was already used up, so a pause shorter than the lease was enough.",
+                premise: "The lease is now 10\u{a0}s, renewed every 3.3\u{a0}s. Client A has read the file. Just before the first renewal, its whole process pauses. Drag the slider to the longest pause that the lease survives.",
+                activity: Activity::Experiment {
+                    control: Control::ToleranceSlider {
+                        range: Duration::from_secs(4)..=Duration::from_secs(9),
+                        too_short: "Client A resumes in time to renew, so it keeps the lock. The lease also survives a longer pause.",
                     },
-                ),
+                    start: Example {
+                        query_string: "service=redis&lease=10&pause-at=work~3.2&renew=on&work=4",
+                        takeaway: "The pause is shorter than the lease, but it stops the renewal thread too, and part of the lease was already used up. Try a shorter pause.",
+                    },
+                    goal: Example {
+                        query_string: "service=redis&lease=10&pause=6.5&pause-at=work~3.2&renew=on&work=4",
+                        takeaway: "This is the longest: only 6.7\u{a0}s of the lease was left when the pause began. You can rely only on the lease minus the renewal interval.",
+                    },
+                },
             },
             Step {
                 id: "check",
@@ -171,7 +195,7 @@ pub static CHAPTERS: &[Chapter] = &[
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 3_000),
                     Example {
-                        query_string: "service=redis&scenario=delay&work=2",
+                        query_string: DELAYED_WRITE,
                         takeaway: "A’s write arrived last and erased B’s line. No client can recall a write, so storage has to check each one when it arrives.",
                     },
                 ),
@@ -213,9 +237,25 @@ pub static CHAPTERS: &[Chapter] = &[
                 ),
             },
             Step {
+                id: "strip",
+                title: "Every pause in one strip",
+                premise: "So a long pause is safe, and a shorter one is not. Each point of this strip is a whole run, with a short pause on the left and a long one on the right. Its color is the outcome. Select a point in the red band.",
+                activity: Activity::Experiment {
+                    control: Control::Strip(FaultSite::PauseAfter(Statement::Work)),
+                    start: Example {
+                        query_string: "storage=fencing&pause-at=write&renew=off&work=2",
+                        takeaway: "Left of the red band, A writes before B reads. Right of it, storage has seen B’s token and rejects A’s write.",
+                    },
+                    goal: Example {
+                        query_string: FENCING_GAP,
+                        takeaway: "The red band is the gap: A writes after B has read, but before B writes. A test with one long pause would miss it.",
+                    },
+                },
+            },
+            Step {
                 id: "read-tokens",
                 title: "Close the gap",
-                premise: "This is the previous run, in which A’s write is lost. Storage would learn of the new holder sooner if clients also sent their token when they read. Turn on the token on reads.",
+                premise: "This is a run from the red band, in which A’s write is lost. Storage would learn of the new holder sooner if clients also sent their token when they read. Turn on the token on reads.",
                 activity: Activity::Experiment {
                     control: Control::Switch("Token on reads"),
                     start: Example {
@@ -230,65 +270,23 @@ pub static CHAPTERS: &[Chapter] = &[
             },
             Step {
                 id: "compare-and-set",
-                title: "Close the gap without tokens",
-                premise: "Here is the failed run once more. With compare-and-set (CAS), each write names the version that its client read, and storage rejects it if the file has changed since. Turn on compare-and-set.",
+                title: "A check without tokens",
+                premise: "Back to the delayed write with Redis, which has no tokens. With compare-and-set (CAS), each write names the version that its client read, and storage rejects it if the file has changed since. Turn on compare-and-set.",
                 activity: Activity::Experiment {
-                    control: Control::Switch("Compare-and-set instead of tokens"),
+                    control: Control::Switch("Compare-and-set"),
                     start: Example {
-                        query_string: FENCING_GAP,
-                        takeaway: "With tokens on writes alone, B overwrites a line that it never read.",
+                        query_string: DELAYED_WRITE,
+                        takeaway: "Without a check, A’s delayed write overwrites a line that A never read.",
                     },
                     goal: Example {
-                        query_string: "storage=conditional&pause=4.5&pause-at=write&renew=off&retry-work=on&work=2",
-                        takeaway: "The first write wins, and B retries. Any lock will do, because it now only makes retries rare. Tokens remain useful for a holder that writes without reading first.",
+                        query_string: "service=redis&scenario=delay&storage=conditional&retry-work=on&work=2",
+                        takeaway: "The first write to arrive wins, so A retries. There is no gap, and any lock will do. Tokens remain useful for a holder that writes without reading first.",
                     },
                 },
             },
         ],
         figure: "storage=fencing",
         section_html: section!("tokens"),
-    },
-    Chapter {
-        id: "map",
-        title: "Every pause on one map",
-        steps: &[
-            Step {
-                id: "strip",
-                title: "Every pause in one strip",
-                premise: "Back to tokens on writes alone. Each point of this strip is a whole run, with a short pause on the left and a long one on the right. Its color is the outcome. Select a point in the red band.",
-                activity: Activity::Experiment {
-                    control: Control::Strip(FaultSite::PauseAfter(Statement::Work)),
-                    start: Example {
-                        query_string: "storage=fencing&pause-at=write&renew=off&work=2",
-                        takeaway: "Left of the red band, A writes before B reads. Right of it, storage has seen B’s token and rejects A’s write.",
-                    },
-                    goal: Example {
-                        query_string: FENCING_GAP,
-                        takeaway: "The red band is the gap: A writes after B has read, but before B writes. A test with one long pause would miss it.",
-                    },
-                },
-            },
-            Step {
-                id: "map",
-                title: "Remove all the red",
-                premise: "The failure map shows A’s code, with a strip for a pause after each line. Turn on the fewest defenses that remove all the red.",
-                activity: Activity::Experiment {
-                    control: Control::Map {
-                        redundant: "No red is left, but you can do it with fewer defenses.",
-                    },
-                    start: Example {
-                        query_string: "renew=off&work=4&map=on",
-                        takeaway: "The map still has red, so some pause loses data.",
-                    },
-                    goal: Example {
-                        query_string: "storage=conditional&renew=off&work=4&map=on",
-                        takeaway: "Solved with one defense. Only a check in storage removes all the red.",
-                    },
-                },
-            },
-        ],
-        figure: "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2",
-        section_html: section!("map"),
     },
     Chapter {
         id: "failover",
@@ -337,7 +335,7 @@ pub static CHAPTERS: &[Chapter] = &[
     },
     Chapter {
         id: "jobs",
-        title: "Which lock for which purpose",
+        title: "A lock for a scheduled job",
         steps: &[
             Step {
                 id: "job",
@@ -367,6 +365,104 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                 },
             },
+        ],
+        figure: "workload=cron&scenario=late&lease=30&pause=2",
+        section_html: section!("jobs"),
+    },
+    Chapter {
+        id: "choosing",
+        title: "Which lock for which purpose",
+        steps: &[
+            Step {
+                id: "report",
+                title: "Protect a report",
+                premise: "A scheduled job emails a status report to your team, and a rare second copy does no harm. You already run Redis. Choose the cheapest lock that is good enough.",
+                activity: Activity::Experiment {
+                    control: Control::Choice(&[
+                        Protection {
+                            label: "etcd",
+                            example: Example {
+                                query_string: "workload=cron&scenario=failover&work=3&every=10&starts=0,2",
+                                takeaway: "etcd is more than you need. It keeps the lock in a failover, but you would run another cluster to prevent a harmless duplicate.",
+                            },
+                        },
+                        Protection {
+                            label: "Redis, no expiry",
+                            example: Example {
+                                query_string: "service=redis&workload=cron&scenario=crash&lease=none&work=2",
+                                takeaway: "A lock without expiry is not good enough. If its holder crashes, nobody ever sends a report again.",
+                            },
+                        },
+                        Protection { label: "Redis with a lease", example: REPORT_WITH_REDIS },
+                    ]),
+                    start: Example {
+                        query_string: "service=redis&workload=cron&scenario=normal&work=3&every=10&starts=0,2",
+                        takeaway: BEFORE_CHOICE,
+                    },
+                    goal: REPORT_WITH_REDIS,
+                },
+            },
+            Step {
+                id: "balance",
+                title: "Protect a balance",
+                premise: "An account is a file with one line for each deposit, and its balance is their sum. The lock is in etcd. Choose the protection that never loses a deposit, however long a client pauses.",
+                activity: Activity::Experiment {
+                    control: Control::Choice(&[
+                        Protection {
+                            label: "Compare-and-set",
+                            example: BALANCE_WITH_COMPARE_AND_SET,
+                        },
+                        Protection {
+                            label: "Token on writes",
+                            example: Example {
+                                query_string: FENCING_GAP,
+                                takeaway: "A token on writes leaves the gap: A writes after B has read, and B erases A’s deposit. Storage would need the token on reads too.",
+                            },
+                        },
+                        Protection {
+                            label: "Check before writing",
+                            example: Example {
+                                query_string: "scenario=check-pause&renew=off&work=2",
+                                takeaway: "A check before writing is not enough. Client A pauses right after it, and then erases B’s deposit.",
+                            },
+                        },
+                    ]),
+                    start: Example {
+                        query_string: "scenario=normal&renew=off&work=2",
+                        takeaway: BEFORE_CHOICE,
+                    },
+                    goal: BALANCE_WITH_COMPARE_AND_SET,
+                },
+            },
+            Step {
+                id: "payment",
+                title: "Protect a payment",
+                premise: "A scheduled job emails a payment order to a bank, which pays every order that it accepts. The lock is in Redis. Choose the protection that never pays twice.",
+                activity: Activity::Experiment {
+                    control: Control::Choice(&[
+                        Protection {
+                            label: "Longer lease",
+                            example: Example {
+                                query_string: "service=redis&workload=cron&scenario=failover&lease=30&work=3&every=10&starts=0,2",
+                                takeaway: "A longer lease does not help if Redis loses the lock in a failover. Both clients send the order, and the bank pays twice.",
+                            },
+                        },
+                        Protection { label: "Idempotency key", example: PAYMENT_WITH_KEY },
+                        Protection {
+                            label: "Switch to etcd",
+                            example: Example {
+                                query_string: LATE_TIMER,
+                                takeaway: "etcd does not record that the order was sent. B’s timer fires after A has released the lock, and the bank pays twice.",
+                            },
+                        },
+                    ]),
+                    start: Example {
+                        query_string: "service=redis&workload=cron&scenario=normal&work=3&every=10&starts=0,2",
+                        takeaway: BEFORE_CHOICE,
+                    },
+                    goal: PAYMENT_WITH_KEY,
+                },
+            },
             Step {
                 id: "summary",
                 title: "Which lock do you need?",
@@ -374,8 +470,32 @@ pub static CHAPTERS: &[Chapter] = &[
                 activity: Activity::Summary,
             },
         ],
-        figure: "workload=cron&scenario=late&lease=30&pause=2",
-        section_html: section!("jobs"),
+        figure: "service=redis&workload=cron&scenario=failover&work=3&every=10&starts=0,2",
+        section_html: section!("choosing"),
+    },
+    Chapter {
+        id: "map",
+        title: "Every pause on one map",
+        steps: &[Step {
+            id: "map",
+            title: "Remove all the red",
+            premise: "The failure map shows A’s code, with a strip for a pause after each line. Turn on the fewest defenses that remove all the red.",
+            activity: Activity::Experiment {
+                control: Control::Map {
+                    redundant: "No red is left, but you can do it with fewer defenses.",
+                },
+                start: Example {
+                    query_string: "renew=off&work=4&map=on",
+                    takeaway: "The map still has red, so some pause loses data.",
+                },
+                goal: Example {
+                    query_string: "storage=conditional&renew=off&work=4&map=on",
+                    takeaway: "Solved with one defense. Only a check in storage removes all the red.",
+                },
+            },
+        }],
+        figure: "storage=fencing&pause=4.5&pause-at=write&renew=off&work=2",
+        section_html: section!("map"),
     },
     Chapter {
         id: "leaders",

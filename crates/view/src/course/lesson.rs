@@ -1,9 +1,18 @@
-//! Lesson navigation: the order of the steps, and the URL that names one.
+//! The order of the lesson's steps, the URL that names one, and the feedback on a prediction.
 
+use locksim_analysis::quiz::{Answer, QuizQuestion};
 use locksim_params::{Query, ThemeChoice};
 
 use super::chapter::{Chapter, Step};
 use super::chapters::{CHAPTERS, NUMBERED_CHAPTERS};
+use crate::text::quiz::answer_label;
+
+/// Says whether the reader's answer is correct. The sentence names the answer, because it follows
+/// the verdict, which a bare "Incorrect" would seem to deny.
+pub fn grade_prediction(question: &QuizQuestion, given: Answer) -> String {
+    let grade = if given == question.correct_answer { "correct" } else { "incorrect" };
+    format!("Your answer “{}” is {grade}.", answer_label(given, question.subject))
+}
 
 /// The query string of the lesson's page.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -10,12 +10,12 @@ mod grading;
 mod homework;
 mod lesson;
 
-pub use chapter::{Activity, Chapter, Control, Example, Step};
+pub use chapter::{Activity, Chapter, Control, Example, Protection, Step};
 pub use chapters::{CHAPTERS, NUMBERED_CHAPTERS, TAKEAWAYS};
 pub use exercises::EXERCISES;
 pub use grading::{Attack, Grade, Grading};
 pub use homework::{Submission, parse_submissions};
-pub use lesson::{LessonPosition, LessonQuery};
+pub use lesson::{LessonPosition, LessonQuery, grade_prediction};
 use locksim_model::ClientId;
 use locksim_model::search::Bounds;
 use locksim_params::{KEYS, Key, Keyword, Params, Query, Resolved, ResolvedQuery, faults, schema};

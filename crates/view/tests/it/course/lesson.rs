@@ -3,10 +3,10 @@
 use locksim_analysis::Run;
 use locksim_analysis::failure_map::{DataOutcome, FailureMap};
 use locksim_analysis::quiz::{Answer, QuizQuestion};
-use locksim_model::{ClientId, Duration};
-use locksim_params::{Query, Quiz, QuizSubject, Resolved, ThemeChoice};
+use locksim_model::{ClientId, Duration, ServiceKind, Time};
+use locksim_params::{Keyword as _, Query, Quiz, QuizSubject, Resolved, Scenario, ThemeChoice};
 use locksim_test_support::{any_setups, query_string, run_query, sample, sweep};
-use locksim_view::course::{Activity, Control, LessonPosition, LessonQuery};
+use locksim_view::course::{Activity, Control, LessonPosition, LessonQuery, grade_prediction};
 use locksim_view::diagram::map::Defense;
 use locksim_view::diagram::{
     DrawOptions, HandleKind, Layout, Placement, Question, Scene, SceneOptions, Shape, Story, axis,
@@ -14,8 +14,8 @@ use locksim_view::diagram::{
 };
 use locksim_view::text::map::legend;
 
-use crate::support::Analyze as _;
 use crate::support::layout::find_layout_defect;
+use crate::support::{Analyze as _, verdict_of};
 
 fn labels(query: &str, width: f64, layout: Layout) -> Vec<String> {
     let shapes =
@@ -39,11 +39,15 @@ fn reachable_runs(activity: &Activity) -> Vec<Resolved> {
     let start = *start.query().run();
     match control {
         Control::Switch(_) => vec![start, *goal.query().run()],
-        Control::PauseSlider(range) => (0..)
+        Control::PauseSlider(range) | Control::ToleranceSlider { range, .. } => (0..)
             .map(|steps| *range.start() + Control::SLIDER_STEP * steps)
             .take_while(|pause| range.contains(pause))
             .map(|pause| start.edit(|params| params.pause = pause))
             .collect(),
+        Control::Choice(protections) => {
+            let chosen = protections.iter().map(|protection| *protection.example.query().run());
+            [start].into_iter().chain(chosen).collect()
+        }
         Control::Strip(site) => {
             let map = FailureMap::of(start.setup());
             let stops = map.strip(*site).expect("the map has the strip").stops();
@@ -57,17 +61,47 @@ fn reachable_runs(activity: &Activity) -> Vec<Resolved> {
     }
 }
 
+/// Returns the run that the button with `label` shows in the choice `id`.
+fn chosen_run(id: &str, label: &str) -> Run {
+    let Activity::Experiment { control: Control::Choice(protections), .. } = activity(id) else {
+        panic!("{id} is not a choice");
+    };
+    let protection = protections.iter().find(|protection| protection.label == label);
+    Run::of(protection.expect("the button exists").example.query().run())
+}
+
+/// Returns the run with which the step `id` ends.
+fn final_run(id: &str) -> Run {
+    Run::of(activity(id).conclusion().expect("the step has a run").query().run())
+}
+
+fn writers(run: &Run) -> Vec<ClientId> {
+    run.accepted_writes.iter().map(|accepted| accepted.write.client).collect()
+}
+
+fn rejected_writers(run: &Run) -> Vec<ClientId> {
+    run.rejected_writes.iter().map(|rejected| rejected.write.client).collect()
+}
+
+/// Returns whether some pause or delay loses an update with the settings of `run`.
+fn has_red(run: &Resolved) -> bool {
+    legend(&FailureMap::of(run.setup())).contains(&DataOutcome::Lost)
+}
+
 #[test]
-fn next_counts_through_20_steps_to_summary_and_back_undoes_it() {
+fn next_counts_through_22_steps_to_summary_and_back_undoes_it() {
     let path: Vec<_> =
         std::iter::successors(Some(LessonPosition::default()), |at| at.next()).collect();
-    assert!(path.iter().map(|position| position.number()).eq(1..=20));
+    assert!(path.iter().map(|position| position.number()).eq(1..=22));
     assert!(path.array_windows().all(|[one, next]| next.previous() == Some(*one)));
-    assert!(matches!(path[19].step().activity, Activity::Summary));
-    let side: Vec<_> = LessonPosition::all().skip(20).collect();
+    let summary = path[21];
+    assert!(matches!(summary.step().activity, Activity::Summary));
+    let side: Vec<_> = LessonPosition::all().skip(22).collect();
+    let [map, leader, failover_time] = side[..] else { panic!("{side:?}") };
+    assert_eq!([map.previous(), map.next()], [Some(summary); 2]);
     assert_eq!(
-        [side[0].previous(), side[0].next(), side[1].next()],
-        [path[19], side[1], path[19]].map(Some)
+        [leader.previous(), leader.next(), failover_time.next()],
+        [summary, failover_time, summary].map(Some)
     );
 }
 
@@ -86,9 +120,15 @@ fn url_names_step_and_unknown_step_is_reported() {
 fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
     let describe = |position: LessonPosition| {
         let activity = &position.step().activity;
-        let start =
-            if let Activity::Experiment { start, .. } = activity { Some(start) } else { None };
-        let titles = start.into_iter().chain(activity.conclusion()).map(|example| {
+        let examples = match activity {
+            Activity::Experiment { control: Control::Choice(protections), start, .. } => {
+                let chosen = protections.iter().map(|protection| &protection.example);
+                [start].into_iter().chain(chosen).collect()
+            }
+            Activity::Experiment { start, goal, .. } => vec![start, goal],
+            _ => Vec::from_iter(activity.conclusion()),
+        };
+        let titles = examples.into_iter().map(|example| {
             let (query, notices) = Query::parse(example.query_string);
             assert_eq!((query.print().as_str(), notices), (example.query_string, vec![]));
             let scene = Scene::of(&query, Placement::Lesson);
@@ -103,21 +143,26 @@ fn examples_are_canonical_and_have_verdicts_that_their_text_describes() {
         "lease: Client B never acquires the lock. Nothing is lost.",
         "pause: Nothing is lost. B’s write is lost.",
         "renewal: B’s write is lost. Nothing is lost.",
-        "missed-renewal: A’s write is lost.",
+        "missed-renewal: A’s write is lost. Nothing is lost.",
         "check: B’s write is lost.",
         "delay: B’s write is lost.",
         "fencing: B’s write is lost. B’s write is safe.",
         "gap: A’s write is lost.",
-        "read-tokens: A’s write is lost. A’s and B’s writes are safe.",
-        "compare-and-set: A’s write is lost. A’s and B’s writes are safe.",
         "strip: B’s write is safe. A’s write is lost.",
-        "map: B’s write is lost. B’s write is safe.",
+        "read-tokens: A’s write is lost. A’s and B’s writes are safe.",
+        "compare-and-set: B’s write is lost. A’s and B’s writes are safe.",
         "redis-failover: A’s write is lost.",
         "etcd-failover: Nothing is lost.",
         "redlock: Nothing is lost. A’s write is lost.",
         "job: The email is sent twice.",
         "idempotency: The email is sent twice. Each email arrives once.",
+        "report: Each email arrives once. Each email arrives once. The job never runs again. \
+         The email is sent twice.",
+        "balance: Nothing is lost. A’s and B’s writes are safe. A’s write is lost. B’s write is lost.",
+        "payment: Each email arrives once. The email is sent twice. Each email arrives once. \
+         The email is sent twice.",
         "summary:",
+        "map: B’s write is lost. B’s write is safe.",
         "leader: Client A steps down while healthy. Client A remains leader.",
         "failover-time: No leader for 13.5 s.",
     ];
@@ -134,7 +179,7 @@ fn questions_have_varied_answers_and_come_before_any_write() {
         Some(question.correct_answer)
     });
     let [a, b] = [ClientId::A, ClientId::B].map(Answer::Client);
-    let expected = [Answer::Nobody, Answer::Yes, a, b, Answer::No, Answer::Repeatedly];
+    let expected = [Answer::Nobody, a, b, Answer::No, Answer::Repeatedly];
     assert_eq!(answers.collect::<Vec<_>>(), expected);
 }
 
@@ -142,8 +187,7 @@ fn questions_have_varied_answers_and_come_before_any_write() {
 fn takeaways_of_slider_and_strip_hold_for_every_pause() {
     for id in ["pause", "strip"] {
         for run in reachable_runs(activity(id)).iter().map(Run::of) {
-            let writers: Vec<_> =
-                run.accepted_writes.iter().map(|accepted| accepted.write.client).collect();
+            let writers = writers(&run);
             let both_read_empty_file = run.reads.iter().all(|read| read.authors.is_empty());
             let (is_a_first, link) = (writers == [ClientId::A, ClientId::B], run.resolved.print());
             if activity(id).is_short_of_goal(&run) {
@@ -158,13 +202,113 @@ fn takeaways_of_slider_and_strip_hold_for_every_pause() {
 }
 
 #[test]
+fn feedback_names_answer() {
+    let Activity::Prediction(quiz, _) = activity("job") else { panic!("the step has no question") };
+    let question = QuizQuestion::new(&final_run("job"), *quiz);
+    assert_eq!(
+        [Answer::Once, Answer::Repeatedly].map(|answer| grade_prediction(&question, answer)),
+        ["Your answer “Once” is incorrect.", "Your answer “More than once” is correct."]
+    );
+}
+
+#[test]
+fn renewed_lease_survives_exactly_the_pauses_up_to_goal() {
+    let (step, longest) = (activity("missed-renewal"), final_run("missed-renewal").params().pause);
+    let runs = reachable_runs(step);
+    assert!(runs.iter().any(|run| run.params().pause == longest + Control::SLIDER_STEP));
+    for run in runs.iter().map(Run::of) {
+        let (pause, lease) = (run.params().pause, run.params().lease);
+        let (attempt, interval) = (run.first_attempt(ClientId::A), run.setup().renewal_interval());
+        let paused_at = attempt.pauses[0].from;
+        let left = (run.tenures[0].span.from + lease).since(paused_at);
+        assert!(run.reads[0].served_at < paused_at && paused_at.since(Time::ZERO) < interval);
+        assert!((Duration::from_millis(6_650)..Duration::from_millis(6_750)).contains(&left));
+        assert!(pause < lease);
+        let keeps_lock = attempt.lock_lost_at.is_none();
+        assert_eq!(keeps_lock, pause + interval <= lease, "{pause}");
+        let expected = match (keeps_lock, pause == longest) {
+            (true, true) => "This is the longest",
+            (true, false) => "also survives a longer pause",
+            (false, _) => "Try a shorter pause",
+        };
+        let takeaway = step.takeaway(&run).expect("the run has a takeaway");
+        assert!(takeaway.contains(expected), "{pause}: {takeaway}");
+        assert_eq!(keeps_lock, pause <= longest, "{pause}");
+    }
+}
+
+#[test]
+fn compare_and_set_rejects_later_write_and_has_no_gap_with_any_lock() {
+    let [a, b] = [ClientId::A, ClientId::B];
+    for (id, [first, later]) in [("compare-and-set", [b, a]), ("balance", [a, b])] {
+        let run = final_run(id);
+        assert_eq!((writers(&run), rejected_writers(&run)), (vec![first, later], vec![later]));
+        assert!(!has_red(&run.resolved), "{id}");
+    }
+    for service in ServiceKind::ALL {
+        let query = format!("service={}&storage=conditional", service.keyword());
+        assert!(!has_red(&run_query(&query).resolved), "{query}");
+    }
+}
+
+#[test]
+fn choices_start_without_fault_and_test_each_protection_with_one() {
+    let goals = ["report", "balance", "payment"].map(|id| {
+        let Activity::Experiment { control: Control::Choice(protections), start, .. } =
+            activity(id)
+        else {
+            panic!("{id} is not a choice");
+        };
+        let start = Run::of(start.query().run());
+        assert!(start.setup().faults.is_empty() && activity(id).is_short_of_goal(&start));
+        let labels = protections.iter().map(|protection| protection.label);
+        let reaches_goal = |label: &&str| {
+            let run = chosen_run(id, label);
+            assert_ne!(run.params().scenario, Scenario::Normal, "{label}");
+            !activity(id).is_short_of_goal(&run)
+        };
+        labels.filter(reaches_goal).collect::<Vec<_>>()
+    });
+    assert_eq!(goals, [["Redis with a lease"], ["Compare-and-set"], ["Idempotency key"]]);
+}
+
+#[test]
+fn choices_are_answered_for_reasons_that_their_text_gives() {
+    for (id, label, reasons) in [
+        ("report", "etcd", &["survives the failover"][..]),
+        ("report", "Redis, no expiry", &["crashes", "The lock never expires"]),
+        ("report", "Redis with a lease", &["has no record of A’s lock"]),
+        ("balance", "Check before writing", &["between that check and its write"]),
+        ("payment", "Longer lease", &["has no record of A’s lock"]),
+        ("payment", "Idempotency key", &["has no record of A’s lock", "drops B’s email"]),
+        ("payment", "Switch to etcd", &["The lock is free, and does not record"]),
+    ] {
+        let reason = verdict_of(&chosen_run(id, label)).reason();
+        assert!(reasons.iter().all(|part| reason.contains(part)), "{id}, {label}: {reason}");
+    }
+    let fenced = chosen_run("balance", "Token on writes");
+    assert_eq!(fenced.resolved, final_run("gap").resolved);
+    assert!(!has_red(&fenced.resolved.edit(|params| params.fence_reads = true)));
+    assert!(
+        chosen_run("payment", "Longer lease").params().lease > final_run("payment").params().lease
+    );
+}
+
+#[test]
+fn idempotency_key_never_pays_twice() {
+    for &scenario in Scenario::ALL {
+        let run = Run::of(&final_run("payment").resolved.edit(|params| params.scenario = scenario));
+        assert!(run.accepted_writes.iter().all(|write| !write.is_duplicate), "{scenario:?}");
+    }
+}
+
+#[test]
 fn puzzle_is_solved_exactly_if_one_defense_removes_all_red() {
     let puzzle = activity("map");
     for run in reachable_runs(puzzle) {
-        let has_red = legend(&FailureMap::of(run.setup())).contains(&DataOutcome::Lost);
         let defenses =
             Defense::ALL.iter().filter(|defense| defense.is_on(&run, Duration::from_secs(5)));
-        let expected = match (has_red, defenses.count()) {
+        let expected = match (has_red(&run), defenses.count()) {
             (true, _) => "still has red",
             (false, 1) => "Solved",
             (false, _) => "fewer defenses",
@@ -211,11 +355,8 @@ fn remarks_about_other_runs_are_true() {
 fn reachable_diagrams_have_no_layout_defects() {
     for position in LessonPosition::all() {
         let activity = &position.step().activity;
-        let runs = reachable_runs(activity);
-        let has_slider =
-            matches!(activity, Activity::Experiment { control: Control::PauseSlider(_), .. });
-        let longest = runs.last().filter(|_| has_slider).map(Run::of);
-        for scene in runs.into_iter().map(Scene::new) {
+        let longest = activity.longest_slider_run().as_ref().map(Run::of);
+        for scene in reachable_runs(activity).into_iter().map(Scene::new) {
             assert!(longest.iter().all(|longest| scene.should_keep_scale_of(longest)));
             for width in [288.0, 358.0, 592.0, 1_080.0] {
                 let axis = scene.shared_axis(longest.as_ref(), width);
@@ -229,9 +370,9 @@ fn reachable_diagrams_have_no_layout_defects() {
 
 #[test]
 fn expiry_lag_and_missed_renewal_are_labeled() {
-    let missed = activity("missed-renewal").conclusion().expect("the step has a run").query_string;
+    let missed = activity("missed-renewal").opening_query().expect("the step has a run").print();
     for (width, layout) in [(1_080.0, Layout::Wide), (358.0, Layout::Phone)] {
-        for (query, expected) in [("", "expired"), (missed, "missed renewal")] {
+        for (query, expected) in [("", "expired"), (&missed, "missed renewal")] {
             let labels = labels(query, width, layout);
             assert!(labels.iter().any(|label| label.contains(expected)), "{layout:?}: {labels:?}");
         }
