@@ -172,7 +172,7 @@ fn StepNavigation(lesson: Lesson) -> impl IntoView {
             <button class="btn forward" class:primary=is_finished data-id="forward" hidden=is_last on:click=advance>
                 {move || if is_finished() { "Next" } else { "Show me" }}
             </button>
-            <a class="btn forward primary" href="exercises.html" hidden=move || !is_last()>"Start the exercises"</a>
+            <a class="btn forward primary" href="exercises.html" hidden=move || !is_last()>"Exercises"</a>
         </nav>
     }
 }

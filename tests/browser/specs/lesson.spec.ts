@@ -62,6 +62,7 @@ async function walk(page: Page, check: () => Promise<void>) {
   for (let step = 1; step < 22; step++) await visit(`${step} of 22`);
   await expect(title(page)).toBeFocused();
   await expect(page.locator(".summary li")).toHaveCount(3);
+  expect(await scrollsHorizontally(page)).toBe(false);
   expect(await axeViolations(page, "#simulator")).toEqual([]);
   for (const [chapter, steps] of [
     ["Every pause on one map", ["Extra 1 of 1"]],
@@ -162,7 +163,7 @@ test("Show me does every step that the reader skips, and the last step leads on"
   }
   expect(withoutTask).toEqual(["A mutex between machines", "Redis fails over"]);
   await expect(page.locator(".summary").getByRole("link", { name: "the simulator" })).toHaveAttribute("href", "./");
-  await page.getByRole("link", { name: "Start the exercises" }).press("Enter");
+  await page.getByRole("navigation", { name: "Steps" }).getByRole("link", { name: "Exercises" }).press("Enter");
   await expect(page).toHaveURL(/exercises\.html/);
 });
 

@@ -239,7 +239,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "strip",
                 title: "Every pause in one strip",
-                premise: "So a long pause is safe, and a shorter one is not. Each point of this strip is a whole run, with a short pause on the left and a long one on the right. Its color is the outcome. Select a point in the red band.",
+                premise: "With fencing, a long pause is safe, but a shorter one is not. Each point of this strip is a whole run, with longer pauses to the right. Its color is the outcome. Select a point in the red band.",
                 activity: Activity::Experiment {
                     control: Control::Strip(FaultSite::PauseAfter(Statement::Work)),
                     start: Example {
