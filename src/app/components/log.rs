@@ -65,7 +65,7 @@ fn Entries(
         times[..times.partition_point(|&at| at <= now)].last().copied()
     });
     let marked: Vec<Option<u32>> = (scene.verdict.steps.iter())
-        .map(|step| line_of_event(&lines, step.event).map(|line| line.number))
+        .map(|step| line_of_event(&scene.run, &lines, step.event).map(|line| line.number))
         .collect();
     let loss = scene.run.last_lost_update().map(|loss| loss.event);
     let entry = move |LogLine { number, at, text, event_index, .. }| {

@@ -3,7 +3,7 @@
 use locksim_model::property::{Amount, Proof};
 use locksim_model::{Property, Trace};
 
-use super::log::{LogLine, line_of_event};
+use super::log::LogLine;
 use super::names::{format_exact, join_with_and};
 
 /// Returns one sentence per fact, such as "Lost updates: 1 (steps 9 and 12).", most severe first.
@@ -75,9 +75,16 @@ fn describe_amount(property: Property, trace: &Trace) -> String {
 
 fn describe_proof(trace: &Trace, lines: &[LogLine], Proof { property, events }: &Proof) -> String {
     let amount = describe_amount(*property, trace);
-    let steps = events.iter().filter_map(|&event| line_of_event(lines, event));
-    let mut steps: Vec<String> = steps.map(|line| line.number.to_string()).collect();
+    let mut steps: Vec<String> = events.iter().map(|event| step_number(lines, *event)).collect();
     steps.dedup();
     let prefix = if steps.len() == 1 { " (step " } else { " (steps " };
     [&amount, prefix, &join_with_and(&steps), ")."].concat()
+}
+
+/// Returns the number of the log step that describes an event. If the log omits the event, returns
+/// the number of the step before it.
+fn step_number(lines: &[LogLine], event: usize) -> String {
+    let after = lines.partition_point(|line| line.event_index <= event);
+    let step = after.checked_sub(1).and_then(|index| lines.get(index)).or(lines.first());
+    step.map(|line| line.number.to_string()).unwrap_or_default()
 }

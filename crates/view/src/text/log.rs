@@ -1,5 +1,7 @@
 //! The step log, which lists the notable events of a run as numbered sentences.
 
+use std::mem::discriminant;
+
 use locksim_analysis::annotation::AnnotatedEvent;
 use locksim_analysis::{Run, annotate};
 use locksim_model::Time;
@@ -40,12 +42,17 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
     (1..).zip(described).map(line).collect()
 }
 
-/// Returns the line that describes an event. If the log omits the event, returns the line before
-/// it, which may be the summary of a repetition.
-pub fn line_of_event(lines: &[LogLine], event: usize) -> Option<&LogLine> {
-    let next = lines.partition_point(|line| line.event_index < event);
-    let own = lines.get(next).filter(|line| line.event_index == event);
-    own.or(lines.get(next.saturating_sub(1)))
+/// Returns the line that describes the event at `index` of a run's trace. The log folds a repeated
+/// event into its first occurrence, and omits others that the line before them implies.
+pub fn line_of_event<'a>(run: &Run, lines: &'a [LogLine], index: usize) -> Option<&'a LogLine> {
+    let identity = |index: usize| {
+        run.trace.events.get(index).map(|event| (event.actor, discriminant(&event.kind)))
+    };
+    let earlier = &lines[..lines.partition_point(|line| line.event_index <= index)];
+    let same = earlier.iter().rfind(|line| identity(line.event_index) == identity(index));
+    let first_of_event =
+        |line: &LogLine| earlier.iter().find(|it| it.event_index == line.event_index);
+    same.and_then(first_of_event).or(earlier.last())
 }
 
 /// Formats the step log as plain text, with one line per step.

@@ -101,19 +101,16 @@ fn services_that_end_differently_have_different_mechanisms() {
 }
 
 #[test]
-fn every_step_of_menu_run_has_line_of_log_at_its_time_or_summary() {
+fn every_step_of_menu_run_marks_log_line_of_same_time_or_kind() {
     for run in menu_runs() {
         let lines = step_log(&run);
         for step in verdict_of(&run).steps {
-            let line = line_of_event(&lines, step.event).expect("the log has lines");
+            let line = line_of_event(&run, &lines, step.event).expect("the log has lines");
             let query = query_string(run.params());
-            let is_summary = line.text.contains("the same way as");
-            assert!(
-                line.at == run.trace.events[step.event].at || is_summary,
-                "{query}: {} {}",
-                step.text,
-                line.text
-            );
+            let [marked, event] =
+                [line.event_index, step.event].map(|index| run.trace.events[index]);
+            let is_same_kind = discriminant(&marked.kind) == discriminant(&event.kind);
+            assert!(marked.at == event.at || is_same_kind, "{query}: {} {}", step.text, line.text);
         }
     }
 }
