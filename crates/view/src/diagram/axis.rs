@@ -15,7 +15,8 @@ const WIDTH_AFTER_BREAK: f64 = 14.0;
 /// A gap between events gets an axis break only if it is more than this many times as long as it
 /// would be with the break.
 const MIN_BREAK_RATIO: f64 = 1.6;
-/// How much larger than necessary a run must remain for the axis to cover its unused lease.
+/// An unused lease that lasts more than this many times as long as its run takes most of the axis,
+/// so the axis covers it only if the run remains this many times as large as necessary.
 const LEASE_SCALE_MARGIN: f64 = 1.8;
 /// The longest time from a grant to a failover that is magnified. A gap this short never has a
 /// break.
@@ -73,9 +74,11 @@ impl TimeAxis {
         // is reserved for labels on the right.
         let lease = leases.map(|(_, until)| seconds(until) * 0.9).fold(end, f64::max);
         let scale = usable_width(width) / lease;
-        let axis = match scale >= min_scale(runs, width) * LEASE_SCALE_MARGIN {
-            true => TimeAxis::with_breaks(&[], scale, width),
-            false => TimeAxis::fit_to_width(runs, end, width),
+        let margin = if lease > end * LEASE_SCALE_MARGIN { LEASE_SCALE_MARGIN } else { 1.0 };
+        let axis = if scale >= min_scale(runs, width) * margin {
+            TimeAxis::with_breaks(&[], scale, width)
+        } else {
+            TimeAxis::fit_to_width(runs, end, width)
         };
         match runs.iter().find_map(|run| run.grant_to_failover()) {
             Some(span) => axis.magnifying(span),
