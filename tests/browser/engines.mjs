@@ -166,9 +166,7 @@ for (const name of (process.env.ENGINES ?? "firefox,webkit").split(",")) {
     test("clicking a step seeks to it and keeps the diagram in view", async () => {
       await open("?service=redlock&scenario=clock-jump");
       await expectText(".log", "The clock on redis 3 jumps forward by 6 s.");
-      const step = await page.findElement(
-        By.xpath("//ol[@class='log']//button[contains(., 'Storage accepts A')]"),
-      );
+      const step = await page.findElement(By.xpath("//ol[@class='log']//button[contains(., 'Storage accepts A')]"));
       // WebDriver's own scrolling does not account for the sticky diagram.
       await page.executeScript((step) => step.scrollIntoView({ block: "end" }), step);
       await page.actions().move({ origin: step }).click().perform();

@@ -122,7 +122,7 @@ pub fn assumption(run: &Resolved) -> Option<Assumption> {
 /// If so, each column of the table uses its own service's defaults, because the global default
 /// pause is too short to break a service with a 45 s failover time. Durations that the user has set
 /// apply to all services.
-pub fn has_default_durations(params: &Params) -> bool {
+fn has_default_durations(params: &Params) -> bool {
     let defaults = Params::default();
     (params.lease, params.pause) == (defaults.lease, defaults.pause)
 }

@@ -53,7 +53,7 @@ fn Entries(
     /// The time of the playhead, or `None` if the whole run is displayed.
     now: Memo<Option<Time>>,
 ) -> impl IntoView {
-    let playback = use_playback();
+    let (playback, quiz) = (use_playback(), use_quiz());
     let lines = step_log(&scene.run);
     // Client A cannot know the facts of the whole run.
     let facts = if scene.run.is_client_view { Vec::new() } else { facts(&scene.run.trace, &lines) };
@@ -68,6 +68,8 @@ fn Entries(
         .map(|step| line_of_event(&scene.run, &lines, step.event).map(|line| line.number))
         .collect();
     let loss = scene.run.last_lost_update().map(|loss| loss.event);
+    // The feedback of a quiz takes the place of the numbered steps.
+    let is_quiz = move || quiz.question().is_some();
     let entry = move |LogLine { number, at, text, event_index, .. }| {
         let seek = move |_| {
             playback.seek(at);
@@ -80,7 +82,8 @@ fn Entries(
             _ => "",
         };
         let markers = (1_u8..).zip(&marked).filter(|(_, line)| **line == Some(number));
-        let markers = markers.map(|(step, _)| view! { <b class="marker" data-step=step></b> });
+        let markers =
+            markers.map(|(step, _)| view! { <b class="marker" data-step=step hidden=is_quiz></b> });
         view! {
             <li class=class aria-current=move || (current.get() == Some(at)).then_some("step")>
                 <button data-id=format!("line-{number}") on:click=seek>
@@ -105,7 +108,7 @@ const SPEEDS: [(f64, &str); 5] =
 fn PlaybackOptions() -> impl IntoView {
     let player = use_player();
     let speed = |(index, (factor, name)): (usize, (f64, &'static str))| {
-        view! { <option value=index.to_string() selected=factor == 1.0>{name}</option> }
+        view! { <option value=index.to_string() selected=factor == player.speed()>{name}</option> }
     };
     // Options are identified by index, because parsing floats would add 12 kB to the binary.
     let choose = move |index: String| {
@@ -121,7 +124,7 @@ fn PlaybackOptions() -> impl IntoView {
                 </select>
             </label>
             <label>
-                <input type="checkbox" data-id="repeat" on:change:target=move |event| player.set_repeats(event.target().checked()) />
+                <input type="checkbox" data-id="repeat" checked=player.repeats() on:change:target=move |event| player.set_repeats(event.target().checked()) />
                 " Repeat"
             </label>
         </p>

@@ -38,6 +38,13 @@ pub fn ToolsMenu() -> impl IntoView {
             close();
         }
     };
+    // An arrow key changes a closed select at once, and the user may want the option after that.
+    let uses_keys = StoredValue::new(false);
+    let on_change = move |_| {
+        if !uses_keys.get_value() {
+            close();
+        }
+    };
     let on_enter = move || {
         panels.close_all();
         player.seek(0.0);
@@ -47,7 +54,8 @@ pub fn ToolsMenu() -> impl IntoView {
             <ActiveTools />
             <span class="tools" hidden=move || tools.hides_outcome()>
                 <button class="txt menu-button" data-id="Tools" popovertarget="tools-menu">"Tools"</button>
-                <div id="tools-menu" popover node_ref=menu on:click=on_click on:change=move |_| close()>
+                <div id="tools-menu" popover node_ref=menu on:click=on_click on:change=on_change
+                    on:keydown=move |_| uses_keys.set_value(true) on:pointerdown=move |_| uses_keys.set_value(false)>
                     {TOOLS.map(|tool| view! { <ToolButton tool /> })}
                     <ToolButton tool=Tool::Quiz />
                     <PresentButton on_enter />

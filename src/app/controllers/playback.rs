@@ -63,8 +63,9 @@ impl Playback {
     pub fn reveal(self) {
         if self.run.scene_untracked().placement == Placement::Page {
             request_animation_frame(|| {
-                browser::scroll_into_view("#simulator .diagram");
+                // If both do not fit, the diagram wins over the last steps.
                 browser::scroll_into_view("#simulator .strip");
+                browser::scroll_into_view("#simulator .diagram");
             });
         }
     }

@@ -95,11 +95,11 @@ impl Tools {
             // An embedded figure must not scroll its host page.
             browser::focus_in_place(target);
             let panel = browser::find(".panel:has(h2:focus)").filter(|_| is_page);
-            match panel {
-                Some(panel)
-                    if browser::find(".diagram")
-                        .is_some_and(|it| browser::is_above(&it, &panel)) =>
-                {
+            let is_below_diagram =
+                |panel| browser::find(".diagram").is_some_and(|it| browser::is_above(&it, panel));
+            match &panel {
+                // A second run needs the room of the page's header.
+                Some(panel) if tool == Tool::Panel(Panel::Compare) || is_below_diagram(panel) => {
                     panel.scroll_into_view()
                 }
                 _ if is_page => browser::scroll_into_view(target),
@@ -123,7 +123,9 @@ impl Tools {
     /// Closes the open panel or, if there is none, the map. Returns whether either was open.
     pub fn close_topmost(self) -> bool {
         let map = Some(Tool::Map).filter(|&map| self.is_on(map) && self.url.offers("tools"));
-        let open = self.panels.current().map(Tool::Panel).filter(|_| !self.hides_outcome());
+        // An exercise and a figure's comparison use a panel's state without showing its frame.
+        let is_shown = browser::find(".panel:not([hidden]) > header .remove").is_some();
+        let open = self.panels.current().map(Tool::Panel).filter(|_| is_shown);
         open.or(map).map(|tool| self.switch_off(tool)).is_some()
     }
 }

@@ -176,7 +176,7 @@ fn Footnotes(params: Params, check: TableCheck, assumptions: Vec<Assumption>) ->
             <ol>{assumptions.into_iter().map(|assumption| view! { <li>{footnote(assumption)}</li> }).collect_view()}</ol>
             <p>
                 {own_durations.collect::<String>()}
-                <span hidden=check != TableCheck::Fencing>
+                <span hidden=check != TableCheck::Fencing || params.workload.is_scheduled()>
                     "With tokens on writes only, a shorter fault can still lose data: see "
                     <a href="learn.html?step=gap">"the gap in fencing"</a> "."
                 </span>

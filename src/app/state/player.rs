@@ -61,6 +61,16 @@ impl PlayerState {
         self.generation.get_value()
     }
 
+    /// Returns the playback speed as a multiple of the normal speed.
+    pub fn speed(self) -> f64 {
+        self.speed.get_value()
+    }
+
+    /// Returns whether playback starts again when it reaches the end.
+    pub fn repeats(self) -> bool {
+        self.repeats.get_value()
+    }
+
     /// Sets the playback speed as a multiple of the normal speed.
     pub fn set_speed(self, speed: f64) {
         self.speed.set_value(speed);

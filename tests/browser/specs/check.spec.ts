@@ -1,7 +1,16 @@
 // The Check my lock page and its entry points.
 
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, blockRequests, caption, collectErrors, expectToFit, open, scrollsHorizontally, useTool } from "../simulator";
+import {
+  axeViolations,
+  blockRequests,
+  caption,
+  collectErrors,
+  expectToFit,
+  open,
+  scrollsHorizontally,
+  useTool,
+} from "../simulator";
 
 const REDISSON = "library=redisson&lease=10&renew=off&work=25&protects=effect";
 

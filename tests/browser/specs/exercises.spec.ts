@@ -132,3 +132,11 @@ test("the exercises are not part of the initial download", async ({ page, reques
   for (const url of ["./", ...loaded])
     expect((await (await request.get(url)).body()).includes("Break the fence"), url).toBe(false);
 });
+
+test("Escape does not close the fault editor of an exercise", async ({ page }) => {
+  await page.goto("exercises.html");
+  await expect(page.getByRole("textbox", { name: "Duration in seconds" })).toHaveCount(1);
+  await page.keyboard.press("Escape");
+  await page.getByRole("button", { name: "Add a fault" }).click();
+  await expect(page.getByRole("combobox", { name: "Fault type" })).toHaveCount(2);
+});

@@ -111,7 +111,7 @@ test("only an offered duration has a handle, and Reset restores the author's run
   await page.goto("v1/?pause=3&renew=off&controls=pause");
   const reset = page.getByRole("button", { name: "Reset" });
   await expect(page.getByRole("slider")).toHaveAccessibleName("Duration of the fault");
-  await expect(page.getByRole("button")).toHaveAccessibleName("Play");
+  await expect(page.locator("button:not(.reason *):visible")).toHaveAccessibleName("Play");
   for (let presses = 0; presses < 4; presses++) await page.getByRole("slider").press("PageUp");
   await expect(caption(page)).toHaveText("B’s write is lost.");
   await reset.click();
@@ -143,7 +143,7 @@ for (const pointer of ["mouse", "touch"]) {
 test("a figure shows exactly the settings that its author offers, and can always leave the client view", async ({
   page,
 }) => {
-  const controls = page.locator(":is(input, select, button):not(.play):visible");
+  const controls = page.locator(":is(input, select, button):not(.play, .reason *):visible");
   for (const [query, name] of [
     ["controls=storage", "Fencing"],
     ["controls=check", /check their lease/],
@@ -266,3 +266,25 @@ for (const colorScheme of ["light", "dark"] as const) {
     expect(await axeViolations(page)).toEqual([]);
   });
 }
+
+test("Escape leaves the comparison of a figure's author alone", async ({ page }) => {
+  await page.goto("v1/?compare=storage:fencing&controls=none");
+  await expect(diagram(page)).toBeVisible();
+  const before = await caption(page).textContent();
+  await page.keyboard.press("Escape");
+  await page.evaluate(() => new Promise((done) => requestAnimationFrame(done)));
+  await expect(page).toHaveURL(/compare=/);
+  await expect(caption(page)).toHaveText(before!);
+});
+
+test("a figure's speed and repeat controls keep their values while its log is closed", async ({ page }) => {
+  await page.goto("v1/?controls=steps");
+  const steps = page.getByRole("button", { name: "Steps" });
+  await steps.click();
+  await page.getByLabel("Speed").selectOption({ label: "4×" });
+  await page.getByLabel("Repeat").check();
+  await steps.click();
+  await steps.click();
+  await expect(page.getByLabel("Speed").locator(":checked")).toHaveText("4×");
+  await expect(page.getByLabel("Repeat")).toBeChecked();
+});

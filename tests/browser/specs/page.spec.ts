@@ -2,7 +2,20 @@
 
 import { readFile } from "node:fs/promises";
 import { expect, type Page, test } from "@playwright/test";
-import { axeViolations, blockRequests, caption, collectErrors, diagram, open, pixels, SCREENS, scrollsHorizontally, stepLog, toolsButton, useTool } from "../simulator";
+import {
+  axeViolations,
+  blockRequests,
+  caption,
+  collectErrors,
+  diagram,
+  open,
+  pixels,
+  SCREENS,
+  scrollsHorizontally,
+  stepLog,
+  toolsButton,
+  useTool,
+} from "../simulator";
 
 const play = (page: Page) => page.locator("#simulator").getByRole("button", { name: "Play", exact: true });
 const next = (page: Page) => page.locator("#simulator .next-btn:visible");
@@ -28,8 +41,8 @@ for (const { width, height } of SCREENS) {
     const isOnScreen = (it: Element) =>
       it.checkVisibility({ visibilityProperty: true }) && it.getBoundingClientRect().top < innerHeight;
     const controls = await Promise.all(
-      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *)").all()).map((it) =>
-        it.evaluate(isOnScreen),
+      (await page.locator(".top a[href], #simulator :is(a, button, select, input, summary):not(.reason *)").all()).map(
+        (it) => it.evaluate(isOnScreen),
       ),
     );
     expect(controls.filter(Boolean).length).toBeLessThanOrEqual(MAX_CONTROLS);

@@ -2,7 +2,21 @@
 
 import { expect, type Page, test } from "@playwright/test";
 import { seededRandom } from "../seeded-random";
-import { axeViolations, blockRequests, caption, collectErrors, diagram, expectToFit, HAS_PINNED_FONTS, open, pixels, SCREENS, scrollsHorizontally, toolsButton, useTool } from "../simulator";
+import {
+  axeViolations,
+  blockRequests,
+  caption,
+  collectErrors,
+  diagram,
+  expectToFit,
+  HAS_PINNED_FONTS,
+  open,
+  pixels,
+  SCREENS,
+  scrollsHorizontally,
+  toolsButton,
+  useTool,
+} from "../simulator";
 
 const controls = (page: Page) => ({
   service: page.getByRole("combobox", { name: "Lock service" }),
@@ -64,7 +78,10 @@ for (const size of SCREENS) {
     await open(page);
     for (const name of ["Options", "Faults", "Compare", "Failure map"]) {
       const panel = page.getByRole("region", { name });
-      for (const close of [() => panel.getByRole("button", { name: "Close" }).click(), () => page.keyboard.press("Escape")]) {
+      for (const close of [
+        () => panel.getByRole("button", { name: "Close" }).click(),
+        () => page.keyboard.press("Escape"),
+      ]) {
         await useTool(page, name);
         await expect(panel.getByRole("heading", { name, exact: true })).toBeFocused();
         await expect(panel.getByRole("heading", { name, exact: true })).toBeInViewport();
@@ -375,4 +392,15 @@ test("in a short window, each button scrolls its result into view", { tag: "@lay
   await expect(diagram(page)).toBeInViewport({ ratio: 0.95 });
   await useTool(page, "Guess first");
   await expect(caption(page)).toBeInViewport();
+});
+
+test("the arrow keys reach every workload without closing the Tools menu", async ({ page }) => {
+  await open(page);
+  await toolsButton(page).click();
+  await page.getByLabel("Workload", { exact: true }).focus();
+  for (const workload of ["cron", "leader"]) {
+    await page.keyboard.press("ArrowDown");
+    await expect(page).toHaveURL(new RegExp(`workload=${workload}`));
+  }
+  await expect(page.locator("#tools-menu")).toBeVisible();
 });

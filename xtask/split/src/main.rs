@@ -22,9 +22,11 @@ const BINARY: &str = "wasm32-unknown-unknown/wasm/lock-simulator.wasm";
 
 /// The bundles that most users download anyway, as (bundle name, chunk names). A module goes into
 /// the first bundle for which every listed chunk needs that module.
-const COMMON_BUNDLES: [(&str, &[&str]); 4] = [
+const COMMON_BUNDLES: [(&str, &[&str]); 5] = [
     ("common", &["page", "check"]),
     ("page", &["page"]),
+    // A figure loads the page's bundle too, and the page's panels should not need the figure's.
+    ("page", &["figure", "run"]),
     ("figure", &["figure"]),
     ("advice", &["advice"]),
 ];

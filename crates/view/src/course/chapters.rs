@@ -175,7 +175,7 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                     goal: Example {
                         query_string: "service=redis&lease=10&pause=6.5&pause-at=work~3.2&renew=on&work=4",
-                        takeaway: "This is the longest: only 6.7\u{a0}s of the lease was left when the pause began. You can rely only on the lease minus the renewal interval.",
+                        takeaway: "One notch more is too long: only 6.7\u{a0}s of the lease was left when the pause began. You can rely only on the lease minus the renewal interval.",
                     },
                 },
             },
@@ -239,7 +239,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "strip",
                 title: "Every pause in one strip",
-                premise: "With fencing, a long pause is safe, but a shorter one is not. Each point of this strip is a whole run, with longer pauses to the right. Its color is the outcome. Select a point in the red band.",
+                premise: "With fencing, a long pause is safe, but a shorter one may not be. Each point of this strip is a whole run, with longer pauses to the right. Its color is the outcome. Select a point in the red band.",
                 activity: Activity::Experiment {
                     control: Control::Strip(FaultSite::PauseAfter(Statement::Work)),
                     start: Example {

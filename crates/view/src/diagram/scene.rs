@@ -15,7 +15,7 @@ use super::axis::TimeAxis;
 use super::question::Question;
 use super::story::{Playhead, Story};
 use super::timeline::{
-    ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Layout, draw, handles,
+    ComparedRun, Diagram, DrawOptions, Handle, HandleKind, Layout, draw, draw_still, handles,
     has_same_client_behavior,
 };
 use crate::text::comparison::both_titles;
@@ -256,6 +256,14 @@ impl Scene {
 
     /// Draws the scene, either at a playback position or in full.
     pub fn diagram(&self, options: SceneOptions) -> Diagram {
+        self.diagram_with(options, draw)
+    }
+
+    fn diagram_with(
+        &self,
+        options: SceneOptions,
+        draw: fn(&Run, &DrawOptions) -> Diagram,
+    ) -> Diagram {
         let losses = options
             .drag
             .map(|drag| self.loss_times(options.loss_intervals, drag))
@@ -288,7 +296,10 @@ impl Scene {
     /// Draws the whole run on its own axis, with its markers and the given drag handles.
     pub fn marked_diagram(&self, handles: &[HandleKind], width: f64) -> Diagram {
         let (axis, markers) = (self.axis(width), Markers::Shown);
-        self.diagram(SceneOptions { handles, markers, ..SceneOptions::new(width, &axis) })
+        self.diagram_with(
+            SceneOptions { handles, markers, ..SceneOptions::new(width, &axis) },
+            draw_still,
+        )
     }
 
     /// Draws the quiz diagram if there is a quiz, and the whole run with its markers otherwise.

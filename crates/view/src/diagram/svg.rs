@@ -67,6 +67,13 @@ fn elements(shapes: &[Shape]) -> String {
 }
 
 fn polygon_elements(corners: &[Point], style: &Style) -> String {
+    // One element can have both a fill and an outline, unless only one of them is dashed or faded.
+    if let (Some(color), Some(stroke @ Stroke { dashes: None, .. }), 0) =
+        (style.fill, style.stroke, style.transparency)
+    {
+        let (fill, data) = (fill_attributes(color, 0), path_data([corners.to_vec()]));
+        return format!("<path {fill} {} d=\"{data}z\"/>", stroke_attributes(stroke));
+    }
     let fill = style.fill.map(|color| {
         format!(
             "<path {} d=\"{}\"/>",
@@ -92,11 +99,12 @@ fn circle_elements(center: Point, radius: f64, style: &Style) -> String {
 }
 
 fn stroke_element(lines: impl IntoIterator<Item = Vec<Point>>, stroke: Stroke) -> String {
+    format!("<path fill=\"none\" {} d=\"{}\"/>", stroke_attributes(stroke), path_data(lines))
+}
+
+fn stroke_attributes(stroke: Stroke) -> String {
     let (color, width) = (stroke.color.css_property(), to_backend_units(stroke.width).max(1));
-    format!(
-        "<path fill=\"none\" stroke=\"var({color})\" stroke-width=\"{width}\" d=\"{}\"/>",
-        path_data(lines)
-    )
+    format!("stroke=\"var({color})\" stroke-width=\"{width}\"")
 }
 
 fn text_element(text: &Text) -> String {
@@ -126,8 +134,15 @@ fn path_data(lines: impl IntoIterator<Item = Vec<Point>>) -> String {
     let (mut commands, mut last) = (String::new(), (0, 0));
     for line in lines {
         for (index, (x, y)) in line.into_iter().map(to_backend_point).enumerate() {
-            commands +=
-                &format!("{}{},{}", if index == 0 { 'm' } else { 'l' }, x - last.0, y - last.1);
+            let (dx, dy) = (x - last.0, y - last.1);
+            // A minus sign separates two numbers by itself.
+            let separator = if dy < 0 { "" } else { "," };
+            commands += &match (index, dx, dy) {
+                (0, ..) => format!("m{dx}{separator}{dy}"),
+                (_, _, 0) => format!("h{dx}"),
+                (_, 0, _) => format!("v{dy}"),
+                _ => format!("l{dx}{separator}{dy}"),
+            };
             last = (x, y);
         }
     }
@@ -151,7 +166,7 @@ mod tests {
         ]);
         let paths: Vec<&str> = markup.lines().collect();
         assert_eq!(paths.len(), 2, "{markup}");
-        assert!(paths[0].ends_with("d=\"m0,4l4,0m4,0l4,0\"/>"), "{markup}");
+        assert!(paths[0].ends_with("d=\"m0,4h4m4,0h4\"/>"), "{markup}");
         assert!(paths[1].contains("stroke=\"var(--bad)\""), "{markup}");
     }
 }

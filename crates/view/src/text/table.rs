@@ -20,7 +20,14 @@ pub fn check_label(check: TableCheck) -> &'static str {
 /// Returns the sentence that says what storage does with a choice of check.
 pub fn check_description(check: TableCheck, params: &Params) -> &'static str {
     match check {
+        TableCheck::Unchecked if params.workload.is_scheduled() => {
+            "The receiver accepts every email."
+        }
         TableCheck::Unchecked => "Storage accepts every write.",
+        TableCheck::Fencing if params.workload.is_scheduled() => {
+            "The receiver rejects an email whose token is below the highest that it has seen. A \
+             service without tokens stays unprotected."
+        }
         TableCheck::Fencing => {
             "Storage rejects a write whose token is below the highest that it has seen. A service \
              without tokens stays unprotected."

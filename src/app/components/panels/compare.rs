@@ -15,7 +15,7 @@ use crate::app::context::{use_navigator, use_panels, use_run, use_timeline, use_
 use crate::app::state::panels::Panel;
 use crate::app::state::url::Change;
 
-/// The comparison panel, which lets the user choose a second run .
+/// The comparison panel, which lets the user choose a second run.
 #[component]
 pub fn Compare() -> impl IntoView {
     let (url, run, panels) = (use_url(), use_run(), use_panels());

@@ -3,7 +3,7 @@
 use crate::diagram::geometry::Point;
 use locksim_analysis::Run;
 
-use super::{Diagram, DiagramBuilder, DrawOptions, Layer, axis, draw_single_run};
+use super::{Diagram, DiagramBuilder, DrawOptions, Layer, Overlays, axis, draw_single_run};
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Shape, Stroke};
 use crate::diagram::story::Playhead;
@@ -31,12 +31,18 @@ pub fn has_same_client_behavior(run: &Run, other: &Run) -> bool {
 }
 
 /// Draws two stacked runs on a shared axis. Only the upper run has drag handles and markers.
-pub fn draw_stacked_runs(run: &Run, other: &ComparedRun, options: &DrawOptions) -> Diagram {
+pub fn draw_stacked_runs(
+    run: &Run,
+    other: &ComparedRun,
+    options: &DrawOptions,
+    overlays: Overlays,
+) -> Diagram {
     let fitted = axis(&[run, &other.run], options.width, options.layout);
     let axis = Some(options.axis.unwrap_or(&fitted));
     let upper = draw_single_run(
         run,
         &DrawOptions { compared: None, is_upper_diagram: true, axis, ..options.clone() },
+        overlays,
     );
     // The message in flight belongs to the upper run.
     let lower_playhead = options.playhead.map(|playhead| Playhead {
@@ -49,6 +55,7 @@ pub fn draw_stacked_runs(run: &Run, other: &ComparedRun, options: &DrawOptions) 
     let lower = draw_single_run(
         &other.run,
         &DrawOptions { axis, playhead, diverges_at, headline: Some(&other.verdict), ..defaults },
+        overlays,
     );
     let (line, top) = (upper.height + GAP / 2.0, upper.height + GAP);
     let line = Shape::Line {

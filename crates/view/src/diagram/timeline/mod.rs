@@ -42,7 +42,6 @@ use locksim_analysis::run::{Interval, ServiceFault};
 use locksim_model::{Duration, Time};
 pub use markers::StepMarker;
 use placement::Label;
-use speech::SpeechBubble;
 use writes::OptionalArrow;
 
 use super::axis::TimeAxis;
@@ -175,13 +174,46 @@ pub fn axis(runs: &[&Run], width: f64, layout: Layout) -> TimeAxis {
 /// Draws a run and its comparison run, if any. The comparison appears as a second storage lane if
 /// only storage differs, and otherwise as a second diagram on the same axis.
 pub fn draw(run: &Run, options: &DrawOptions) -> Diagram {
+    draw_with(run, options, Overlays::ALL)
+}
+
+/// Draws the same as [`draw`] for `options` without a playhead or a drag. The page's first paint
+/// uses it, so that it does not have to wait for the code of the [`Overlays`].
+pub(crate) fn draw_still(run: &Run, options: &DrawOptions) -> Diagram {
+    draw_with(run, options, Overlays::NONE)
+}
+
+/// The parts of a diagram that only playback, a quiz or a drag shows.
+#[derive(Clone, Copy)]
+struct Overlays {
+    /// Draws the parts that compete with labels for space.
+    before_labels: fn(&mut DiagramBuilder),
+    /// Draws the parts on the time axis.
+    after_axis: fn(&mut DiagramBuilder),
+}
+
+impl Overlays {
+    const NONE: Overlays = Overlays { before_labels: |_| {}, after_axis: |_| {} };
+    const ALL: Overlays = Overlays {
+        before_labels: |builder| {
+            builder.draw_answer_mask();
+            builder.draw_speech_bubbles();
+        },
+        after_axis: |builder| {
+            builder.draw_loss_flags();
+            builder.draw_playhead();
+        },
+    };
+}
+
+fn draw_with(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
     match options.compared.filter(|other| !has_same_client_behavior(run, &other.run)) {
-        Some(other) => comparison::draw_stacked_runs(run, other, options),
-        None => draw_single_run(run, options),
+        Some(other) => comparison::draw_stacked_runs(run, other, options, overlays),
+        None => draw_single_run(run, options, overlays),
     }
 }
 
-fn draw_single_run(run: &Run, options: &DrawOptions) -> Diagram {
+fn draw_single_run(run: &Run, options: &DrawOptions, overlays: Overlays) -> Diagram {
     let mut builder = DiagramBuilder::new(run, options);
     if options.protects.is_none() {
         builder.draw_writes();
@@ -201,15 +233,13 @@ fn draw_single_run(run: &Run, options: &DrawOptions) -> Diagram {
     builder.draw_compared_storage();
     builder.draw_axis_breaks();
     builder.draw_divergence();
-    builder.draw_answer_mask();
-    builder.draw_speech_bubbles();
+    (overlays.before_labels)(&mut builder);
     let handle_positions = builder.draw_handles();
     builder.place_markers();
     // Labels fill the remaining space in priority order.
     builder.place_labels();
     builder.draw_axis();
-    builder.draw_loss_flags();
-    builder.draw_playhead();
+    (overlays.after_axis)(&mut builder);
     builder.finish(handle_positions)
 }
 
@@ -277,8 +307,8 @@ enum PlacementRequest {
     Label(Vec<Label>),
     /// The icon and label for a lock service fault.
     ServiceFault(ServiceFault),
-    /// A client's speech bubble.
-    Speech(SpeechBubble),
+    /// A part of the [`Overlays`], which places itself.
+    Overlay(Box<dyn FnOnce(&mut DiagramBuilder)>),
     /// An arrow that is omitted if it would overlap a label.
     Arrow(OptionalArrow),
 }

@@ -149,7 +149,7 @@ impl DiagramBuilder<'_> {
                     alternatives.iter().any(|label| self.place_label(label));
                 }
                 PlacementRequest::ServiceFault(fault) => self.draw_service_fault(&fault),
-                PlacementRequest::Speech(speech) => self.place_bubble(&speech),
+                PlacementRequest::Overlay(place) => place(self),
                 PlacementRequest::Arrow(arrow) => self.draw_optional_arrow(arrow),
             }
         }

@@ -15,7 +15,7 @@ use crate::text::labels;
 use crate::text::labels::BubbleKind;
 
 /// A speech bubble that is waiting to be placed.
-pub struct SpeechBubble {
+struct SpeechBubble {
     client: ClientId,
     /// The start time of the client's latest attempt.
     attempt_start: Time,
@@ -56,7 +56,8 @@ impl DiagramBuilder<'_> {
                 } else {
                     Priority::Detail
                 };
-                self.request_placement(priority, PlacementRequest::Speech(speech));
+                let place = move |builder: &mut DiagramBuilder| builder.place_bubble(&speech);
+                self.request_placement(priority, PlacementRequest::Overlay(Box::new(place)));
             }
         }
     }
@@ -178,7 +179,7 @@ impl DiagramBuilder<'_> {
     }
 
     /// Places a bubble next to the client's bar or, failing that, above the end of the bar.
-    pub fn place_bubble(&mut self, speech: &SpeechBubble) {
+    fn place_bubble(&mut self, speech: &SpeechBubble) {
         let lane = self.lanes.client(speech.client);
         let client = self.run.attempt_at(speech.client, speech.attempt_start);
         let color = if speech.is_wrong { ColorRole::Danger } else { ColorRole::Muted };

@@ -36,7 +36,7 @@ pub fn replication(failover: &Failover) -> LabelVariants {
 
 /// Labels a short interval that the time axis magnifies.
 pub fn magnified(duration: Duration) -> LabelVariants {
-    let duration = format!("{} ms", duration.as_millis());
+    let duration = format!("{} ms", (duration.as_micros() + 500) / 1_000);
     vec![format!("{duration}, magnified"), duration]
 }
 

@@ -195,10 +195,8 @@ fn redis_failover_shows_replica_granting_lock_that_it_never_received() {
     assert_eq!(row_of(&diagram, "grants the lock to B"), replica);
     for width in WIDTHS {
         let diagram = draw(query, width);
-        assert!(
-            row_of(&diagram, "fails ")
-                < row_of(&diagram, if width < 300.0 { "the copy never" } else { " to B" })
-        );
+        assert!(row_of(&diagram, "fails ") < row_of(&diagram, "the copy never"));
+        assert!(row_of(&diagram, "fails ") < row_of(&diagram, " to B"));
         assert_eq!(diagram.height, draw("service=redis", width).height, "{width} px");
     }
 }
