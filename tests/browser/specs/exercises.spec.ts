@@ -134,9 +134,10 @@ test("the exercises are not part of the initial download", async ({ page, reques
 });
 
 test("Escape does not close the fault editor of an exercise", async ({ page }) => {
-  await page.goto("exercises.html");
-  await expect(page.getByRole("textbox", { name: "Duration in seconds" })).toHaveCount(1);
+  await page.goto("exercises.html?exercise=3");
+  const add = page.getByRole("button", { name: "Add a fault" });
+  await expect(add).toBeVisible();
   await page.keyboard.press("Escape");
-  await page.getByRole("button", { name: "Add a fault" }).click();
-  await expect(page.getByRole("combobox", { name: "Fault type" })).toHaveCount(2);
+  await add.click();
+  await expect(page.getByRole("combobox", { name: "Fault type" })).toHaveCount(1);
 });
