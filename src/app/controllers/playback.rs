@@ -63,9 +63,11 @@ impl Playback {
     pub fn reveal(self) {
         if self.run.scene_untracked().placement == Placement::Page {
             request_animation_frame(|| {
-                // If both do not fit, the diagram wins over the last steps.
-                browser::scroll_into_view("#simulator .strip");
-                browser::scroll_into_view("#simulator .diagram");
+                // If not all of these fit, the later ones win.
+                for part in ["#simulator .strip", "#simulator .diagram", "#simulator .caption-text"]
+                {
+                    browser::scroll_into_view(part);
+                }
             });
         }
     }

@@ -162,6 +162,14 @@ fn StepNavigation(lesson: Lesson) -> impl IntoView {
             browser::focus(".chapter h1");
         }
         lesson.open(position);
+        // On a low screen, a longer step pushes the button out of view.
+        request_animation_frame(|| {
+            let height = window().inner_height().ok().and_then(|height| height.as_f64());
+            let button = browser::find(".step-navigation :focus");
+            if button.is_some_and(|button| Some(button.get_bounding_client_rect().top()) > height) {
+                browser::focus(".chapter h1");
+            }
+        });
     };
     let advance = move |_| if is_finished() { go(LessonPosition::next) } else { lesson.conclude() };
     view! {

@@ -44,6 +44,8 @@ pub fn Simulator(
     let (url, playback) = (use_url(), use_playback());
     let reply = default_follow_up.as_ref().and_then(|json| serde_json::from_str(json).ok());
     let request = FollowUpRequest(Resolved::default());
+    // For any other run, it would count as the previous response, and be shown for a moment.
+    let reply = reply.filter(|_| untrack(|| url.run()) == request.0);
     use_run().follow_ups().preload(reply.map(|reply| Response { request, reply }.into()));
     view! {
         <div class="masthead">

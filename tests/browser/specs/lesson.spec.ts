@@ -288,3 +288,12 @@ test("on every slide at 1920 x 1080, the diagram or the map fills half the scree
   }
   expect(slides).toBeGreaterThan(60);
 });
+
+test("at 200 % zoom, Next never leaves the focus out of view", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await openLesson(page, "");
+  await page.locator("[data-id=forward]").evaluate((button) => button.focus({ preventScroll: true }));
+  await page.keyboard.press("Enter");
+  await expect(page).toHaveURL(/step=/);
+  await expect(page.locator(":focus")).toBeInViewport();
+});

@@ -404,3 +404,12 @@ test("the arrow keys reach every workload without closing the Tools menu", async
   }
   await expect(page.locator("#tools-menu")).toBeVisible();
 });
+
+test("at 200 % zoom, Play and its caption stay in view", { tag: "@layout" }, async ({ page }) => {
+  await page.setViewportSize({ width: 640, height: 360 });
+  await open(page);
+  await page.locator("[data-id=play]").press("Enter");
+  await expect(caption(page)).toContainText("Client A acquires");
+  await expect(caption(page)).toBeInViewport({ ratio: 0.9 });
+  await expect(page.locator("[data-id=play]")).toBeInViewport();
+});

@@ -4,7 +4,6 @@ use locksim_analysis::table::{TableCheck, cells, run_for_cell};
 use locksim_model::{Outcome, OutcomeClass, StorageCheckKind};
 use locksim_params::{Params, Query};
 use locksim_view::course::CHAPTERS;
-use locksim_view::text::stored_value_name;
 
 use super::{generated, links};
 
@@ -92,11 +91,8 @@ fn linked_runs_match_article_claims() {
         let claim = CLAIMS.iter().find(|(query, ..)| *query == link);
         let (query, stored, class) = claim.unwrap_or_else(|| panic!("no claim for ?{link}"));
         let outcome = Outcome::of(Query::parse(query).0.run().setup());
-        assert_eq!(
-            (stored_value_name(outcome.stored).as_str(), outcome.class()),
-            (*stored, *class),
-            "{link}"
-        );
+        let writer = outcome.stored.map_or("empty".into(), |client| format!("from {client}"));
+        assert_eq!((writer.as_str(), outcome.class()), (*stored, *class), "{link}");
     }
 }
 

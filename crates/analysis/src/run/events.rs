@@ -244,6 +244,10 @@ pub fn display_end(trace: &Trace, scenario: Scenario) -> Time {
     if trace.outcome.ending == RunEndReason::Deadlock && is_stranded && !is_scheduled {
         return end.max(trace.end);
     }
+    // Work that is still going on when the run is truncated has had no event since it began.
+    if trace.outcome.ending == RunEndReason::Truncated && !trace.setup.workload.kind().repeats() {
+        return end.max(trace.end);
+    }
     if trace.outcome.waiting.is_empty() { end } else { end + end.since(Time::ZERO) * 3 / 20 }
 }
 

@@ -175,7 +175,7 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                     goal: Example {
                         query_string: "service=redis&lease=10&pause=6.5&pause-at=work~3.2&renew=on&work=4",
-                        takeaway: "One notch more is too long: only 6.7\u{a0}s of the lease was left when the pause began. You can rely only on the lease minus the renewal interval.",
+                        takeaway: "That is nearly the limit, because only 6.7\u{a0}s of the lease was left when the pause began. You can rely only on the lease minus the renewal interval.",
                     },
                 },
             },
@@ -227,7 +227,7 @@ pub static CHAPTERS: &[Chapter] = &[
             Step {
                 id: "gap",
                 title: "Fencing and a shorter pause",
-                premise: "Storage still checks the token of each write, but A pauses for only 4.5\u{a0}s. Both clients have read the empty file. Client A writes first, with token 33, and B writes a second later, with 34.",
+                premise: "Storage still checks the token of each write, but A pauses for only 4.5\u{a0}s, after 2\u{a0}s of work. Both clients have read the empty file. Client A writes first, with token 33, and B writes a second later, with 34.",
                 activity: Activity::Prediction(
                     quiz(QuizSubject::Stored, 6_000),
                     Example {
@@ -280,7 +280,7 @@ pub static CHAPTERS: &[Chapter] = &[
                     },
                     goal: Example {
                         query_string: "service=redis&scenario=delay&storage=conditional&retry-work=on&work=2",
-                        takeaway: "The first write to arrive wins, so A retries. There is no gap, and any lock will do. Tokens remain useful for a holder that writes without reading first.",
+                        takeaway: "The first write to arrive wins, so A retries. There is no gap, and any lock will do: it only saves retries. A holder that writes without reading first still needs tokens.",
                     },
                 },
             },

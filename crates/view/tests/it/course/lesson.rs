@@ -227,7 +227,7 @@ fn renewed_lease_survives_exactly_the_pauses_up_to_goal() {
         let keeps_lock = attempt.lock_lost_at.is_none();
         assert_eq!(keeps_lock, pause + interval <= lease, "{pause}");
         let expected = match (keeps_lock, pause == longest) {
-            (true, true) => "One notch more is too long",
+            (true, true) => "That is nearly the limit",
             (true, false) => "also survives a longer pause",
             (false, _) => "Try a shorter pause",
         };

@@ -338,3 +338,11 @@ fn holder_quiz_does_not_reveal_effect_of_failover() {
         Scene::of(&query, Placement::Page).marked_or_quiz_diagram(query.view.quiz, 1_080.0);
     assert!(["A’s lock", "cop"].iter().all(|part| texts(&diagram, part).is_empty()));
 }
+
+#[test]
+fn work_that_is_truncated_is_drawn_up_to_the_truncation() {
+    for width in WIDTHS {
+        let diagram = draw("scenario=overrun&pause=24h", width);
+        assert!(diagram.axis.end() > Time::ZERO + Duration::from_secs(23 * 3_600), "{width} px");
+    }
+}
