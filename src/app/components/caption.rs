@@ -161,7 +161,10 @@ pub fn PlayButton() -> impl IntoView {
         // On a small screen, the timeline may be out of view when the user clicks this button.
         // Scroll only on the main page, because an embedded figure must not scroll its host page.
         if url.place() == Placement::Page && player.progress_untracked().is_playing {
-            browser::scroll_into_view(".diagram");
+            // If both do not fit, the caption wins, because this button is beside it.
+            for part in [".diagram", ".caption-text"] {
+                browser::scroll_into_view(part);
+            }
         }
     };
     view! {
