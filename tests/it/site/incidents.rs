@@ -112,7 +112,7 @@ fn logs_match_incident_descriptions() {
     for (label, in_original, in_fixed) in [
         (
             "bigdata#25",
-            &["A pauses for 49.7 s", "“from B” is lost", "A is disconnected from ZooKeeper"][..],
+            &["A pauses for 49.7 s", "It replaces B’s line", "A is disconnected from ZooKeeper"][..],
             "Storage rejects A’s write because it carries token 33, and storage has already seen 34",
         ),
         (
@@ -120,11 +120,15 @@ fn logs_match_incident_descriptions() {
             &["A’s library learns that the lock is lost"],
             "aborts its work without writing",
         ),
-        ("etcd#11457", &["“from B” is lost"], "A read version 0, but the current version is 1"),
-        ("redsync#6", &["A’s key expires", "“from B” is lost"], "Client A renews its 8 s lease."),
+        ("etcd#11457", &["It replaces B’s line"], "A read version 0, but the current version is 1"),
+        (
+            "redsync#6",
+            &["A’s key expires", "It replaces B’s line"],
+            "Client A renews its 8 s lease.",
+        ),
         (
             "ShedLock#1502",
-            &["A’s key expires", "“from B” is lost"],
+            &["A’s key expires", "It replaces B’s line"],
             "Client A renews its 60 s lease.",
         ),
         (
@@ -142,25 +146,25 @@ fn logs_match_incident_descriptions() {
         ),
         (
             "redlock-rb#36",
-            &["Redis recreates A’s key", "“from B” is lost"],
+            &["Redis recreates A’s key", "It replaces B’s line"],
             "A learns that it has lost the lock",
         ),
-        ("redisson#3636", &["“from B” is lost"], "token 33, and storage has already seen 34"),
+        ("redisson#3636", &["It replaces B’s line"], "token 33, and storage has already seen 34"),
         (
             "curator#727",
-            &["A is disconnected from ZooKeeper", "“from B” is lost"],
+            &["A is disconnected from ZooKeeper", "It replaces B’s line"],
             "A aborts its work as a precaution, without writing",
         ),
         (
             "consul#9788",
-            &["Chubby will not grant the lock until 30.02 s", "“from B” is lost"],
+            &["Chubby will not grant the lock until 30.02 s", "It replaces B’s line"],
             "A aborts its work as a precaution, without writing",
         ),
         ("redbeat#163", &["As a result, A’s lock is lost"], "etcd has a new leader"),
         ("redis#416", &["jumps forward by 48 h", "A’s key expires"], "gradually gains"),
         (
             "etcd#9921",
-            &["B’s session ends", "grants the lock to C", "“from C” is lost"],
+            &["B’s session ends", "grants the lock to C", "It replaces C’s line"],
             "B’s library reports that the session is lost, so B stops waiting",
         ),
     ] {

@@ -177,6 +177,15 @@ impl Run {
         later.unwrap_or(self.first_attempt(id))
     }
 
+    /// Returns whether the events at two indices of the trace have the same actor and kind.
+    pub fn are_alike(&self, one: usize, other: usize) -> bool {
+        let identity = |index: usize| {
+            let event = self.trace.events.get(index)?;
+            Some((event.actor, std::mem::discriminant(&event.kind)))
+        };
+        identity(one) == identity(other)
+    }
+
     /// Returns the attempt during which the tenure at `index` occurred. Falls back to the holder's
     /// first attempt if the tenure belongs to no attempt.
     pub fn attempt_for_tenure(&self, index: usize) -> &ClientAttempt {

@@ -1,7 +1,5 @@
 //! The step log, which lists the notable events of a run as numbered sentences.
 
-use std::mem::discriminant;
-
 use locksim_analysis::annotation::AnnotatedEvent;
 use locksim_analysis::{Run, annotate};
 use locksim_model::Time;
@@ -45,11 +43,8 @@ pub fn step_log(run: &Run) -> Vec<LogLine> {
 /// Returns the line that describes the event at `index` of a run's trace. The log folds a repeated
 /// event into its first occurrence, and omits others that the line before them implies.
 pub fn line_of_event<'a>(run: &Run, lines: &'a [LogLine], index: usize) -> Option<&'a LogLine> {
-    let identity = |index: usize| {
-        run.trace.events.get(index).map(|event| (event.actor, discriminant(&event.kind)))
-    };
     let earlier = &lines[..lines.partition_point(|line| line.event_index <= index)];
-    let same = earlier.iter().rfind(|line| identity(line.event_index) == identity(index));
+    let same = earlier.iter().rfind(|line| run.are_alike(line.event_index, index));
     let first_of_event =
         |line: &LogLine| earlier.iter().find(|it| it.event_index == line.event_index);
     same.and_then(first_of_event).or(earlier.last())

@@ -1,8 +1,7 @@
 //! Draws the headline of each run of a comparison below that run's storage.
 
 use super::Layout;
-use super::lanes::Lane;
-use crate::diagram::geometry::Point;
+use crate::diagram::geometry::{Point, Rect};
 use crate::diagram::metrics::wrap;
 use crate::diagram::palette::ColorRole;
 use crate::diagram::shape::{Shape, Text};
@@ -32,13 +31,13 @@ impl Headline {
         Headline { lines, font_size, color, height }
     }
 
-    /// Returns the lines, starting at `left` and centered vertically in `lane`.
-    pub fn shapes(self, left: f64, lane: Lane) -> impl Iterator<Item = Shape> {
+    /// Returns the lines, at the left edge of `area` and centered vertically.
+    pub fn shapes(self, area: Rect) -> impl Iterator<Item = Shape> {
         let Headline { lines, font_size, color, .. } = self;
         let step = LINE_HEIGHT * f64::from(font_size);
-        let first = lane.middle() - step * (lines.len() as f64 - 1.0) / 2.0;
+        let first = area.center().y - step * (lines.len() as f64 - 1.0) / 2.0;
         (0..).zip(lines).map(move |(index, line)| {
-            let at = Point::new(left, first + f64::from(index) * step);
+            let at = Point::new(area.left, first + f64::from(index) * step);
             Shape::Text(Text { is_bold: true, ..Text::new(line, at, font_size, color) })
         })
     }

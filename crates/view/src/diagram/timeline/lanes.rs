@@ -239,8 +239,12 @@ impl Lanes {
         }
         let clients = run.first_attempts.len();
         let mut scale: f64 = [1.0, 1.0, 1.0, 0.9, 0.8, 0.72][clients.min(5)];
-        if run.has_per_server_faults() && matches!(options.layout, Layout::Wide | Layout::Phone) {
-            scale = scale.min(0.84);
+        if run.has_per_server_faults() {
+            scale = scale.min(match options.layout {
+                Layout::Wide | Layout::Phone => 0.84,
+                Layout::Embedded | Layout::EmbeddedPhone => 0.92,
+                Layout::Sidebar => 1.0,
+            });
         }
         sizes.bar = (sizes.bar * scale).round();
         sizes.gap = (sizes.gap * scale).round();

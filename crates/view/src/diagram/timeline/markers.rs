@@ -6,6 +6,7 @@ use locksim_model::{Event, EventKind};
 
 use super::drawing::Viewport;
 use super::lanes::Lanes;
+use super::{DiagramBuilder, Layer};
 use crate::diagram::collision::{FreeSpace, ObstacleKind};
 use crate::diagram::geometry::{Point, Rect, Within as _};
 use crate::diagram::palette::ColorRole;
@@ -127,4 +128,23 @@ fn anchors(event: &Event, run: &Run, lanes: &Lanes, x: f64) -> [Point; 3] {
         (Node::Server(_), _) => (x, around_lock),
     };
     rows.map(|y| Point::new(x, y))
+}
+
+impl DiagramBuilder<'_> {
+    /// Reserves the space of every step's marker, and draws those that playback has reached.
+    pub fn place_markers(&mut self) {
+        let (run, options) = (self.run, self.options);
+        let mut placed = Vec::new();
+        for event in options.steps.iter().filter_map(|step| run.trace.events.get(step.event)) {
+            let marker =
+                StepMarker::at(&placed, event, run, &self.lanes, self.viewport(), &self.space);
+            self.space.reserve(marker.area, ObstacleKind::Solid);
+            placed.push(marker);
+            if self.has_reached(event.at) {
+                let shapes = marker.shapes(options.highlighted_step == Some(marker.number));
+                self.layers[Layer::Top as usize].extend(shapes);
+                self.markers.push(marker);
+            }
+        }
+    }
 }

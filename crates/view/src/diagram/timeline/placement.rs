@@ -4,8 +4,8 @@ use crate::diagram::geometry::{Point, Rect, Size};
 use locksim_analysis::sort::CompactSort as _;
 use locksim_model::{ClientId, Time};
 
-use super::{DiagramBuilder, Layer, PlacementRequest, Priority, StepMarker};
-use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind, PlacedLabel};
+use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
+use crate::diagram::collision::{LabelAnchor, LabelConstraints, PlacedLabel};
 use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Stroke, Style};
@@ -151,23 +151,6 @@ impl DiagramBuilder<'_> {
                 PlacementRequest::ServiceFault(fault) => self.draw_service_fault(&fault),
                 PlacementRequest::Overlay(place) => place(self),
                 PlacementRequest::Arrow(arrow) => self.draw_optional_arrow(arrow),
-            }
-        }
-    }
-
-    /// Reserves the space of every step's marker, and draws those that playback has reached.
-    pub fn place_markers(&mut self) {
-        let (run, options) = (self.run, self.options);
-        let mut placed = Vec::new();
-        for event in options.steps.iter().filter_map(|step| run.trace.events.get(step.event)) {
-            let marker =
-                StepMarker::at(&placed, event, run, &self.lanes, self.viewport(), &self.space);
-            self.space.reserve(marker.area, ObstacleKind::Solid);
-            placed.push(marker);
-            if self.has_reached(event.at) {
-                let shapes = marker.shapes(options.highlighted_step == Some(marker.number));
-                self.layers[Layer::Top as usize].extend(shapes);
-                self.markers.push(marker);
             }
         }
     }

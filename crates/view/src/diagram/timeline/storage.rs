@@ -39,7 +39,8 @@ impl DiagramBuilder<'_> {
         }
         if let Some(verdict) = verdict.filter(|_| self.now().is_none()) {
             let text = Headline::new(verdict, self.options.width, self.options.layout);
-            self.layers[Layer::Text as usize].extend(text.shapes(self.left, headline));
+            self.layers[Layer::Text as usize]
+                .extend(text.shapes(headline.between(self.left, self.right)));
         }
     }
 
