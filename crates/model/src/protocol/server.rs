@@ -310,8 +310,10 @@ impl LockService {
 
     /// Handles the start or end of a client's network partition.
     pub fn on_connectivity_change(&mut self, client: ClientId, context: &mut Context) {
-        if let LockService::Connections(server) = self {
-            server.on_connectivity_change(client, context);
+        match self {
+            LockService::Connections(server) => server.on_connectivity_change(client, context),
+            LockService::Sessions(server) => server.resume_watch(client, context),
+            LockService::Keys(_) | LockService::Record(_) => {}
         }
     }
 

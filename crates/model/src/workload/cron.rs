@@ -58,6 +58,9 @@ struct Backlog {
     /// The exact age of the lock, if jobs wait for it. Each can then acquire it a little later than
     /// the one before, until one gives up.
     awaited_lock_age: Option<Duration>,
+    /// The clients that already time the expiry of a lock that is still held. Any other client
+    /// starts to do so only with its next attempt, which therefore fails.
+    record_observers: [bool; ClientId::MAX],
     /// The number of job timers that have not fired yet.
     pending_timers: usize,
     /// The most recent holder, and the number of job periods since it acquired or lost the lock.
@@ -167,6 +170,11 @@ impl Schedule {
             },
             awaited_lock_age: (follows_drift && !ignores_age && run.jobs_wait())
                 .then(|| now.since(self.last_handover)),
+            record_observers: if ignores_age {
+                [false; ClientId::MAX]
+            } else {
+                run.record_observers()
+            },
             pending_timers: run.pending_timers(),
             lock: self
                 .last_tenure

@@ -197,6 +197,12 @@ impl RunStatus for World {
         })
     }
 
+    fn record_observers(&self) -> [bool; ClientId::MAX] {
+        let version = |index: usize| self.clients.get(index)?.observed_version();
+        let latest = (0..ClientId::MAX).filter_map(version).max();
+        std::array::from_fn(|index| latest.is_some() && version(index) == latest)
+    }
+
     fn jobs_wait(&self) -> bool {
         self.profile().max_wait() > Some(Duration::ZERO)
     }

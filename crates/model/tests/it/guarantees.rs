@@ -7,7 +7,7 @@ use locksim_model::trace::SpanKind;
 use locksim_model::{Duration, EventKind, Extent, Fault, FaultKind, ServiceKind, Target, Trace};
 use locksim_params::{ClockAdjustment, Params, ServiceOption, ranges};
 use locksim_test_support::{
-    Coverage, check_with_hits, custom_setups, find_overlap, has_event, resolve_query,
+    Coverage, check_with_hits, custom_setups, find_overlap, has_event, resolve_query, run_query,
     services_with_tokens, spans_of, update_setups,
 };
 use proptest::prelude::*;
@@ -190,6 +190,9 @@ fn tokens_increase_with_each_grant_unless_redis_loses_counter() {
 
 #[test]
 fn every_waiter_acquires_or_aborts_after_partitions_heal() {
+    let missed_notification = "scenario=custom&lease=2&work=4.104&clients=3&recheck=off\
+        &faults=split:C:8.527:4.25,pause:C:0.75:1.833332";
+    assert_eq!(run_query(missed_notification).outcome.waiting, []);
     let setups = custom_setups(services_with_tokens()).prop_map(with_healing_partitions);
     check_with_hits(setups, 400, 30, |params| {
         let trace = Trace::of(params.resolve().setup());

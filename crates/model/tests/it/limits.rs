@@ -174,6 +174,8 @@ fn first_holder_and_waiter_survive_pause_within_limit_at_every_step() {
          &worst-backoff=on&nodes=3&tries=unlimited",
         "library=patroni&workload=update&scenario=custom&lease=2.306&renew=work&abort=on&work=0.75\
          &hold=1&interval=auto&deadline=1.6&unlock=early&latency=236.967",
+        "service=zookeeper&scenario=custom&renew=off&abort=on&work=0&hold=3&unlock=early&jitter=250\
+         &tick=2.629039&worst-backoff=on",
     ];
     for lock in search_bases().take(sweep::input_count(150)).chain(regressions.map(resolve_query)) {
         let LimitValue::Finite(duration) = Limits::of(lock.setup()).pause.duration else {

@@ -29,6 +29,8 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
         "service=zookeeper&workload=cron&scenario=normal&lease=0.5&renew=on&check=on&work=1.936807\
          &every=2.5&schedule=fixed-rate&hold=1.542&interval=2.85&unlock=early&clients=5&latency=250\
          &tick=1.125&max-session=1.5",
+        "service=kubernetes&workload=cron&scenario=failover&lease=1.304457&renew=off&work=2.282\
+         &every=2.286575&schedule=fixed-rate&hold=2.941365&shutdown=keep&clients=5",
     ];
     let regressions = regressions.map(|query| *resolve_query(query).params());
     let runs =

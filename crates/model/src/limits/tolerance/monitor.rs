@@ -2,7 +2,8 @@
 
 use crate::event::{AbortReason, Event, EventKind, LockEndReason, Observer, SkipReason};
 use crate::limits::worst_case::A;
-use crate::setup::Setup;
+use crate::node::ClientId;
+use crate::setup::{AbortPolicy, Setup};
 
 pub struct LeaseMonitor {
     is_outage: bool,
@@ -10,6 +11,10 @@ pub struct LeaseMonitor {
     /// expires, because a waiter could poll at exactly that time.
     is_timed_by_waiters: bool,
     ignores_late_replies: bool,
+    /// Whether it counts as a loss if A is in jeopardy while it waits. It may well recover, but with
+    /// slightly other timing, it takes the lock as its local lease expires, and aborts. The search
+    /// requires that a longer fault is never better than a shorter one.
+    fails_in_jeopardy: bool,
     pub has_lock: bool,
     pub renewals: u32,
     /// Whether client A kept its lock, or `None` while that is undecided.
@@ -22,6 +27,8 @@ impl LeaseMonitor {
             is_outage,
             is_timed_by_waiters: run.profile().is_timed_by_waiters(),
             ignores_late_replies: run.client_rules.keys().ignores_late_replies,
+            fails_in_jeopardy: run.abort_policy(A) == AbortPolicy::OnLocalExpiry
+                && run.max_renewal_gap() < run.granted_lease(),
             has_lock: false,
             renewals: 0,
             kept_lock: None,
@@ -30,6 +37,12 @@ impl LeaseMonitor {
 }
 
 impl Observer for LeaseMonitor {
+    fn on_waiter_in_jeopardy(&mut self, client: ClientId) {
+        if client == A && self.fails_in_jeopardy {
+            self.kept_lock.get_or_insert(false);
+        }
+    }
+
     fn observe(&mut self, event: Event) {
         if event.client().is_some_and(|client| client != A) {
             return;

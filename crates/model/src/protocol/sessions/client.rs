@@ -255,6 +255,11 @@ impl SessionLock {
         sent_at: Time,
         context: &mut Context,
     ) -> Option<LockEvent> {
+        let is_in_jeopardy = matches!(self.state, SessionState::Queued | SessionState::Confirming)
+            && self.last_acked_sent_at + self.options.lease <= context.now;
+        if is_in_jeopardy {
+            context.observer.on_waiter_in_jeopardy(self.id);
+        }
         match (reply, self.state) {
             (Reply::Granted(_) | Reply::Queued(_) | Reply::Lost, SessionState::Holding)
                 if self.has_orphaned_node =>
@@ -268,9 +273,7 @@ impl SessionLock {
             }
             // The client is in jeopardy: its local lease has expired, so it may already have lost
             // its session and the lock. Chubby's library blocks calls in this state.
-            (Reply::Granted(_), SessionState::Queued)
-                if self.last_acked_sent_at + self.options.lease <= context.now =>
-            {
+            (Reply::Granted(_), SessionState::Queued) if is_in_jeopardy => {
                 self.confirm_ownership(context);
                 None
             }

@@ -51,6 +51,9 @@ pub struct SessionService {
     lock_delay_until: Option<Time>,
     /// The watches of clients that are no longer in the queue, as `(watcher, watched)` pairs.
     watches: Vec<(ClientId, ClientId)>,
+    /// The waiters without a session that have not reacted to their watch yet. They send no
+    /// heartbeats, so nothing else would make up for a lost notification.
+    notified_watchers: Vec<ClientId>,
     /// The number of leader elections in progress.
     active_elections: u8,
     /// Whether an outage has left the service without a leader.
@@ -74,6 +77,7 @@ impl SessionService {
             next_token: Token::FIRST,
             lock_delay_until: None,
             watches: Vec::new(),
+            notified_watchers: Vec::new(),
             active_elections: 0,
             is_down: false,
             buffered_requests: Vec::new(),
@@ -298,6 +302,7 @@ impl SessionService {
         context: &mut Context,
     ) -> Reply {
         self.touch_session(client, context);
+        self.notified_watchers.retain(|&watcher| watcher != client);
         match self.status_reply(client) {
             // A client that checks only for older keys does not notice that its own key is gone.
             Reply::Lost if !self.rules.rechecks_ownership => {
@@ -440,8 +445,19 @@ impl SessionService {
         let others: Vec<ClientId> =
             self.watches.iter().filter(watching).map(|&(watcher, _)| watcher).collect();
         self.watches.retain(|&(_, watched)| watched != removed);
+        if !self.rules.rechecks_ownership {
+            self.notified_watchers.extend(&others);
+        }
         for watcher in successor.into_iter().chain(others) {
             context.send(SERVICE_NODE, Node::Client(watcher), Message::PredecessorGone);
+        }
+    }
+
+    /// Repeats a notification that `client` may have missed, because an etcd watch resumes from its
+    /// last revision after a reconnect.
+    pub fn resume_watch(&self, client: ClientId, context: &mut Context) {
+        if self.notified_watchers.contains(&client) {
+            context.send(SERVICE_NODE, Node::Client(client), Message::PredecessorGone);
         }
     }
 }
