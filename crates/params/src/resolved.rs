@@ -53,6 +53,11 @@ impl Resolved {
         &self.setup
     }
 
+    /// Returns the setup that the same parameters describe without their library.
+    pub fn setup_without_library(&self) -> Setup {
+        Params { library: None, ..self.params }.to_setup()
+    }
+
     /// Applies `change` to a copy of the parameters and validates the result.
     #[must_use]
     pub fn edit(&self, change: impl FnOnce(&mut Params)) -> Resolved {

@@ -1,9 +1,9 @@
 //! Library defaults and settings in a query.
 
-use locksim_model::Outcome;
+use locksim_model::{ClientSetup, Outcome, Setup};
 use locksim_params::library::{LibraryId, LibrarySpec};
 use locksim_params::{KEYS, Keyword, Params, Query, swap_runs};
-use locksim_test_support::parse_query;
+use locksim_test_support::{any_setups, parse_query, sample, sweep};
 
 #[test]
 fn url_parameters_override_library_defaults_in_any_order() {
@@ -116,5 +116,25 @@ fn each_remedy_improves_outcome() {
                 remedy.name
             );
         }
+    }
+}
+
+/// A library may also decide when a client aborts, which the verdict then mentions.
+#[test]
+fn library_keeps_every_stated_value_of_a_run() {
+    for (library, params) in LibraryId::ALL
+        .iter()
+        .map(|id| id.spec())
+        .cycle()
+        .zip(sample(any_setups()))
+        .take(sweep::input_count(20_000))
+    {
+        let run =
+            Params { library: Some(library.id), service: library.service, ..params }.resolve();
+        let (own, stated) = (*run.setup(), run.setup_without_library());
+        let Setup { client_rules, transport, renewal_abort, .. } = own;
+        let expected = Setup { client_rules, transport, renewal_abort, ..stated }
+            .map_clients(|id, client| ClientSetup { abort: own.clients[id].abort, ..client });
+        assert_eq!(own, expected, "{}", run.print());
     }
 }

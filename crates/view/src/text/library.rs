@@ -1,6 +1,9 @@
 //! Text for a client library's configuration, validation errors and log messages.
 
-use locksim_model::{FaultKind, ServiceKind};
+use std::cmp::Ordering;
+
+use locksim_analysis::Run;
+use locksim_model::{ClientId, FaultKind, ServiceKind};
 use locksim_params::library::{LibraryId, Relation, RuleViolation};
 use locksim_params::{Params, Resolved};
 
@@ -77,6 +80,23 @@ pub fn child_process_caveat(params: &Params) -> Option<&'static str> {
              alongside the new primary until someone stops it.",
         ),
         _ => (params.service == ServiceKind::Consul).then_some(CONSUL_LOCK_CAVEAT),
+    }
+}
+
+/// Says that the library, rather than the key `abort`, has decided whether a holder stops working.
+pub fn abort_override(run: &Run) -> Option<String> {
+    let name = run.params().library()?.name;
+    let stated = run.resolved.setup_without_library().abort_policy(ClientId::A);
+    let has_aborted =
+        run.attempts().any(|attempt| attempt.acquired_at.is_some() && attempt.aborted.is_some());
+    match run.setup().abort_policy(ClientId::A).cmp(&stated) {
+        Ordering::Greater if has_aborted && !run.params().abort_on_lease_loss => Some(format!(
+            "With {name}, a holder that renews always stops when it loses the lock, even with abort=off."
+        )),
+        Ordering::Less => Some(format!(
+            "With {name}, a leader steps down by the library’s own rule, even with abort=on."
+        )),
+        Ordering::Greater | Ordering::Equal => None,
     }
 }
 

@@ -16,8 +16,8 @@ use locksim_params::{
 
 use super::faults::{fault_clause, start_clause};
 use super::names::{
-    backend_name, join_with_and, nowrap_units, receiver_name, service_name, storage_check_name,
-    storage_check_predicate, unsupported_reason,
+    backend_name, format_exact, join_with_and, nowrap_units, receiver_name, service_name,
+    storage_check_name, storage_check_predicate, unsupported_reason,
 };
 use super::phrases::{format_duration, spell_number, storage_check_clause};
 use super::settings::{describe_setting, granted_lease_suffix};
@@ -251,8 +251,10 @@ pub fn describe_options_except(run: &Resolved, omitted: &[&Key]) -> String {
     // The scenario's description already includes the outage mode.
     let options = changed_options(run).filter(|key| **key != OUTAGE_MODE && !omitted.contains(key));
     let options = options.filter(|key| **key != RELEASE || run.setup().has_releases());
-    // A fixed rate or delay spreads the default start times over the job period.
     let custom = run.to_custom();
+    // The scenario may need a longer lag, which is then an implied setting.
+    let options = options.filter(|key| **key != LAG || custom.params().lag == run.params().lag);
+    // A fixed rate or delay spreads the default start times over the job period.
     let has_spread_starts = run.params().scenario != Scenario::SchedulerSkew
         && custom.params().starts != run.params().starts;
     let starts = has_spread_starts
@@ -285,8 +287,12 @@ fn describe_implied_settings(run: &Resolved) -> String {
         ) => "",
     };
     let renewal = (custom.renew != params.renew).then(|| " Renewals stop at write time.".into());
-    let lag = (custom.lag != params.lag && (LAG.is_relevant)(params))
-        .then(|| format!(" The replica lags by {}.", format_duration(custom.lag)));
+    let lag = (custom.lag != params.lag && (LAG.is_relevant)(params)).then(|| {
+        format!(
+            " The replica lags by {}, the least with which it misses A’s lock.",
+            format_exact(custom.lag)
+        )
+    });
     let reach = reachable_servers_clause(setup)
         .filter(|_| params.scenario != Scenario::Custom)
         .map(|it| format!(" Client {it}."));

@@ -9,10 +9,10 @@ use std::fmt;
 
 use locksim_analysis::Run;
 use locksim_analysis::explanation::{Explanation, StepKind};
-use locksim_model::{Duration, Setup};
+use locksim_model::{Duration, FaultKind, JobTrigger, Setup};
 use serde::{Deserialize, Serialize};
 
-use super::library::child_process_caveat;
+use super::library::{abort_override, child_process_caveat};
 use super::names::{format_exact, nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
 use super::services::{ServiceText, service_text};
@@ -86,10 +86,21 @@ pub fn verdict(run: &Run, explanation: &Explanation) -> Verdict {
         steps: steps.collect(),
         notes: notes
             .chain(caveat.map(|caveat| format!("{caveat} That case is not simulated.")))
+            .chain(abort_override(run))
+            .chain(unshifted_timer(setup).map(String::from))
             .collect(),
         causes: causes.collect(),
         is_failure: diagnosis.class.is_violation(),
     }
+}
+
+/// Returns the caveat for a client's clock jump, which in reality would move its cron timer too.
+fn unshifted_timer(setup: &Setup) -> Option<&'static str> {
+    let has_jump = (setup.faults.iter())
+        .any(|fault| fault.kind == FaultKind::ClockJump && fault.target.client().is_some());
+    (has_jump && setup.workload.trigger() == Some(JobTrigger::Cron)).then_some(
+        "A real clock jump also shifts the cron timer, which is not simulated. Scheduler skew shows that effect.",
+    )
 }
 
 /// Returns the verdict for the client view, which shows only what client A knows.

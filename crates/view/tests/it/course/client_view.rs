@@ -1,8 +1,8 @@
 //! Tests of the client view, which shows only what client A can observe.
 
 use locksim_analysis::Run;
-use locksim_model::{Duration, EventKind, Time};
-use locksim_params::{Params, Query, ViewOptions};
+use locksim_model::{Duration, EventKind, ServiceKind, Time};
+use locksim_params::{Params, Query, RenewalChoice, ViewOptions};
 use locksim_test_support::{A, any_setups, millis, query_string, sample, sweep};
 use locksim_view::diagram::{Placement, Scene};
 use locksim_view::text::{log_text, run_summary};
@@ -95,7 +95,14 @@ fn client_detects_pause_only_when_it_reads_its_clock() {
 #[test]
 fn runs_with_same_observations_render_identically() {
     let mut differing_outcomes = 0;
-    for params in sample(any_setups()).take(sweep::input_count(3_000)) {
+    // Few random runs have a twin with another outcome, but a long pause without renewal does.
+    let long_pauses = ServiceKind::ALL.iter().map(|&service| Params {
+        service,
+        renew: RenewalChoice::Off,
+        pause: millis(40_000),
+        ..Params::default()
+    });
+    for params in sample(any_setups()).take(sweep::input_count(3_000)).chain(long_pauses) {
         let run = Run::of(&params.resolve());
         let others = [
             Params { pause: millis(300), ..params },

@@ -409,3 +409,26 @@ fn lost_write_says_who_overwrote_whom_and_why_storage_accepted_it() {
     }
     assert!(losses > sweep::min_hits(250), "only {losses} lost updates");
 }
+
+#[test]
+fn library_that_overrides_abort_says_so() {
+    let partition = "work=100&abort=off&scenario=custom&faults=partition:A-service:1:90";
+    assert_explains(&format!("library=etcd&{partition}"), &["even with abort=off"], &[]);
+    assert_explains(&format!("library=redisson&{partition}"), &[], &["abort="]);
+    assert_explains("library=etcd&scenario=normal&abort=off", &[], &["abort="]);
+    assert_explains("library=curator&workload=leader&abort=on", &["even with abort=on"], &[]);
+}
+
+#[test]
+fn clock_jump_of_a_cron_job_says_that_its_timer_is_not_shifted() {
+    let jump = "library=shedlock&scenario=custom&faults=jump:B:0:3m";
+    assert_explains(jump, &["also shifts the cron timer", "Scheduler skew"], &[]);
+    assert_explains(&format!("{jump}&schedule=fixed-delay"), &[], &["cron timer"]);
+}
+
+#[test]
+fn summary_states_only_the_lag_that_a_failover_really_has() {
+    let summary = run_summary(&Run::of(&resolve_query("service=redis&scenario=failover&lag=0")));
+    assert_eq!(summary.matches("The replica lags by").count(), 1, "{summary}");
+    assert!(summary.contains("the least with which it misses A’s lock"), "{summary}");
+}
