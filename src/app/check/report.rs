@@ -132,13 +132,14 @@ fn UncheckedItem(check: CheckState, query: CheckQuery, entry: Unchecked) -> impl
 /// The fix and its cost, as a diff of the pasted text where possible.
 #[component]
 fn Fix(check: CheckState, fix: FixText) -> impl IntoView {
-    let FixText { title, costs, query, .. } = fix.clone();
+    let (FixText { title, gain, costs, query, .. }, label) = (fix.clone(), fix.label());
     let edited = Memo::new(move |_| fix.clone().with_diff(&check.text.read(), &check.input()));
     view! {
         <div class="fix">
-            <h3>"Fix: " {title}</h3>
+            <h3>{label} ": " {title}</h3>
             {move || edited.get().code.into_iter().map(|code| view! { <Snippet code /> }).collect_view()}
             <p>{move || edited.read().notes.join(" ")}</p>
+            {gain.map(|gain| view! { <p><b>"Gain. "</b> {gain}</p> })}
             {(!costs.is_empty()).then(|| view! { <p><b>"Cost. "</b> {costs.join(" ")}</p> })}
             <p class="small"><CheckLink check query text="Check the new settings" /></p>
         </div>

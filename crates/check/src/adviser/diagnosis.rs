@@ -5,7 +5,7 @@ use locksim_model::protocol::ReleaseMode;
 use locksim_model::{Duration, JobTrigger, Outcome, Setup};
 use locksim_params::library::LibraryId;
 use locksim_params::library::syntax::Unmodeled;
-use locksim_params::{Key, Resolved, Scenario, schema};
+use locksim_params::{Key, Resolved, Scenario, Value, schema};
 use locksim_view::Resource;
 
 use super::coverage::{SkipReason, depends_on, skip_reason};
@@ -85,6 +85,25 @@ impl Diagnosis {
     /// Returns the limit for `requirement`, if it was checked and is a duration.
     pub fn limit(&self, requirement: Requirement) -> Option<Duration> {
         self.measurement(requirement)?.limit.duration.finite()
+    }
+
+    /// Returns how many runs of a regular cron job a crash can skip. The instances' timers fire
+    /// together, or differ by the stated skew.
+    pub fn runs_skipped_by_crash(&self) -> Option<u64> {
+        let failover = self.measurement(Requirement::FailoverTime)?;
+        let run = failover.base.setup();
+        let is_regular =
+            run.workload.trigger() == Some(JobTrigger::Cron) && self.required.longest_gap.is_none();
+        let period = run.workload.period().filter(|_| is_regular)?;
+        // A holder that renews can crash at the end of its work, and only then does its lease run out.
+        let renewed = if run.has_renewals() { self.required.work? } else { Duration::ZERO };
+        let blocked = failover.limit.duration.finite()?.saturating_sub(period) + renewed;
+        Some((blocked + self.required.skew.unwrap_or_default()).as_micros() / period.as_micros())
+    }
+
+    /// Returns whether the lock got a limit, without which it does not count as checked.
+    pub fn has_limit(&self) -> bool {
+        self.measurements.iter().any(|(requirement, _)| requirement.key().is_some())
     }
 
     /// Returns the finding of this kind, if there is one.
@@ -261,7 +280,7 @@ impl Diagnosis {
             let is_certain = if requirement == Requirement::LibraryRules {
                 self.assumptions(requirement).all(|key| key == &schema::INTERVAL)
             } else {
-                self.assumptions(requirement).next().is_none()
+                self.assumptions(requirement).all(|key| self.fails_either_way(requirement, key))
             };
             Some(Finding {
                 id,
@@ -271,6 +290,13 @@ impl Diagnosis {
             })
         });
         findings.collect()
+    }
+
+    /// Returns whether `key` is a switch, and `requirement` is missed with its other value too.
+    fn fails_either_way(&self, requirement: Requirement, key: &'static Key) -> bool {
+        let Value::Switch(is_on) = self.query.lock.get(key) else { return false };
+        let other = self.query.with_value(key, Value::Switch(!is_on));
+        self.required.measure(requirement, &other.run()).fails()
     }
 
     /// Returns the error for a failed requirement, or `None` if it merely follows from another.

@@ -1,20 +1,21 @@
 //! Finds durations and counts that meet the requirements, within the mechanism that the lock has.
 //! Candidates are evaluated by running the model, not by a formula.
 
+use std::cmp::{Ordering, Reverse};
+
 use locksim_params::Resolved;
 
 use super::requirement::{RequiredValues, Requirement, effective_settings};
+use super::rounding::{DurationGrid, SECOND};
 use super::sizing::{Goal, size};
-use super::tuning::Tuning;
+use super::tuning::{Tuning, with_lease};
 use super::waiting::with_hold_and_attempts;
 
 /// Returns the proposed settings, which equal `lock` if nothing is better, or `None` if no
 /// durations meet the requirements.
 pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
-    // If the values that the library really uses are enough, writing them down changes nothing.
-    let effective = effective_settings(lock);
-    if effective != *lock && required.is_met_with_margin_by(&effective) {
-        return Some(effective);
+    if let Some(valid) = with_one_value_corrected(lock, required) {
+        return Some(valid);
     }
     let mut best = with_hold_and_attempts(lock, required);
     if !required.is_met_by(&best) {
@@ -33,21 +34,43 @@ pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     Some(best)
 }
 
-/// Returns the settings of `tuning` that meet the requirements. A leader whose lease has to grow
-/// gets a shorter retry period too, if that saves a fifth of the failover time.
+/// For a library that silently adjusts invalid timeouts, returns the valid settings that keep all but
+/// one of the user's values, if they are enough.
+fn with_one_value_corrected(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
+    (effective_settings(lock) != *lock).then_some(())?;
+    let leases = DurationGrid::fine(SECOND).starting_at(lock.params().lease);
+    let is_valid = |lease| with_lease(lock, lease).params().rule_violation().is_none();
+    let longer_lease = leases.passing_suffix(is_valid).first().map(|&it| with_lease(lock, it));
+    let shorter_deadline = Tuning::new(*lock).fit(*lock);
+    longer_lease.into_iter().chain(shorter_deadline).find(|it| required.is_met_with_margin_by(it))
+}
+
+/// Returns the settings of `tuning` that meet the requirements. A leader gets a shorter retry period
+/// too if that saves a fifth of the failover time of a longer lease, or of a lease that has to shrink.
 fn resize(tuning: Tuning, required: RequiredValues) -> Option<Resolved> {
     let goal = Goal::with_margin(required).keeping(&tuning.lock);
     let sized = |tuning: Tuning| size(&tuning, goal).filter(|lock| required.is_met_by(lock));
     let failover =
         |lock: &Resolved| required.measure(Requirement::FailoverTime, lock).limit.duration.finite();
     let lock = sized(tuning)?;
-    let has_grown = lock.params().workload.is_leader() && lock.params().lease > tuning.lease();
-    let eager = tuning.with_shorter_intervals().next().filter(|_| has_grown);
-    let eager = eager.and_then(|eager| sized(Tuning::new(eager.with_lease(eager.lease()))));
-    let is_faster = |eager: &Resolved| {
-        failover(eager).zip(failover(&lock)).is_some_and(|(eager, usual)| eager * 5 < usual * 4)
+    let lease = lock.params().lease;
+    let mut eager = tuning.with_shorter_intervals().filter(|_| lock.params().workload.is_leader());
+    let better = match lease.cmp(&tuning.lease()) {
+        Ordering::Equal => None,
+        Ordering::Greater => {
+            let is_faster = |eager: &Resolved| {
+                let times = failover(eager).zip(failover(&lock));
+                times.is_some_and(|(eager, usual)| eager * 5 < usual * 4)
+            };
+            let start = eager.next().map(|eager| Tuning::new(eager.with_lease(eager.lease())));
+            start.and_then(sized).filter(is_faster)
+        }
+        Ordering::Less => {
+            let longest = eager.filter_map(sized).min_by_key(|it| Reverse(it.params().lease));
+            longest.filter(|eager| lease * 5 < eager.params().lease * 4)
+        }
     };
-    Some(eager.filter(is_faster).unwrap_or(lock))
+    Some(better.unwrap_or(lock))
 }
 
 fn lowers_tolerance(from: &Resolved, to: &Resolved, required: RequiredValues) -> bool {

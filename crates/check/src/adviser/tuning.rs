@@ -13,6 +13,9 @@ use crate::query::{Setting, is_configurable};
 /// have the upper end.
 const DRIFT_TOLERANCE: (u64, u64) = (25, 50);
 
+/// The shortest lock-delay to propose. Consul's Go client omits a zero, so that the default applies.
+const MIN_LOCK_DELAY: Duration = Duration::from_millis(1);
+
 /// A way to configure a lock, for any lease.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct Tuning {
@@ -54,8 +57,8 @@ impl Tuning {
         let mut all: Vec<Tuning> =
             [self].into_iter().chain(self.with_shorter_intervals()).collect();
         let mut last = all.last().copied().unwrap_or(self);
-        if !self.lock.setup().profile().lock_delay().is_zero() {
-            last.lock = last.lock.edit(|params| params.lock_delay = Some(Duration::ZERO));
+        if self.lock.setup().profile().lock_delay() > MIN_LOCK_DELAY {
+            last.lock = last.lock.edit(|params| params.lock_delay = Some(MIN_LOCK_DELAY));
         }
         all.extend([
             last,
@@ -64,6 +67,11 @@ impl Tuning {
         ]);
         all.dedup();
         all
+    }
+
+    /// Returns whether this tuning keeps less room for clock drift than a fix normally does.
+    pub fn gives_up_drift(&self) -> bool {
+        self.drift < Tuning::new(self.lock).drift
     }
 
     /// Returns the current lease, which for a lock without one is its TCP keepalive.

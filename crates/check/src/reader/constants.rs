@@ -83,6 +83,13 @@ pub fn definition(source: &Source, qualifier: Qualifier, used_at: usize) -> Defi
     }
 }
 
+/// Returns whether a function declares `name` as a parameter `between` two of its uses, which may
+/// then have different values.
+pub fn is_redeclared(source: &Source, name: &str, between: Tokens) -> bool {
+    let mut others = source.occurrences(name).iter().filter(|at| between.contains(at));
+    others.any(|at| matches!(role(source, *at), Role::Input(_)))
+}
+
 /// Returns whether a declaration is meant for other files too.
 fn is_exported(source: &Source, name: usize) -> bool {
     has_modifier(source, name, &["public", "export"])

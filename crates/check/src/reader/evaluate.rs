@@ -34,22 +34,14 @@ pub struct Evaluated<'a> {
     pub value: Scalar<'a>,
     /// Whether the value applies only if a placeholder or an environment variable is not set.
     pub is_fallback: bool,
-    /// The innermost expression that has this value and that nothing else depends on. `None` if no
-    /// expression can be replaced, as with a pointer to a shared variable.
-    pub origin: Option<Tokens>,
-    /// The number literal to which the value is proportional, if there is exactly one and nothing
-    /// else depends on it.
-    pub factor: Option<usize>,
+    /// The token of the only literal in the expression, if the value is that literal with at most
+    /// a unit, and nothing else depends on it.
+    pub literal: Option<usize>,
 }
 
 impl<'a> Evaluated<'a> {
-    fn new(value: Scalar<'a>, tokens: Tokens) -> Evaluated<'a> {
-        Evaluated { value, is_fallback: false, origin: Some(tokens), factor: None }
-    }
-
-    /// Returns a value that is proportional to this one, and is written as `tokens`.
-    fn converted(self, value: Scalar<'a>, tokens: Tokens) -> Evaluated<'a> {
-        Evaluated { value, origin: Some(tokens), ..self }
+    fn new(value: Scalar<'a>) -> Evaluated<'a> {
+        Evaluated { value, is_fallback: false, literal: None }
     }
 }
 
@@ -116,7 +108,7 @@ impl<'a> Evaluator<'_, 'a> {
         let (source, inner) = (self.source, Evaluator { depth: self.depth + 1, ..self });
         self.spend(tokens.len()).filter(|()| !tokens.is_empty())?;
         if let Some(fallback) = placeholder_fallback(unquote(source.slice(&tokens))) {
-            let value = Evaluated::new(Scalar::Text(fallback), tokens);
+            let value = Evaluated::new(Scalar::Text(fallback));
             return Some(Evaluated { is_fallback: true, ..value });
         }
         if source.at(tokens.start) == "func" {
@@ -157,14 +149,15 @@ impl<'a> Evaluator<'_, 'a> {
             (Duration(a), "/", Number(b)) => Duration(a / b),
             _ => return None,
         };
-        // Only the count is scaled, and not a unit: 5 * 60 * 1000, or time.Second * 5.
-        let factor = match (left.value, right.value) {
-            _ if symbol != "*" => None,
-            (Number(first), Number(_)) => left.factor.filter(|_| first != 1e3),
-            _ => left.factor.or(right.factor),
+        let is_unit =
+            |operand: Tokens| operand.len() == 3 && self.source.at(operand.start) == "time";
+        let literal = match (left.value, symbol, right.value) {
+            (Number(_), "*", _) if is_unit(operator + 1..tokens.end) => left.literal,
+            (_, "*", Number(_)) if is_unit(tokens.start..operator) => right.literal,
+            _ => None,
         };
         let is_fallback = left.is_fallback || right.is_fallback;
-        Some(Evaluated { value, is_fallback, origin: Some(tokens), factor })
+        Some(Evaluated { value, is_fallback, literal })
     }
 
     fn unary(self, tokens: Tokens) -> Option<Evaluated<'a>> {
@@ -175,17 +168,12 @@ impl<'a> Evaluator<'_, 'a> {
         match source.at(start) {
             _ if is_cast => self.integer(self.expression(start + 3..tokens.end)?),
             "-" => match self.expression(start + 1..tokens.end)? {
-                it @ Evaluated { value: Scalar::Number(number), .. } => Some(Evaluated {
-                    factor: None,
-                    ..it.converted(Scalar::Number(-number), tokens)
-                }),
+                Evaluated { value: Scalar::Number(number), is_fallback, .. } => {
+                    Some(Evaluated { is_fallback, ..Evaluated::new(Scalar::Number(-number)) })
+                }
                 _ => None,
             },
-            "&" | "*" => {
-                let value = self.expression(start + 1..tokens.end)?;
-                let is_outside = |it: &Tokens| !tokens.contains(&it.start);
-                Some(Evaluated { origin: value.origin.clone().filter(is_outside), ..value })
-            }
+            "&" | "*" => self.expression(start + 1..tokens.end),
             "(" if source.next(start) == tokens.end => self.expression(start + 1..tokens.end - 1),
             _ if tokens.len() == 1 && source.kind(start) != Some(Kind::Word) => self.literal(start),
             _ if matches!(source.at(tokens.end - 1), ")" | "}") => self.call(tokens),
@@ -195,11 +183,9 @@ impl<'a> Evaluator<'_, 'a> {
 
     fn literal(self, index: usize) -> Option<Evaluated<'a>> {
         let text = self.source.at(index);
-        let value = |it| Evaluated::new(it, index..index + 1);
+        let value = |scalar| Evaluated { literal: Some(index), ..Evaluated::new(scalar) };
         match (self.source.kind(index)?, parse_number(text)) {
-            (Kind::Number, Some(number)) => {
-                Some(Evaluated { factor: Some(index), ..value(Scalar::Number(number)) })
-            }
+            (Kind::Number, Some(number)) => Some(value(Scalar::Number(number))),
             // YAML and flags write a duration such as `15s` without quotes.
             (Kind::Number, None) if text.ends_with(['s', 'm', 'h']) => {
                 Some(value(Scalar::Text(text)))
@@ -227,7 +213,7 @@ impl<'a> Evaluator<'_, 'a> {
         match value.value {
             Scalar::Number(it) if it.fract() == 0.0 => Some(value),
             Scalar::Text(it) => {
-                Some(Evaluated { value: Scalar::Number(parse_number(it)?), origin: None, ..value })
+                Some(Evaluated { value: Scalar::Number(parse_number(it)?), ..value })
             }
             _ => None,
         }
@@ -243,7 +229,7 @@ impl<'a> Evaluator<'_, 'a> {
         let scaled = |argument: &Tokens, by: f64, kind: fn(f64) -> Scalar<'a>| {
             let value = self.expression(argument.clone())?;
             let Scalar::Number(number) = value.value else { return None };
-            Some(value.converted(kind(number * by), tokens.clone()))
+            Some(Evaluated { value: kind(number * by), ..value })
         };
         let keyword =
             |argument: &Tokens| (source.at(argument.start), argument.start + 2..argument.end);
@@ -283,7 +269,7 @@ impl<'a> Evaluator<'_, 'a> {
                     .or((method == "getSeconds").then_some(1.0))?;
                 let duration = receiver()?;
                 let Scalar::Duration(seconds) = duration.value else { return None };
-                self.integer(duration.converted(rounded_number(seconds / unit), tokens.clone()))
+                self.integer(Evaluated { value: rounded_number(seconds / unit), ..duration })
             }
             _ => None,
         }
@@ -292,11 +278,16 @@ impl<'a> Evaluator<'_, 'a> {
     fn name(self, tokens: Tokens) -> Option<Evaluated<'a>> {
         let source = self.source;
         let parts: Vec<&str> = tokens.clone().map(|it| source.at(it)).collect();
-        let value = |it| Some(Evaluated::new(it, tokens.clone()));
+        let value = |scalar| Some(Evaluated::new(scalar));
         let qualifier = match parts[..] {
             ["true" | "True"] => return value(Scalar::Bool(true)),
             ["false" | "False"] => return value(Scalar::Bool(false)),
-            ["None" | "null"] => return value(Scalar::Null),
+            ["None" | "null"] => {
+                return Some(Evaluated {
+                    literal: Some(tokens.start),
+                    ..Evaluated::new(Scalar::Null)
+                });
+            }
             ["time", ".", unit] => return value(Scalar::Duration(unit_seconds(unit)?)),
             ["Duration", ".", "ZERO"] => return value(Scalar::Duration(0.0)),
             [.., "TimeUnit", ".", unit] => return value(Scalar::Unit(unit_seconds(unit)?)),
@@ -311,7 +302,7 @@ impl<'a> Evaluator<'_, 'a> {
         match definition(source, qualifier, tokens.end - 1) {
             Definition::Constant { value, is_shared: false } => self.expression(value),
             Definition::Constant { value, is_shared: true } => {
-                Some(Evaluated { origin: Some(tokens), factor: None, ..self.expression(value)? })
+                Some(Evaluated { literal: None, ..self.expression(value)? })
             }
             Definition::Fallback(value) => {
                 Some(Evaluated { is_fallback: true, ..self.expression(value)? })

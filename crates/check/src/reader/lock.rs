@@ -7,6 +7,7 @@ use locksim_params::library::syntax::{ConfigSyntax, Dialect, Reach, Unmodeled, V
 use locksim_params::library::{LibraryId, LibrarySpec, SET_NX};
 use locksim_params::{Key, Keyword, Params, Value, schema};
 
+use super::constants::is_redeclared;
 use super::evaluate::evaluate;
 use super::sites::{LockSite, Occurrence, declarations, find_locks, find_options};
 use super::source::{Kind, LexerRules, Source, file_dialect};
@@ -286,8 +287,9 @@ impl<'a> Scan<'a> {
     }
 
     /// Returns whether nothing marks the code at `site` as a lock.
-    fn is_ambiguous(&self, site: &LockSite, has_release: bool) -> bool {
+    fn is_ambiguous(&self, ordinal: usize) -> bool {
         const NEARBY_TOKENS: usize = 60;
+        let site = &self.locks[ordinal];
         let Some(call) = site.call.as_ref().filter(|_| self.kind.library.is_none()) else {
             return !self.names_package()
                 && (site.call.is_none() || self.source.dialect == Dialect::Go);
@@ -299,11 +301,16 @@ impl<'a> Scan<'a> {
             .iter()
             .take(2)
             .map(|argument| declarations(&self.source, argument.end - 1));
+        let has_release = self.claims(ordinal, &schema::RELEASE).iter().any(|(release, _)| {
+            let at = release.tokens.start;
+            let between = at.min(site.name)..at.max(site.name);
+            site.key(&self.source).is_none_or(|key| !is_redeclared(&self.source, key, between))
+        });
         !(has_release || nearby || arguments.any(|code| names_lock(&code)))
     }
 
     /// Returns the options within the scope of a lock, or with `None`, those outside all scopes.
-    pub fn options_of(&self, owner: Option<usize>) -> impl Iterator<Item = &Occurrence> {
+    fn options_of(&self, owner: Option<usize>) -> impl Iterator<Item = &Occurrence> {
         self.options.iter().filter(move |(_, it)| *it == owner).map(|(it, _)| it)
     }
 
@@ -512,7 +519,7 @@ impl<'a> Scan<'a> {
             unmodeled: KeywordSet::EMPTY
                 .with(others.iter().filter_map(|found| found.option.adds).chain(no_release)),
             comment: String::new(),
-            is_ambiguous: self.is_ambiguous(site, has_release),
+            is_ambiguous: self.is_ambiguous(ordinal),
             ordinal,
             line: source.line(site.name),
             span,

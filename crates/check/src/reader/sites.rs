@@ -64,7 +64,7 @@ impl LockSite {
     }
 
     /// Returns the argument that names the lock.
-    fn key<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
+    pub fn key<'a>(&self, source: &Source<'a>) -> Option<&'a str> {
         let call = self.call.as_ref()?;
         // A Go client takes a context or the name of the command first.
         let index = usize::from(source.dialect == Dialect::Go && call.arguments.len() > 3);
@@ -135,8 +135,11 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
     if locks.is_empty() {
         let markers = syntax.excerpt_markers.iter().flat_map(|it| source.qualified(it));
         // A name alone may be prose, or a question about the library.
-        let is_code = |at: &usize| {
-            source.kind(*at) == Some(Kind::Flag) || [":", "=", "("].contains(&source.at(at + 1))
+        let is_code = |at: &usize| match syntax.dialect {
+            Dialect::Yaml if syntax.package.is_empty() => is_in_set_command(source, *at),
+            _ => {
+                source.kind(*at) == Some(Kind::Flag) || [":", "=", "("].contains(&source.at(at + 1))
+            }
         };
         let mut names: Vec<usize> = markers.filter(is_code).collect();
         names.sort_unstable();
@@ -155,6 +158,14 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
         locks.extend(excerpts.take(limit));
     }
     without_disabled(source, syntax, locks)
+}
+
+/// Returns whether a token is a word of a bare `SET` command, as it is typed into `redis-cli`.
+fn is_in_set_command(source: &Source, token: usize) -> bool {
+    let is_command =
+        |at: usize| source.at(at).eq_ignore_ascii_case("set") && source.at(at + 1) != "(";
+    source.kind(token) == Some(Kind::Word)
+        && (source.line_around(token).start..token).any(is_command)
 }
 
 /// Returns the name of the variable or function on which the method at `name` is called.
@@ -380,9 +391,22 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             let entries = source.occurrences(name).iter().filter_map(|name| entry(*name));
             entries.filter(|entry| unquote(source.slice(&entry.value)) == value).collect()
         }
+        Site::Annotation { name, around } => {
+            let annotations = source.occurrences(name).iter().take(MAX_CALLS / 10);
+            let surrounds = |name: &&usize| {
+                let code = source.annotated_method(**name);
+                source.before(**name, 1) == "@"
+                    && source.qualified(around).any(|call| code.contains(&call))
+            };
+            annotations.filter(surrounds).map(|&name| at(name..name + 1, 0..0)).collect()
+        }
         Site::AfterWord(word) => {
             let literals =
                 [word, &word.to_lowercase()].map(|word| source.occurrences(word)).concat();
+            if source.dialect == Dialect::Yaml {
+                let words = literals.into_iter().filter(|word| is_in_set_command(source, *word));
+                return words.map(|word| at(word..word + 2, word + 1..word + 2)).collect();
+            }
             let quoted = literals.into_iter().filter(|word| source.kind(*word) == Some(Kind::Text));
             // The word is often given a name, such as `SET_WITH_EXPIRE_TIME`.
             let uses = quoted.take(MAX_CALLS / 10).flat_map(|word| {

@@ -341,13 +341,6 @@ impl<'a> Source<'a> {
         self.interpolated.contains(name)
     }
 
-    /// Returns the number of Go variables that are declared but never used, which is an error.
-    pub fn unused_variable_count(&self) -> usize {
-        let is_unused = |at: usize| self.at(at + 1) == ":=" || self.before(at, 1) == "var";
-        let single = self.index.values().filter(|it| self.dialect == Dialect::Go && it.len() == 1);
-        single.filter(|it| is_unused(it[0])).count()
-    }
-
     /// Returns the tokens that spell `name`, whether quoted or not.
     pub fn occurrences(&self, name: &str) -> &[usize] {
         self.index.get(name).map_or(&[], Vec::as_slice)
@@ -459,7 +452,7 @@ impl<'a> Source<'a> {
             }
             start = name - 1;
         }
-        let mut end = self.next(name + 1);
+        let mut end = if self.at(name + 1) == "(" { self.next(name + 1) } else { name + 1 };
         while self.at(end) == "@" && end - name < MAX_TOKENS {
             end = if self.at(end + 2) == "(" { self.next(end + 2) } else { end + 2 };
         }

@@ -162,7 +162,7 @@ pub fn bare_unit(source: &Source, occurrence: &Occurrence) -> Option<f64> {
 }
 
 /// Returns all arguments of the call of which the option is one.
-pub fn sibling_arguments(source: &Source, occurrence: &Occurrence) -> Vec<Tokens> {
+fn sibling_arguments(source: &Source, occurrence: &Occurrence) -> Vec<Tokens> {
     source.parent(occurrence.tokens.start).map(|it| source.split(it)).unwrap_or_default()
 }
 

@@ -7,10 +7,10 @@ use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Key, Keyword, ranges, schema};
 use locksim_view::Resource;
 use locksim_view::text::limits::format_exact_nowrap;
-use locksim_view::text::{format_approx, join_with_and};
+use locksim_view::text::{capitalize, format_approx, join_with_and};
 
 use super::changes::setting_name;
-use super::findings::describe_requirement;
+use super::findings::{after_crash, describe_requirement};
 use super::form::format_setting_for_prose;
 use super::table::rounded_limit;
 use super::{LinkedText, Unchecked};
@@ -78,14 +78,15 @@ fn failover_limit(diagnosis: &Diagnosis) -> Option<LinkedText> {
         LimitValue::Unbounded => "until someone releases the lock".into(),
         LimitValue::Impossible | LimitValue::Unknown => return None,
     };
+    let cause = capitalize(after_crash(&diagnosis.query.lock));
     let text = match diagnosis.query.lock.workload {
         WorkloadKind::Cron if failover.base.params().every == *ranges::EVERY.end() => {
             "After a crash, the job does not run until it is next due after the lock has expired."
                 .into()
         }
-        WorkloadKind::Cron => format!("After a crash, the job does not run {time}."),
-        WorkloadKind::Leader => format!("After a crash, there is no leader {time}."),
-        WorkloadKind::Update => format!("After a crash, others are blocked {time}."),
+        WorkloadKind::Cron => format!("{cause}, the job does not run {time}."),
+        WorkloadKind::Leader => format!("{cause}, there is no leader {time}."),
+        WorkloadKind::Update => format!("{cause}, others are blocked {time}."),
     };
     Some(LinkedText { text, query: failover.witness().map(|run| run.print_minimal()) })
 }
@@ -110,12 +111,16 @@ pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
             format!("{} is the default ({value})", setting_name(&setting))
         }
     };
-    let mut clauses: Vec<String> =
-        diagnosis.query.assumed.keys().filter(matters).map(describe).collect();
-    let open = if diagnosis.is_incomplete() && !clauses.is_empty() {
-        " Until you state that, a missed requirement counts as not checked."
+    let keys: Vec<&Key> = diagnosis.query.assumed.keys().filter(matters).collect();
+    let mut clauses: Vec<String> = keys.iter().copied().map(describe).collect();
+    let names: Vec<String> = keys.iter().map(|key| format!("{}=…", key.name)).collect();
+    let names = join_with_and(&names);
+    let open = if keys.is_empty() {
+        String::new()
+    } else if diagnosis.is_incomplete() {
+        format!(" Until you state {names}, a missed requirement counts as not checked.")
     } else {
-        ""
+        format!(" Otherwise, state {names}")
     };
     // An older session may be about to renew, and then tolerates only as much as for long work.
     let is_brief =

@@ -429,7 +429,8 @@ impl Context<'_> {
         else {
             return wording(
                 format!(
-                    "after a crash, {effect} for {} or more",
+                    "{}, {effect} for {} or more",
+                    after_crash(&self.params),
                     format_exact_nowrap(self.lock.granted_lease())
                 ),
                 format!("You require {}.", self.required(Requirement::FailoverTime)),
@@ -450,7 +451,8 @@ impl Context<'_> {
         let condition = if is_capped { " if it is due again within 48\u{a0}h" } else { "" };
         wording(
             format!(
-                "after a crash, {effect} for up to {}{condition}",
+                "{}, {effect} for up to {}{condition}",
+                after_crash(&self.params),
                 self.upper_bound(Requirement::FailoverTime)
             ),
             format!("That is {sum}. {limit}{work}"),
@@ -490,4 +492,10 @@ impl Context<'_> {
             ),
         }
     }
+}
+
+/// Names the crash that the failover time is about. A lock without a lease ends with its connection,
+/// which closes immediately if only the process dies.
+pub fn after_crash(lock: &Params) -> &'static str {
+    if lock.profile().has_lease() { "after a crash" } else { "if the holder’s host vanishes" }
 }

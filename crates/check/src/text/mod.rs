@@ -36,6 +36,9 @@ pub struct FixText {
     pub code: Vec<CodeSnippet>,
     /// What the user has to know in order to make the change.
     pub notes: Vec<String>,
+    /// What a leader gains by a longer lease. If there is anything, the fix is a trade against every
+    /// failover, which only the user can make, so it is never a diff.
+    pub gain: Option<String>,
     /// Everything that is worse after the fix.
     pub costs: Vec<String>,
     /// The checker's query string after the fix.

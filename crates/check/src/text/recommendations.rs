@@ -6,12 +6,12 @@ use locksim_params::library::{NoteTopic, SymptomId};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
-use locksim_view::text::{join_with_and, service_text};
+use locksim_view::text::service_text;
 
 use super::changes::{describe_values, remedy_title};
 use super::findings::describe_requirement;
 use super::recipes::storage_advice;
-use super::tradeoffs::describe_tradeoffs;
+use super::tradeoffs::{describe_gain, describe_tradeoffs};
 use super::{AdviceText, CodeSnippet, FixText};
 use crate::adviser::{Advice, Assessment, Conflict, Diagnosis, FindingId, Requirement};
 use crate::input::Input;
@@ -32,37 +32,38 @@ impl FixText {
                 .map(|lines| CodeSnippet::new("In your code", &lines.join("\n")))
                 .collect(),
             notes: notes.map(String::from).collect(),
+            gain: describe_gain(&assessment.current, proposed),
             costs: describe_tradeoffs(&assessment.current, proposed),
             query: proposed.query.print(),
         })
     }
 
-    /// Returns the fix with a diff of `text`, from which `input` was read. If one of its values
-    /// cannot be edited, it has no code at all.
+    /// Returns the word that introduces the title.
+    pub fn label(&self) -> &'static str {
+        if self.gain.is_some() { "Trade-off" } else { "Fix" }
+    }
+
+    /// Returns the fix with a diff of `text`, from which `input` was read. If it is a trade, or
+    /// one of its values cannot be edited, it has no code at all.
     #[must_use]
-    pub fn with_diff(mut self, text: &str, input: &Input) -> FixText {
+    pub fn with_diff(self, text: &str, input: &Input) -> FixText {
         let Some(lock) = &input.found else { return self };
         let proposed = CheckQuery::parse(&self.query).0.lock;
         let keys: Vec<&Key> = changed_settings(&input.query.lock, &proposed)
             .iter()
             .map(|setting| setting.key)
             .collect();
-        let edit = edit(text, lock, &proposed, &keys).filter(|_| !input.contradicts_text());
+        let edit = edit(text, lock, &proposed, &keys)
+            .filter(|_| self.gain.is_none() && !input.contradicts_text());
         let Some(edit) = edit else { return FixText { code: Vec::new(), ..self } };
         let hunks = edit.hunks.into_iter().map(|hunk| CodeSnippet {
             label: match hunk.old.len() {
-                0 => format!("Insert after line {}", hunk.line - 1),
                 1 => format!("Line {}", hunk.line),
                 count => format!("Lines {} to {}", hunk.line, hunk.line + count - 1),
             },
             old: hunk.old,
             new: hunk.new,
         });
-        let imports: Vec<String> = edit.missing_imports.into_iter().map(String::from).collect();
-        self.notes.extend(
-            (!imports.is_empty())
-                .then(|| format!("The file must import {}.", join_with_and(&imports))),
-        );
         FixText { code: hunks.collect(), ..self }
     }
 }

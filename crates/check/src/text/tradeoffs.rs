@@ -1,13 +1,15 @@
 //! Describes what a fix costs.
 
-use locksim_model::Duration;
 use locksim_params::ranges;
 use locksim_params::schema::{self, name};
+use locksim_view::text::capitalize;
 use locksim_view::text::limits::{format_exact_nowrap, round_up};
 
-use super::findings::FindingText;
+use super::findings::{FindingText, after_crash};
 use super::table::rounded_limit;
-use crate::adviser::{Diagnosis, Finding, FindingId, Requirement, Severity, drift_tolerance};
+use crate::adviser::{
+    Diagnosis, Finding, FindingId, Requirement, Severity, drift_tolerance, effective_settings,
+};
 use crate::query::{Setting, changed_settings};
 
 /// Returns everything that is worse with the proposed settings than with the current ones.
@@ -38,6 +40,44 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
         .collect()
 }
 
+/// Returns what a leader gains by a longer lease, or `None` for any other fix.
+pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
+    let (before, after) = (&current.query.lock, &proposed.query.lock);
+    (after.workload.is_leader() && after.lease > before.lease).then_some(())?;
+    let gain = |(requirement, fault)| {
+        let limit =
+            |diagnosis: &Diagnosis| rounded_limit(requirement, diagnosis.measurement(requirement)?);
+        let (before, after) = (limit(current).unwrap_or_default(), limit(proposed)?);
+        let [from, to] = [before, after].map(format_exact_nowrap);
+        (before < after).then(|| format!("{fault} of up to {to} instead of {from}"))
+    };
+    let faults = [(Requirement::Outage, "an outage"), (Requirement::Pause, "a pause")];
+    let gains: Vec<String> = faults.into_iter().filter_map(gain).collect();
+    Some(if gains.is_empty() {
+        "The lease then leaves room for your other timeouts.".into()
+    } else {
+        format!("The leader then survives {}.", gains.join(", and "))
+    })
+}
+
+/// Returns the cost of a longer lease for a cron job, given the runs that a crash skips.
+fn more_skipped_runs(before: u64, after: u64) -> String {
+    let runs = |count| match count {
+        0 => "no run".into(),
+        1 => "one run".into(),
+        _ => format!("{count} runs"),
+    };
+    if before < after {
+        format!(
+            "A crash now skips up to {} of the job. Before, it skipped {}.",
+            runs(after),
+            runs(before)
+        )
+    } else {
+        "After a crash, the lock stays held for longer, but no more runs are skipped.".into()
+    }
+}
+
 fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let time = |diagnosis: &Diagnosis| {
         rounded_limit(Requirement::FailoverTime, diagnosis.measurement(Requirement::FailoverTime)?)
@@ -49,12 +89,18 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
     if proposed.query.longest_gap.unwrap_or(lock.every) == *ranges::EVERY.end() {
         return Some("After a crash, the lock stays held for longer.".into());
     }
+    if let Some((before, after)) =
+        current.runs_skipped_by_crash().zip(proposed.runs_skipped_by_crash())
+    {
+        return Some(more_skipped_runs(before, after));
+    }
     let may_be_left = !lock.workload.repeats() && !proposed.query.run().setup().has_renewals();
-    let cause = if may_be_left {
-        "After a crash, or if you never release the lock"
-    } else {
-        "After a crash"
-    };
+    let cause = capitalize(after_crash(&lock))
+        + if may_be_left && lock.profile().has_lease() {
+            ", or if you never release the lock"
+        } else {
+            ""
+        };
     let effect = if lock.workload.is_scheduled() { "the job does not run" } else { "work stops" };
     let release = lock
         .library_field(&schema::SHUTDOWN)
@@ -112,7 +158,7 @@ fn drift(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
 
 fn more_renewals(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let interval = |it: &Diagnosis| {
-        let setup = *it.query.run().setup();
+        let setup = *effective_settings(&it.query.run()).setup();
         (setup.has_renewals() && setup.profile().has_lease())
             .then(|| round_up(setup.renewal_interval()))
     };
@@ -133,7 +179,7 @@ fn setting_cost(setting: Setting, current: &Diagnosis, proposed: &Diagnosis) -> 
         name::HOLD if lock.hold > current.query.lock.hold => format!("The job cannot start again within {}, even if it has failed.", format_exact_nowrap(lock.hold)),
         name::HOLD => "The job can start again sooner, so it may run more often than it does now.".into(),
         name::TRIES | name::MAX_WAIT => "A waiter takes longer to report a stuck lock.".into(),
-        name::LOCK_DELAY if lock.lock_delay == Some(Duration::ZERO) => "The next client can start while the previous holder is merely paused.".into(),
+        name::LOCK_DELAY => "The next client can start while the previous holder is merely paused.".into(),
         _ => return None,
     })
 }

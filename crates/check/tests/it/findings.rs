@@ -15,9 +15,12 @@ use crate::support::{
 #[test]
 fn slow_recovery_is_a_warning_if_no_limit_is_stated() {
     let job = "library=shedlock&every=5m&work=2m&lease=3h&dbtime=on&hold=30";
-    for (input, time) in [(job, "3 h 6 min"), ("service=postgres&workload=leader", "2 h 12 min")] {
+    for (input, parts) in [
+        (job, ["after a crash", "3 h 6 min"]),
+        ("service=postgres&workload=leader", ["host vanishes", "2 h 12 min"]),
+    ] {
         assert_eq!((changes(input), findings(input)[0]), (String::new(), FindingId::SlowFailover));
-        assert_report_contains(input, &["after a crash", time]);
+        assert_report_contains(input, &parts);
     }
 }
 
@@ -76,7 +79,7 @@ fn conflict_shows_sum_best_value_and_its_settings() {
         "No durations allow failover within 20 s",
         "takes 20.1 s",
         "lease at 10 s",
-        "lock-delay at 0 s",
+        "lock-delay at 0.001 s",
     ];
     assert_report_contains("service=consul&workload=leader&lease=15&abort=on&wait=20", &parts);
 }

@@ -285,25 +285,24 @@ fn answers_are_kept_for_the_same_lock_only() {
 
 #[test]
 fn edits_leave_alone_what_they_could_break() {
-    for (text, requirements, expected) in [
-        ("MINUTE = 60\nr.lock('a', timeout=MINUTE)", "work=200", &["r.lock('a', timeout=300)"][..]),
-        ("T = 60\nlog(f'{T}')\nr.lock('a', timeout=T)", "work=200", &["r.lock('a', timeout=300)"]),
-        (
-            "RLock l = r.getLock(n);\nl.lock(1, MINUTES);",
-            "work=60&outage=1h",
-            &["l.lock(90, java.util.concurrent.TimeUnit.SECONDS);"],
-        ),
-        ("$s->call($a)->hourly()->withoutOverlapping(other: 1);", "work=5m&wait=2h", &[]),
-        ("rs.NewMutex(name, options...)", "lease=8&tries=1&retry=100&work=20", &[]),
-        ("redlock.using([a], 5000, { retryCount: 3 }, f)", "work=60&acquire=15", &[]),
-        ("args: [--leader-elect]", "outage=20", &[]),
+    for (text, requirements) in [
+        ("MINUTE = 60\nr.lock('a', timeout=MINUTE)", "work=200"),
+        ("T = 60\nlog(f'{T}')\nr.lock('a', timeout=T)", "work=200"),
+        ("TTL = 2 * 60\nwith redis.lock('a', timeout=TTL): pass", "work=200"),
+        ("RLock l = r.getLock(n);\nl.lock(1, MINUTES);", "work=60&outage=1h"),
+        ("redlock.using([key], 5000, handler)", "work=60&pause=2"),
+        ("$s->command('a')->hourly()->withoutOverlapping();", "work=5m&wait=2h"),
+        ("s, _ := concurrency.NewSession(cli)\nconcurrency.NewMutex(s, k)", "wait=20"),
+        ("$s->call($a)->hourly()->withoutOverlapping(other: 1);", "work=5m&wait=2h"),
+        ("rs.NewMutex(name, options...)", "lease=8&tries=1&retry=100&work=20"),
+        ("redlock.using([a], 5000, { retryCount: 3 }, f)", "work=60&acquire=15"),
+        ("args: [--leader-elect]", "outage=20"),
         (
             r#"@Scheduled(cron = "0 * * * * *") @SchedulerLock(lockAtMostForString = "PT50S")"#,
             "work=5&skew=5",
-            &[],
         ),
     ] {
-        assert_eq!(edited_lines(text, requirements), expected, "{text}");
+        assert_eq!(edited_lines(text, requirements), [""; 0], "{text}");
     }
 }
 
@@ -348,29 +347,52 @@ fn edits_keep_the_style_and_names_of_the_text() {
             "work=12m",
             "l.lock(18, TimeUnit.MINUTES);",
         ),
-        ("TTL = 2 * 60\nwith redis.lock('a', timeout=TTL): pass", "work=200", "TTL = 5 * 60"),
+        ("TTL = 120\nwith redis.lock('a', timeout=TTL): pass", "work=200", "TTL = 300"),
+        ("redis.lock('a', timeout=None)", "work=200", "redis.lock('a', timeout=300)"),
+        ("const ttl = 5_000;\nredlock.acquire([a], ttl)", "work=10", "const ttl = 16000;"),
         (
-            "redlock.using([key], 5000, handler)",
-            "work=60&pause=2",
-            "redlock.using([key], 5000, { automaticExtensionThreshold: 4000 }, handler)",
+            "rs.NewMutex(k, redsync.WithExpiry(1 * time.Minute))",
+            "work=60",
+            "rs.NewMutex(k, redsync.WithExpiry(90 * time.Second))",
         ),
         (
-            "$s->command('a')->hourly()->withoutOverlapping();",
-            "work=5m&wait=2h",
-            "$s->command('a')->hourly()->withoutOverlapping(59);",
-        ),
-        (
-            "s, _ := concurrency.NewSession(cli)\nconcurrency.NewMutex(s, k)",
-            "wait=20",
-            "s, _ := concurrency.NewSession(cli, concurrency.WithTTL(19))",
+            "t.opsForValue().setIfAbsent(lockKey, v, Duration.ofMinutes(1));",
+            "work=60",
+            "t.opsForValue().setIfAbsent(lockKey, v, Duration.ofSeconds(90));",
         ),
     ] {
         assert_eq!(edited_lines(text, requirements), [expected]);
     }
 }
 
+/// Returns the lines of `text`, with one placeholder for every number, duration, null and unit.
+fn without_literals(text: &str) -> Vec<String> {
+    const UNITS: [&str; 8] = [
+        "Millisecond",
+        "Second",
+        "Minute",
+        "Hour",
+        "ofMillis",
+        "ofSeconds",
+        "ofMinutes",
+        "ofHours",
+    ];
+    let is_literal = |word: &str| {
+        word.trim_start_matches(['P', 'T']).starts_with(|letter: char| letter.is_ascii_digit())
+            || ["None", "null"].contains(&word)
+            || UNITS.contains(&word)
+    };
+    let is_separator = |letter: char| !letter.is_alphanumeric() && letter != '_';
+    let masked = |part: &str| {
+        let word = part.trim_end_matches(is_separator);
+        if is_literal(word) { part.replacen(word, "#", 1) } else { part.into() }
+    };
+    let line = |line: &str| line.split_inclusive(is_separator).map(masked).collect::<String>();
+    text.split('\n').map(|text| line(text).replace("#.#", "#")).collect()
+}
+
 #[test]
-fn text_with_only_the_diff_applied_lacks_the_fixed_errors_and_has_no_new_one() {
+fn diff_changes_only_literals_and_removes_the_errors_without_adding_one() {
     let mut edited_libraries = Vec::new();
     for requirements in [
         "",
@@ -395,6 +417,7 @@ fn text_with_only_the_diff_applied_lacks_the_fixed_errors_and_has_no_new_one() {
                 else {
                     continue;
                 };
+                assert_eq!(without_literals(&edit.text), without_literals(text));
                 let after = check(&locks(&edit.text)[index]).current;
                 assert_eq!(after.query, before.after_fix().query, "{}", edit.text);
                 assert!(

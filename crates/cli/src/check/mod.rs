@@ -54,7 +54,7 @@ fn finding_parser() -> impl TypedValueParser<Value = FindingId> {
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Status {
     Passed,
-    /// The input is bad, a stated requirement was not checked, or the output cannot be written.
+    /// The input is bad, no lock or not every stated requirement was checked, or the output cannot be written.
     Incomplete,
     Failed,
 }
@@ -73,6 +73,8 @@ struct Session<'a> {
     /// The pairs on the command line, as a query string.
     pairs: String,
     locks: Vec<CheckedLock<'a>>,
+    /// The number of locks that a scan of files has found, whether they are modeled or not.
+    found_count: usize,
     status: Status,
 }
 
@@ -117,6 +119,8 @@ impl<'a> Session<'a> {
                 lock.kind.name()
             );
         }
+        self.found_count =
+            locks.len() + files.iter().map(|file| file.document.others.len()).sum::<usize>();
         let mut unused = keys_in(&pairs);
         for &(file, lock) in &locks {
             let own = if locks.len() > 1 { Input::open_pairs(lock, &pairs) } else { pairs.clone() };
@@ -160,6 +164,17 @@ impl<'a> Session<'a> {
         self.reject(&format!("no lock found. {hint}"));
     }
 
+    /// Fails a check in which no lock got a limit, and returns the last line of a scan.
+    fn conclude(&mut self) -> Option<String> {
+        let checked = self.locks.iter().filter(|lock| lock.assessment.current.has_limit()).count();
+        let is_lookup = self.found_count == 0
+            && self.locks.iter().any(|lock| lock.input.query.symptom.is_some());
+        if checked == 0 && !is_lookup {
+            self.status = self.status.max(Status::Incomplete);
+        }
+        (self.found_count > 0).then(|| format!("{checked} of {} locks checked", self.found_count))
+    }
+
     /// Checks the lock that the pairs describe by themselves.
     fn check_pairs(&mut self) {
         let symptom = CheckQuery::parse(&self.pairs).0.symptom;
@@ -189,7 +204,8 @@ pub fn check(args: &CheckArgs) -> ExitCode {
         args.arguments.iter().partition(|argument| is_path(argument));
     let pairs = pairs.into_iter().map(|pair| extract_query(pair)).collect::<Vec<&str>>().join("&");
     let mut files = Vec::new();
-    let mut session = Session { args, pairs, locks: Vec::new(), status: Status::Passed };
+    let mut session =
+        Session { args, pairs, locks: Vec::new(), found_count: 0, status: Status::Passed };
     let is_malformed =
         |notice: &Notice| matches!(notice, Notice::UnknownKey { .. } | Notice::InvalidValue { .. });
     if let Some(notice) = CheckQuery::parse(&session.pairs).1.into_iter().find(is_malformed) {
@@ -205,9 +221,20 @@ pub fn check(args: &CheckArgs) -> ExitCode {
         }
         session.check_files(&files);
     }
+    let summary = session.conclude();
     let output = replace_nbsp(&match args.format {
-        Format::Text => text::format(&session.locks, &files, args.verbose),
-        Format::Json => json::format(&session.locks, &files),
+        Format::Text => {
+            let reports = text::format(&session.locks, &files, args.verbose);
+            summary
+                .map_or(reports.clone(), |summary| format!("{}\n\n{summary}", reports.trim_end()))
+        }
+        Format::Json => {
+            // Every line of stdout is a lock.
+            if let Some(summary) = summary {
+                eprintln!("{summary}");
+            }
+            json::format(&session.locks, &files)
+        }
     });
     let is_written = output.is_empty() || write_output(text_output(&output)) == ExitCode::SUCCESS;
     ExitCode::from(match session.status {

@@ -63,9 +63,10 @@ fn format_lock(lock: &CheckedLock, is_verbose: bool) -> String {
     let shown = findings.filter(|(finding, _)| is_verbose || finding.severity != Severity::Note);
     lines.extend(shown.map(|(finding, text)| diagnostic(lock, finding, text, is_verbose)));
     if let Some(fix) = &report.fix {
-        lines.push(format!("fix: {}", fix.title));
+        lines.push(format!("{}: {}", fix.label().to_lowercase(), fix.title));
         lines.extend(fix.code.iter().flat_map(format_code));
         lines.extend(fix.notes.iter().map(|note| format!("  {note}")));
+        lines.extend(fix.gain.iter().map(|gain| format!("gain: {gain}")));
         lines.extend(fix.costs.iter().map(|cost| format!("cost: {cost}")));
         lines.extend(is_verbose.then(|| format!("  locksim check '{}'", fix.query)));
     }
@@ -210,7 +211,7 @@ fn diagnostic(
 }
 
 fn format_code(code: &CodeSnippet) -> impl Iterator<Item = String> {
-    let sign = if code.old.is_empty() && !code.label.starts_with("Insert") { ' ' } else { '+' };
+    let sign = if code.old.is_empty() { ' ' } else { '+' };
     [format!("  {}:", code.label)]
         .into_iter()
         .chain(code.old.iter().map(|line| format!("  - {line}")))

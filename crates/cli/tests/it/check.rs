@@ -217,7 +217,7 @@ fn awkward_entries_of_a_directory_do_not_hide_the_other_results() {
     let output = locksim("check", &[folder.path().to_str().expect("a UTF-8 path")]);
     fs::remove_dir(path("private")).expect("the folder is empty");
     let (printed, skipped) = (text(&output.stdout), text(&output.stderr));
-    assert_eq!((output.status.code(), printed.lines().count()), (Some(0), 5), "{printed}");
+    assert_eq!((output.status.code(), printed.lines().count()), (Some(0), 7), "{printed}");
     assert!(
         printed.contains("worker.py:1")
             && skipped.contains("huge.js")

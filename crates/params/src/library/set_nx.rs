@@ -7,8 +7,8 @@ use super::syntax::{
 };
 use crate::schema::{LEASE, RELEASE, RENEW, TRIES};
 
-/// The syntax of a hand-written Redis lock in Java, JavaScript, Python and Go.
-pub static SET_NX: [ConfigSyntax; 4] = [
+/// The syntax of a hand-written Redis lock in Java, JavaScript, Python and Go, and as a bare command.
+pub static SET_NX: [ConfigSyntax; 5] = [
     ConfigSyntax {
         locks: &[
             LockSyntax { arguments: 3..=4, ..LockSyntax::new(".setIfAbsent") },
@@ -72,6 +72,14 @@ pub static SET_NX: [ConfigSyntax; 4] = [
             EXPIRE,
         ],
         ..base(Dialect::Go)
+    },
+    ConfigSyntax {
+        excerpt_markers: &["NX", "nx"],
+        options: &[
+            expiry(ValueSyntax::SECONDS, &[AfterWord("EX")]),
+            expiry(ValueSyntax::MILLIS, &[AfterWord("PX")]),
+        ],
+        ..base(Dialect::Yaml)
     },
 ];
 

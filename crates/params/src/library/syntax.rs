@@ -66,7 +66,7 @@ pub struct ConfigSyntax {
     pub shared_options: &'static [OptionSyntax],
     /// The settings that may be made elsewhere if the text omits them.
     pub external: &'static [ExternalSetting],
-    /// The code that adds a setting. The first template that applies is used.
+    /// The code that makes a setting, for a check without a text. The first template that applies is used.
     pub templates: &'static [Template],
 }
 
@@ -286,6 +286,13 @@ pub enum Site {
     EmptyCall(&'static str),
     /// A name, whether it is called or only passed on.
     Mention(&'static str),
+    /// An annotation of a method or class that makes a certain call.
+    Annotation {
+        /// The name of the annotation.
+        name: &'static str,
+        /// The call.
+        around: &'static str,
+    },
     /// The argument that follows this word of a Redis command, in upper or lower case.
     AfterWord(&'static str),
     /// `name: value` with exactly this value.
@@ -389,35 +396,16 @@ pub struct Template {
     pub key: &'static Key,
     /// Returns whether the code is right for these settings.
     pub applies: fn(&Params) -> bool,
-    /// Evidence that the text uses another version of the API, for which the code is wrong.
-    pub unless: &'static [&'static str],
     /// The code, with `{}` in place of the value.
     pub code: &'static str,
-    /// Where the code goes.
-    pub place: Place,
 }
 
 impl Template {
-    pub(super) const fn new(key: &'static Key, code: &'static str, place: Place) -> Template {
-        Template { key, applies: |_| true, unless: &[], code, place }
+    pub(super) const fn new(key: &'static Key, code: &'static str) -> Template {
+        Template { key, applies: |_| true, code }
     }
 
     pub(super) const fn when(self, applies: fn(&Params) -> bool) -> Template {
         Template { applies, ..self }
     }
-}
-
-/// Where the code of a [`Template`] goes, relative to the call that creates the lock.
-#[derive(Clone, Copy, PartialEq, Eq, Debug)]
-pub enum Place {
-    /// After the last argument of the call.
-    LastArgument,
-    /// In the options object at this position among the call's arguments.
-    Property(usize),
-    /// In place of the call, which the code repeats. The call must have no arguments.
-    WholeCall,
-    /// On a new line below another setting.
-    NextLine,
-    /// Somewhere that the reader cannot find.
-    Elsewhere,
 }

@@ -2,7 +2,7 @@
 
 use crate::library::syntax::Site::{Call, Named};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, Unmodeled,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Template, Unmodeled,
     ValueSyntax,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE, MANAGER, SHUTDOWN};
@@ -25,7 +25,7 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     ],
     locks: &[
         LockSyntax {
-            evidence: &["leaderelection.", "leaseduration", "renewdeadline"],
+            evidence: &["leaderelection.", "leaseduration:", "renewdeadline:"],
             ..LockSyntax::new("LeaderElectionConfig")
         },
         LockSyntax { needs_switch: true, ..LockSyntax::new("ctrl.Options") },
@@ -128,15 +128,12 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::when(&INTERVAL, &["retry-period", "retry_period"]),
     ],
     templates: &[
-        Template::new(&LEASE, "LeaseDuration: ptr.To({})", Place::LastArgument)
-            .when(|it| it.manager),
-        Template::new(&DEADLINE, "RenewDeadline: ptr.To({})", Place::LastArgument)
-            .when(|it| it.manager),
-        Template::new(&INTERVAL, "RetryPeriod: ptr.To({})", Place::LastArgument)
-            .when(|it| it.manager),
-        Template::new(&LEASE, "LeaseDuration: {}", Place::LastArgument),
-        Template::new(&DEADLINE, "RenewDeadline: {}", Place::LastArgument),
-        Template::new(&INTERVAL, "RetryPeriod: {}", Place::LastArgument),
+        Template::new(&LEASE, "LeaseDuration: ptr.To({})").when(|it| it.manager),
+        Template::new(&DEADLINE, "RenewDeadline: ptr.To({})").when(|it| it.manager),
+        Template::new(&INTERVAL, "RetryPeriod: ptr.To({})").when(|it| it.manager),
+        Template::new(&LEASE, "LeaseDuration: {}"),
+        Template::new(&DEADLINE, "RenewDeadline: {}"),
+        Template::new(&INTERVAL, "RetryPeriod: {}"),
     ],
     ..ConfigSyntax::new(Dialect::Go)
 };

@@ -2,8 +2,8 @@
 
 use crate::library::syntax::Site::{Argument, Call, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
-    Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
+    ValueSyntax,
 };
 use crate::schema::{ABORT, LEASE, MAX_SESSION, TICK, WORKLOAD};
 
@@ -65,8 +65,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::unless(&ABORT, &["leaderlatch("]).usually_default(),
     ],
     templates: &[
-        Template::new(&LEASE, ".sessionTimeoutMs({})", Place::Elsewhere),
-        Template::new(&MAX_SESSION, "maxSessionTimeout={}", Place::Elsewhere),
+        Template::new(&LEASE, ".sessionTimeoutMs({})"),
+        Template::new(&MAX_SESSION, "maxSessionTimeout={}"),
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };

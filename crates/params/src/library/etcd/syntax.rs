@@ -2,8 +2,7 @@
 
 use crate::library::syntax::Site::{Argument, Call};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
-    ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, ValueSyntax,
 };
 use crate::schema::{LEASE, RECHECK, WORKLOAD};
 
@@ -48,6 +47,6 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::unless(&LEASE, &["newsession("]).usually_default(),
         ExternalSetting::unless(&RECHECK, &["concurrency.newmutex(", "concurrency.newlocker("]),
     ],
-    templates: &[Template::new(&LEASE, "concurrency.WithTTL({})", Place::LastArgument)],
+    templates: &[Template::new(&LEASE, "concurrency.WithTTL({})")],
     ..ConfigSyntax::new(Dialect::Go)
 };

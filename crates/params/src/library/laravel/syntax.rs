@@ -2,8 +2,8 @@
 
 use crate::library::syntax::Site::{Argument, Call, Keyword};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Place, Reach,
-    Template, Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Template,
+    Unmodeled, ValueSyntax,
 };
 use crate::schema::{EVERY, LEASE, ONCE};
 
@@ -106,6 +106,6 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         frequency!("yearlyOn", "8760h"),
     ],
     external: &[ExternalSetting::unless(&EVERY, &[])],
-    templates: &[Template::new(&LEASE, "withoutOverlapping({})", Place::WholeCall)],
+    templates: &[Template::new(&LEASE, "withoutOverlapping({})")],
     ..ConfigSyntax::new(Dialect::Php)
 };

@@ -2,7 +2,7 @@
 
 use crate::library::syntax::Site::{Argument, Call, Named, Positional, Property};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Site, Template,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Site, Template,
     Unmodeled, ValueSyntax,
 };
 use crate::schema::{Key, LEASE, NODES, RENEW, RENEW_THRESHOLD, RETRY, TRIES};
@@ -84,9 +84,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         imported(&NODES),
     ],
     templates: &[
-        Template::new(&RENEW_THRESHOLD, "automaticExtensionThreshold: {}", Place::Property(2)),
-        Template::new(&TRIES, "retryCount: {}", Place::Property(2))
-            .when(|it| it.tries.is_some() && !it.renews()),
+        Template::new(&RENEW_THRESHOLD, "automaticExtensionThreshold: {}"),
+        Template::new(&TRIES, "retryCount: {}").when(|it| it.tries.is_some() && !it.renews()),
     ],
     ..ConfigSyntax::new(Dialect::JavaScript)
 };

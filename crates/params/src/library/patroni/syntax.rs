@@ -2,7 +2,7 @@
 
 use crate::library::syntax::Site::{Entry, Mention, Named, Pair};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, OptionSyntax, Place, Template, Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, OptionSyntax, Template, Unmodeled, ValueSyntax,
 };
 use crate::schema::{DEADLINE, INTERVAL, LEASE};
 
@@ -43,9 +43,9 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ),
     ],
     templates: &[
-        Template::new(&LEASE, "ttl: {}", Place::NextLine),
-        Template::new(&INTERVAL, "loop_wait: {}", Place::NextLine),
-        Template::new(&DEADLINE, "retry_timeout: {}", Place::NextLine),
+        Template::new(&LEASE, "ttl: {}"),
+        Template::new(&INTERVAL, "loop_wait: {}"),
+        Template::new(&DEADLINE, "retry_timeout: {}"),
     ],
     ..ConfigSyntax::new(Dialect::Yaml)
 };

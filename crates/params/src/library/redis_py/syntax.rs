@@ -2,7 +2,7 @@
 
 use crate::library::syntax::Site::{Call, Keyword, Mention, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Place, Reach, Template, Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, LockSyntax, OptionSyntax, Reach, Template, Unmodeled, ValueSyntax,
 };
 use crate::schema::{LEASE, MAX_WAIT, RENEW, RETRY};
 
@@ -86,9 +86,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         .reaching(Reach::Receiver),
     ],
     templates: &[
-        Template::new(&LEASE, "timeout={}", Place::LastArgument),
-        Template::new(&MAX_WAIT, "blocking_timeout={}", Place::LastArgument)
-            .when(|it| it.max_wait.is_some()),
+        Template::new(&LEASE, "timeout={}"),
+        Template::new(&MAX_WAIT, "blocking_timeout={}").when(|it| it.max_wait.is_some()),
     ],
     ..ConfigSyntax::new(Dialect::Python)
 };

@@ -3,13 +3,13 @@
 use std::ops::RangeInclusive;
 
 use crate::library::spring;
-use crate::library::syntax::Site::{Argument, Call, EmptyCall, Named, Positional};
+use crate::library::syntax::Site::{Annotation, Argument, Call, EmptyCall, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Reach, Template,
-    Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Reach, Template, Unmodeled,
+    ValueSyntax,
 };
 use crate::params::Params;
-use crate::schema::{LEASE, MAX_WAIT, RENEW};
+use crate::schema::{LEASE, MAX_WAIT, RENEW, UNLOCK};
 
 /// The types and methods that yield an `RLock`. The JDK’s locks have methods of the same names.
 const RECEIVERS: &[&str] = &["RLock", "getLock", "getFairLock", "getFencedLock"];
@@ -76,13 +76,22 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::Fixed("0"),
             &[EmptyCall(".tryLock")],
         ),
+        // Spring commits after the method returns, unless a callback defers the release.
+        OptionSyntax {
+            unless: &["aftercompletion(", "aftercommit("],
+            ..OptionSyntax::new(
+                "@Transactional",
+                &UNLOCK,
+                ValueSyntax::Fixed("early"),
+                &[Annotation { name: "Transactional", around: ".unlock" }],
+            )
+            .reaching(Reach::Method)
+        },
     ],
     external: &[ExternalSetting::unless(&LEASE, &[]).usually_default()],
     templates: &[
-        Template::new(&LEASE, "config.setLockWatchdogTimeout({});", Place::Elsewhere)
-            .when(Params::renews),
-        Template::new(&LEASE, ".lock({}, TimeUnit.MILLISECONDS)", Place::Elsewhere)
-            .when(|it| it.max_wait.is_none()),
+        Template::new(&LEASE, "config.setLockWatchdogTimeout({});").when(Params::renews),
+        Template::new(&LEASE, ".lock({}, TimeUnit.MILLISECONDS)").when(|it| it.max_wait.is_none()),
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };

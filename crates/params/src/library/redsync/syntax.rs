@@ -2,7 +2,7 @@
 
 use crate::library::syntax::Site::{Argument, Call, Mention};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Place, Template, Unmodeled,
+    ConfigSyntax, Dialect, ExternalSetting, LockSyntax, OptionSyntax, Template, Unmodeled,
     ValueSyntax,
 };
 use crate::schema::{LEASE, RENEW, RETRY, TRIES};
@@ -49,9 +49,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     ],
     external: &[ExternalSetting::unless(&LEASE, &[".newmutex("])],
     templates: &[
-        Template::new(&LEASE, "redsync.WithExpiry({})", Place::LastArgument),
-        Template::new(&TRIES, "redsync.WithTries({})", Place::LastArgument)
-            .when(|it| it.tries.is_some()),
+        Template::new(&LEASE, "redsync.WithExpiry({})"),
+        Template::new(&TRIES, "redsync.WithTries({})").when(|it| it.tries.is_some()),
     ],
     ..ConfigSyntax::new(Dialect::Go)
 };

@@ -3,13 +3,10 @@
 use crate::library::spring;
 use crate::library::syntax::Site::{Call, Keyword, Named, Positional};
 use crate::library::syntax::{
-    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Place, Reach,
-    Template, Unmodeled, ValueSyntax,
+    ConfigSyntax, Dialect, ExternalSetting, LockScope, LockSyntax, OptionSyntax, Reach, Template,
+    Unmodeled, ValueSyntax,
 };
 use crate::schema::{DB_TIME, EVERY, HOLD, LEASE, RENEW, SCHEDULE};
-
-/// Evidence of the annotation from before version 4, whose plain attributes are numbers.
-const OLD_ANNOTATION: &[&str] = &["forstring="];
 
 pub static SYNTAX: ConfigSyntax = ConfigSyntax {
     package: &["shedlock", "schedulerlock", "lockatmostfor"],
@@ -34,13 +31,17 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::MILLIS,
             &[Named("lockAtMostForString")],
         ),
-        OptionSyntax::new(
-            "defaultLockAtMostFor",
-            &LEASE,
-            ValueSyntax::MILLIS,
-            &[Named("defaultLockAtMostFor")],
-        )
-        .reaching(Reach::AllLocks),
+        // A job that needs another lease should set its own.
+        OptionSyntax {
+            is_editable: |_| false,
+            ..OptionSyntax::new(
+                "defaultLockAtMostFor",
+                &LEASE,
+                ValueSyntax::MILLIS,
+                &[Named("defaultLockAtMostFor")],
+            )
+            .reaching(Reach::AllLocks)
+        },
         OptionSyntax::new(
             "lockAtLeastFor",
             &HOLD,
@@ -126,14 +127,8 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
         ExternalSetting::unless(&DB_TIME, &["jdbctemplatelockprovider("]),
     ],
     templates: &[
-        Template {
-            unless: OLD_ANNOTATION,
-            ..Template::new(&LEASE, "lockAtMostFor = \"{}\"", Place::LastArgument)
-        },
-        Template {
-            unless: OLD_ANNOTATION,
-            ..Template::new(&HOLD, "lockAtLeastFor = \"{}\"", Place::LastArgument)
-        },
+        Template::new(&LEASE, "lockAtMostFor = \"{}\""),
+        Template::new(&HOLD, "lockAtLeastFor = \"{}\""),
     ],
     ..ConfigSyntax::new(Dialect::Java)
 };
