@@ -98,7 +98,10 @@ impl Diagnosis {
         // A holder that renews can crash at the end of its work, and only then does its lease run out.
         let renewed = if run.has_renewals() { self.required.work? } else { Duration::ZERO };
         let blocked = failover.limit.duration.finite()?.saturating_sub(period) + renewed;
-        Some((blocked + self.required.skew.unwrap_or_default()).as_micros() / period.as_micros())
+        let runs_within = |duration: Duration| duration.as_micros() / period.as_micros();
+        // Long work skips runs even without a crash.
+        let anyway = runs_within(self.required.work.unwrap_or_default());
+        Some(runs_within(blocked + self.required.skew.unwrap_or_default()).saturating_sub(anyway))
     }
 
     /// Returns whether the lock got a limit, without which it does not count as checked.

@@ -21,6 +21,7 @@ pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
     if !required.is_met_by(&best) {
         let mut tunings = Tuning::new(best).escalations().into_iter();
         best = tunings.find_map(|tuning| resize(tuning, required))?;
+        best = with_longest_lock_delay(best, lock, required);
     }
     // Each iteration increases the safety margin. Repeat until nothing improves, so that checking
     // the fix again does not produce another.
@@ -32,6 +33,19 @@ pub fn propose(lock: &Resolved, required: RequiredValues) -> Option<Resolved> {
         best = next;
     }
     Some(best)
+}
+
+/// Gives `fixed` as much of the lock-delay of `original` back as the failover time allows.
+fn with_longest_lock_delay(
+    fixed: Resolved,
+    original: &Resolved,
+    required: RequiredValues,
+) -> Resolved {
+    let [shortest, longest] = [&fixed, original].map(|lock| lock.setup().profile().lock_delay());
+    let with = |delay| fixed.edit(|params| params.lock_delay = Some(delay));
+    let delays = DurationGrid::fine(SECOND).up_to(longest);
+    let fitting = || delays.longest_passing(|delay| required.meets_failover_time(&with(delay)));
+    (shortest < longest).then(fitting).flatten().map_or(fixed, with)
 }
 
 /// For a library that silently adjusts invalid timeouts, returns the valid settings that keep all but

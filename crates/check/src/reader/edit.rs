@@ -143,11 +143,14 @@ impl Editor<'_, '_> {
             && (is_own || self.key == &schema::LEASE && old_seconds < self.seconds())
     }
 
-    /// Rewrites `2 * time.Minute` or `Duration.ofMinutes(2)`, whose number is `at`, in seconds.
+    /// Rewrites `2 * time.Minute`, `time.Minute * 2` or `Duration.ofMinutes(2)`, whose number is `at`, in seconds.
     fn in_seconds(&self, at: usize) -> Option<Replacement> {
         let (source, count) = (&self.scan.source, whole(self.seconds()?)?);
         if source.at(at + 1) == "*" && source.at(at + 2) == "time" {
             return Some(Replacement { tokens: at..at + 5, text: count + " * time.Second" });
+        }
+        if source.before(at, 1) == "*" && source.before(at, 4) == "time" {
+            return Some(Replacement { tokens: at - 2..at + 1, text: format!("Second * {count}") });
         }
         (source.before(at, 4) == "Duration" && source.before(at, 2).starts_with("of"))
             .then(|| Replacement { tokens: at - 2..at + 1, text: format!("ofSeconds({count}") })

@@ -290,12 +290,17 @@ impl<'a> Scan<'a> {
     fn is_ambiguous(&self, ordinal: usize) -> bool {
         const NEARBY_TOKENS: usize = 60;
         let site = &self.locks[ordinal];
+        if self.kind.syntax.is_command {
+            let is_pasted = self.source.at(site.scope.start).eq_ignore_ascii_case("set");
+            return !(is_pasted || names_lock(self.source.slice(&site.scope)));
+        }
         let Some(call) = site.call.as_ref().filter(|_| self.kind.library.is_none()) else {
             return !self.names_package()
                 && (site.call.is_none() || self.source.dialect == Dialect::Go);
         };
-        let nearby = (site.name.saturating_sub(NEARBY_TOKENS)..call.tokens.end)
-            .any(|at| names_lock(self.source.at(at)));
+        let before = site.name.saturating_sub(NEARBY_TOKENS)..call.tokens.end;
+        let nearby = before.clone().any(|at| names_lock(self.source.at(at)));
+        let acquires = self.source.compact(before).contains("acquire");
         let mut arguments = call
             .arguments
             .iter()
@@ -304,7 +309,10 @@ impl<'a> Scan<'a> {
         let has_release = self.claims(ordinal, &schema::RELEASE).iter().any(|(release, _)| {
             let at = release.tokens.start;
             let between = at.min(site.name)..at.max(site.name);
-            site.key(&self.source).is_none_or(|key| !is_redeclared(&self.source, key, between))
+            acquires
+                || site
+                    .key(&self.source)
+                    .is_none_or(|key| !is_redeclared(&self.source, key, between))
         });
         !(has_release || nearby || arguments.any(|code| names_lock(&code)))
     }

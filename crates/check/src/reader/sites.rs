@@ -132,14 +132,23 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
     locks.sort_by_key(|it| it.name);
     locks.dedup_by_key(|it| it.name);
     locks.truncate(limit);
-    if locks.is_empty() {
+    if syntax.is_command {
+        let words = ["NX", "nx"].iter().flat_map(|word| source.occurrences(word)).copied();
+        locks.extend(words.filter(|at| is_in_set_nx(source, *at)).take(limit).map(|name| {
+            LockSite {
+                call: None,
+                name,
+                scope: source.line_around(name),
+                has_hidden_options: false,
+                needs_switch: false,
+            }
+        }));
+        locks.sort_by_key(|lock| lock.name);
+    } else if locks.is_empty() {
         let markers = syntax.excerpt_markers.iter().flat_map(|it| source.qualified(it));
         // A name alone may be prose, or a question about the library.
-        let is_code = |at: &usize| match syntax.dialect {
-            Dialect::Yaml if syntax.package.is_empty() => is_in_set_command(source, *at),
-            _ => {
-                source.kind(*at) == Some(Kind::Flag) || [":", "=", "("].contains(&source.at(at + 1))
-            }
+        let is_code = |at: &usize| {
+            source.kind(*at) == Some(Kind::Flag) || [":", "=", "("].contains(&source.at(at + 1))
         };
         let mut names: Vec<usize> = markers.filter(is_code).collect();
         names.sort_unstable();
@@ -160,12 +169,14 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
     without_disabled(source, syntax, locks)
 }
 
-/// Returns whether a token is a word of a bare `SET` command, as it is typed into `redis-cli`.
-fn is_in_set_command(source: &Source, token: usize) -> bool {
-    let is_command =
-        |at: usize| source.at(at).eq_ignore_ascii_case("set") && source.at(at + 1) != "(";
+/// Returns whether a token is a word of a bare `SET … NX` command, as it is typed into `redis-cli`.
+fn is_in_set_nx(source: &Source, token: usize) -> bool {
+    let line = source.line_around(token);
+    let is_word =
+        |at: usize, word| source.at(at).eq_ignore_ascii_case(word) && source.at(at + 1) != "(";
     source.kind(token) == Some(Kind::Word)
-        && (source.line_around(token).start..token).any(is_command)
+        && (line.start..token).any(|at| is_word(at, "set"))
+        && line.into_iter().any(|at| is_word(at, "nx"))
 }
 
 /// Returns the name of the variable or function on which the method at `name` is called.
@@ -391,11 +402,12 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             let entries = source.occurrences(name).iter().filter_map(|name| entry(*name));
             entries.filter(|entry| unquote(source.slice(&entry.value)) == value).collect()
         }
-        Site::Annotation { name, around } => {
+        Site::Annotation { name, around, without } => {
             let annotations = source.occurrences(name).iter().take(MAX_CALLS / 10);
             let surrounds = |name: &&usize| {
                 let code = source.annotated_method(**name);
                 source.before(**name, 1) == "@"
+                    && !source.compact(**name..source.next(**name + 1)).contains(without)
                     && source.qualified(around).any(|call| code.contains(&call))
             };
             annotations.filter(surrounds).map(|&name| at(name..name + 1, 0..0)).collect()
@@ -404,7 +416,7 @@ fn find_site(source: &Source, option: &'static OptionSyntax, site: Site) -> Vec<
             let literals =
                 [word, &word.to_lowercase()].map(|word| source.occurrences(word)).concat();
             if source.dialect == Dialect::Yaml {
-                let words = literals.into_iter().filter(|word| is_in_set_command(source, *word));
+                let words = literals.into_iter().filter(|word| is_in_set_nx(source, *word));
                 return words.map(|word| at(word..word + 2, word + 1..word + 2)).collect();
             }
             let quoted = literals.into_iter().filter(|word| source.kind(*word) == Some(Kind::Text));

@@ -2,7 +2,7 @@
 
 use locksim_model::JobTrigger;
 use locksim_model::limits::LimitValue;
-use locksim_params::library::{NoteTopic, SymptomId};
+use locksim_params::library::{NoteTopic, SymptomId, Unit};
 use locksim_params::schema::{self, name};
 use locksim_params::{Key, Params, RenewalChoice, ShutdownMode};
 use locksim_view::text::limits::{format_exact_nowrap, round_down, round_up};
@@ -49,13 +49,18 @@ impl FixText {
     pub fn with_diff(self, text: &str, input: &Input) -> FixText {
         let Some(lock) = &input.found else { return self };
         let proposed = CheckQuery::parse(&self.query).0.lock;
-        let keys: Vec<&Key> = changed_settings(&input.query.lock, &proposed)
-            .iter()
-            .map(|setting| setting.key)
-            .collect();
+        let changes = changed_settings(&input.query.lock, &proposed);
+        let keys: Vec<&Key> = changes.iter().map(|setting| setting.key).collect();
         let edit = edit(text, lock, &proposed, &keys)
             .filter(|_| self.gain.is_none() && !input.contradicts_text());
-        let Some(edit) = edit else { return FixText { code: Vec::new(), ..self } };
+        let Some(edit) = edit else {
+            // The title has seconds, which would be a thousand times too few.
+            let fields = changes.iter().filter_map(|setting| setting.field);
+            let units = fields.filter(|field| field.unit == Unit::Millis).map(|field| {
+                format!("In milliseconds, {} is {}.", field.name, field.print(&proposed))
+            });
+            return FixText { code: Vec::new(), notes: units.chain(self.notes).collect(), ..self };
+        };
         let hunks = edit.hunks.into_iter().map(|hunk| CodeSnippet {
             label: match hunk.old.len() {
                 1 => format!("Line {}", hunk.line),

@@ -43,7 +43,9 @@ pub fn describe_tradeoffs(current: &Diagnosis, proposed: &Diagnosis) -> Vec<Stri
 /// Returns what a leader gains by a longer lease, or `None` for any other fix.
 pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> {
     let (before, after) = (&current.query.lock, &proposed.query.lock);
-    (after.workload.is_leader() && after.lease > before.lease).then_some(())?;
+    // Settings that the library rejects are no side of a trade, because they never run.
+    let runs = effective_settings(&current.query.run()).params().rule_violation().is_none();
+    (runs && after.workload.is_leader() && after.lease > before.lease).then_some(())?;
     let gain = |(requirement, fault)| {
         let limit =
             |diagnosis: &Diagnosis| rounded_limit(requirement, diagnosis.measurement(requirement)?);

@@ -77,7 +77,7 @@ fn conflict_shows_sum_best_value_and_its_settings() {
     let parts = [
         "2 × 15 s (the TTL) + 15 s (lock-delay)",
         "No durations allow failover within 20 s",
-        "takes 20.1 s",
+        "takes 25.1 s",
         "lease at 10 s",
         "lock-delay at 0.001 s",
     ];

@@ -75,6 +75,7 @@ pub static SET_NX: [ConfigSyntax; 5] = [
     },
     ConfigSyntax {
         excerpt_markers: &["NX", "nx"],
+        is_command: true,
         options: &[
             expiry(ValueSyntax::SECONDS, &[AfterWord("EX")]),
             expiry(ValueSyntax::MILLIS, &[AfterWord("PX")]),

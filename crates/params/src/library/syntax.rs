@@ -60,6 +60,8 @@ pub struct ConfigSyntax {
     pub clients: &'static [&'static str],
     /// The names that identify the library in an excerpt that has none of the `locks`.
     pub excerpt_markers: &'static [&'static str],
+    /// Whether a lock is a line with a bare `SET … NX` command, rather than one of the `locks`.
+    pub is_command: bool,
     /// The options to look for.
     pub options: &'static [OptionSyntax],
     /// Further options, which several libraries have in common.
@@ -85,6 +87,7 @@ impl ConfigSyntax {
             switches: &[],
             clients: &[],
             excerpt_markers: &[],
+            is_command: false,
             options: &[],
             shared_options: &[],
             external: &[],
@@ -292,6 +295,8 @@ pub enum Site {
         name: &'static str,
         /// The call.
         around: &'static str,
+        /// Evidence in the annotation's arguments that cancels it.
+        without: &'static str,
     },
     /// The argument that follows this word of a Redis command, in upper or lower case.
     AfterWord(&'static str),

@@ -76,14 +76,19 @@ pub static SYNTAX: ConfigSyntax = ConfigSyntax {
             ValueSyntax::Fixed("0"),
             &[EmptyCall(".tryLock")],
         ),
-        // Spring commits after the method returns, unless a callback defers the release.
+        // Spring commits after the method returns, unless a callback defers the release or the
+        // method opts out of the transaction.
         OptionSyntax {
-            unless: &["aftercompletion(", "aftercommit("],
+            unless: &["aftercompletion(", "aftercommit(", "not_supported", "propagation.never"],
             ..OptionSyntax::new(
                 "@Transactional",
                 &UNLOCK,
                 ValueSyntax::Fixed("early"),
-                &[Annotation { name: "Transactional", around: ".unlock" }],
+                &[Annotation {
+                    name: "Transactional",
+                    around: ".unlock",
+                    without: "readonly=true",
+                }],
             )
             .reaching(Reach::Method)
         },
