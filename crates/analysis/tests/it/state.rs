@@ -78,7 +78,8 @@ fn fenced_read_raises_highest_token_even_if_its_reader_crashes() {
 #[test]
 fn majority_counts_keys_that_servers_store() {
     let mut minorities = 0;
-    for params in sample(mixed_setups()).take(sweep::input_count(2_000)) {
+    let release_at_end = *resolve_query("service=redlock&scenario=clock-jump&latency=0").params();
+    for params in sample(mixed_setups()).take(sweep::input_count(2_000)).chain([release_at_end]) {
         let run = Run::of(&Params { service: ServiceKind::Redlock, ..params }.resolve());
         let (spans, query) = (run.majority_states(), query_string(run.params()));
         let majority = usize::from(run.setup().profile().majority());
