@@ -13,14 +13,14 @@ use monitor::LeaseMonitor;
 use super::limit::{Limit, LimitValue, bisect};
 use super::margin::Margins;
 use super::worst_case::{
-    A, MICROSECOND, baseline, reconnects_at_random, recovers_at_random, with_single_job,
+    A, B, MICROSECOND, baseline, reconnects_at_random, recovers_at_random, with_single_job,
 };
 use crate::budget::StepBudget;
 use crate::fault::{Anchor, Fault, OutageMode, Start};
 use crate::node::Node;
 use crate::protocol::{CleanupPolicy, Protocol, ReleaseMode};
 use crate::random::Backoff;
-use crate::setup::Setup;
+use crate::setup::{AbortPolicy, Setup};
 use crate::time::{Duration, Time};
 use crate::trace::Trace;
 use crate::world::{FastForward, StopReason, World};
@@ -230,6 +230,7 @@ impl ToleranceSearch {
         for run in &self.runs {
             let result = self.visit_points_of(run, |world, at| {
                 let probe = |duration| self.probe(world, at, duration);
+                longest = self.loss_before_jeopardy(world, at, longest).unwrap_or(longest);
                 let result = probe(longest);
                 if result != ProbeResult::Lost {
                     return result;
@@ -357,19 +358,51 @@ impl ToleranceSearch {
         }
     }
 
+    /// Returns a duration up to `longest` that costs a waiter the lock although a longer one may not,
+    /// so that bisection would miss it. A waiter that aborts by its own clock fails if it takes the
+    /// lock just as its local lease expires. A little later, it confirms its session first.
+    fn loss_before_jeopardy(&self, world: &World, at: Time, longest: Duration) -> Option<Duration> {
+        let setup = world.setup();
+        let is_exposed = matches!(setup.profile().protocol, Protocol::Sessions(_))
+            && setup.abort_policy(A) == AbortPolicy::OnLocalExpiry
+            && setup.clients[B].start < setup.clients[A].start;
+        let is_untroubled = |duration| {
+            let mut monitor = self.monitor();
+            self.observe(world, at, duration, &mut monitor) == ProbeResult::Kept
+                && !monitor.was_in_jeopardy
+        };
+        (is_exposed && !is_untroubled(longest))
+            .then(|| (bisect(longest, is_untroubled) + Duration::from_millis(1)).min(longest))
+            .filter(|&duration| self.probe(world, at, duration) == ProbeResult::Lost)
+    }
+
+    fn monitor(&self) -> LeaseMonitor {
+        LeaseMonitor::new(&self.runs[0], self.disruption.is_outage())
+    }
+
     fn probe(&self, world: &World, at: Time, duration: Duration) -> ProbeResult {
+        self.observe(world, at, duration, &mut self.monitor())
+    }
+
+    /// Injects the disruption into a copy of `world`, and reports what follows to `monitor`.
+    fn observe(
+        &self,
+        world: &World,
+        at: Time,
+        duration: Duration,
+        monitor: &mut LeaseMonitor,
+    ) -> ProbeResult {
         let duration = duration + self.margin;
         if duration.is_zero() {
             return ProbeResult::Kept;
         }
         let (mut world, mut driver) = (world.clone(), FastForward::until(Time::NEVER));
-        let mut monitor = LeaseMonitor::new(&self.runs[0], self.disruption.is_outage());
-        world.inject(at, self.disruption.to_fault(duration), &mut monitor);
+        world.inject(at, self.disruption.to_fault(duration), monitor);
         world.extend_horizon(at + duration);
         // The first renewal reply after the fault may be stale, so wait for two before concluding
         // that the holder has recovered.
         while monitor.kept_lock.is_none() && monitor.renewals < 2 {
-            let step = driver.step(&mut world, &mut monitor);
+            let step = driver.step(&mut world, monitor);
             let is_disrupted = world.now() < at + duration;
             match step {
                 ControlFlow::Continue(()) if is_disrupted => monitor.renewals = 0,

@@ -3,7 +3,7 @@
 use crate::event::{AbortReason, Event, EventKind, LockEndReason, Observer, SkipReason};
 use crate::limits::worst_case::A;
 use crate::node::ClientId;
-use crate::setup::{AbortPolicy, Setup};
+use crate::setup::Setup;
 
 pub struct LeaseMonitor {
     is_outage: bool,
@@ -11,10 +11,8 @@ pub struct LeaseMonitor {
     /// expires, because a waiter could poll at exactly that time.
     is_timed_by_waiters: bool,
     ignores_late_replies: bool,
-    /// Whether it counts as a loss if A is in jeopardy while it waits. It may well recover, but with
-    /// slightly other timing, it takes the lock as its local lease expires, and aborts. The search
-    /// requires that a longer fault is never better than a shorter one.
-    fails_in_jeopardy: bool,
+    /// Whether A's local lease has expired while it was waiting for the lock.
+    pub was_in_jeopardy: bool,
     pub has_lock: bool,
     pub renewals: u32,
     /// Whether client A kept its lock, or `None` while that is undecided.
@@ -27,8 +25,7 @@ impl LeaseMonitor {
             is_outage,
             is_timed_by_waiters: run.profile().is_timed_by_waiters(),
             ignores_late_replies: run.client_rules.keys().ignores_late_replies,
-            fails_in_jeopardy: run.abort_policy(A) == AbortPolicy::OnLocalExpiry
-                && run.max_renewal_gap() < run.granted_lease(),
+            was_in_jeopardy: false,
             has_lock: false,
             renewals: 0,
             kept_lock: None,
@@ -38,9 +35,7 @@ impl LeaseMonitor {
 
 impl Observer for LeaseMonitor {
     fn on_waiter_in_jeopardy(&mut self, client: ClientId) {
-        if client == A && self.fails_in_jeopardy {
-            self.kept_lock.get_or_insert(false);
-        }
+        self.was_in_jeopardy |= client == A;
     }
 
     fn observe(&mut self, event: Event) {
