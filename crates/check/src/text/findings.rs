@@ -430,7 +430,7 @@ impl Context<'_> {
             return wording(
                 format!(
                     "{}, {effect} for {} or more",
-                    after_crash(&self.params),
+                    after_crash(self.params),
                     format_exact_nowrap(self.lock.granted_lease())
                 ),
                 format!("You require {}.", self.required(Requirement::FailoverTime)),
@@ -452,7 +452,7 @@ impl Context<'_> {
         wording(
             format!(
                 "{}, {effect} for up to {}{condition}",
-                after_crash(&self.params),
+                after_crash(self.params),
                 self.upper_bound(Requirement::FailoverTime)
             ),
             format!("That is {sum}. {limit}{work}"),

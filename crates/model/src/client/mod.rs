@@ -196,11 +196,6 @@ impl Client {
         self.task.period()
     }
 
-    /// Returns the version of the lock record that the client saw last, if the service has one.
-    pub fn observed_version(&self) -> Option<Version> {
-        if let LockClient::Record(lock) = &self.protocol { lock.observed_version() } else { None }
-    }
-
     /// Notifies the client that a fault has started or ended. A leader must then write again before
     /// it counts as stable.
     pub fn on_fault(&mut self) {

@@ -20,7 +20,7 @@ const MIN_PERIODS: u32 = 2;
 const MIN_DRIFTING_PERIODS: u32 = 40;
 
 /// The number of job periods for which overdue or waiting runs are followed. Their start times can
-/// drift for thousands of periods before they repeat exactly.
+/// drift for thousands of periods before they repeat exactly, so such a run is truncated.
 const MAX_OVERDUE_PERIODS: usize = 200;
 
 enumerable! {
@@ -58,9 +58,6 @@ struct Backlog {
     /// The exact age of the lock, if jobs wait for it. Each can then acquire it a little later than
     /// the one before, until one gives up.
     awaited_lock_age: Option<Duration>,
-    /// The clients that already time the expiry of a lock that is still held. Any other client
-    /// starts to do so only with its next attempt, which therefore fails.
-    record_observers: [bool; ClientId::MAX],
     /// The number of job timers that have not fired yet.
     pending_timers: usize,
     /// The most recent holder, and the number of job periods since it acquired or lost the lock.
@@ -148,11 +145,22 @@ impl Schedule {
         };
         if is_steady && period.number() > min_periods {
             self.ending = Some(RunEndReason::Complete);
-        } else if period.number() > MAX_PERIODS {
+        } else if period.number() > MAX_PERIODS || self.is_still_drifting() {
             self.ending = Some(RunEndReason::Truncated);
         } else {
             self.period = Some(period);
         }
+    }
+
+    /// Returns whether the start times of jobs have not repeated for [`MAX_OVERDUE_PERIODS`].
+    fn is_still_drifting(&self) -> bool {
+        let has_exact_ages = |backlog: &Backlog| {
+            backlog.awaited_lock_age.is_some()
+                || backlog.fixed_rate_ages.iter().any(Option::is_some)
+        };
+        self.first_repeated_period.is_none()
+            && self.backlogs.len() >= MAX_OVERDUE_PERIODS
+            && self.backlogs.last().is_some_and(has_exact_ages)
     }
 
     fn backlog(&self, due: Period, now: Time, run: &impl RunStatus) -> Backlog {
@@ -160,21 +168,11 @@ impl Schedule {
 
         // When a lock on a pooled connection is released depends on chance, not on the lock's age.
         let ignores_age = run.is_lock_free() || run.is_lock_pooled() || run.is_deadlocked();
-        let follows_drift = self.backlogs.len() < MAX_OVERDUE_PERIODS;
         Backlog {
             job_ages: run.running_jobs().map(|job| job.map(age)),
-            fixed_rate_ages: if follows_drift {
-                run.fixed_rate_ages()
-            } else {
-                [None; ClientId::MAX]
-            },
-            awaited_lock_age: (follows_drift && !ignores_age && run.jobs_wait())
+            fixed_rate_ages: run.fixed_rate_ages(),
+            awaited_lock_age: (!ignores_age && run.jobs_wait())
                 .then(|| now.since(self.last_handover)),
-            record_observers: if ignores_age {
-                [false; ClientId::MAX]
-            } else {
-                run.record_observers()
-            },
             pending_timers: run.pending_timers(),
             lock: self
                 .last_tenure

@@ -32,8 +32,6 @@ pub trait RunStatus {
     fn running_jobs(&self) -> [Option<Period>; ClientId::MAX];
     /// Returns how long each running fixed-rate job has been running.
     fn fixed_rate_ages(&self) -> [Option<Duration>; ClientId::MAX];
-    /// Returns which clients have seen the latest version of a lock record whose expiry they time.
-    fn record_observers(&self) -> [bool; ClientId::MAX];
     /// Returns whether a job that finds the lock held waits for it.
     fn jobs_wait(&self) -> bool;
     /// Returns the number of job timers that have not fired yet.

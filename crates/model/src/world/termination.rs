@@ -88,6 +88,16 @@ impl World {
         })
     }
 
+    /// Returns whether a write is on its way to storage. Its client may already have exited.
+    fn has_write_in_flight(&self) -> bool {
+        self.event_queue.iter().any(|(_, event)| {
+            matches!(
+                event,
+                ScheduledEvent::MessageArrives(Envelope { message: Message::Write(_), .. })
+            )
+        })
+    }
+
     /// Returns whether no client with one of `statuses` could acquire the lock even if it were
     /// free.
     fn all_locked_out(&self, statuses: &[ClientStatus]) -> bool {
@@ -197,12 +207,6 @@ impl RunStatus for World {
         })
     }
 
-    fn record_observers(&self) -> [bool; ClientId::MAX] {
-        let version = |index: usize| self.clients.get(index)?.observed_version();
-        let latest = (0..ClientId::MAX).filter_map(version).max();
-        std::array::from_fn(|index| latest.is_some() && version(index) == latest)
-    }
-
     fn jobs_wait(&self) -> bool {
         self.profile().max_wait() > Some(Duration::ZERO)
     }
@@ -267,6 +271,7 @@ impl RunStatus for World {
             && self.now > self.setup().last_start() + SETTLE_MARGIN
             && !self.has_pending_fault()
             && (self.is_lock_stuck() || self.count_clients(Waiting) == 0 && self.network.is_idle())
+            && !self.has_write_in_flight()
     }
 
     fn is_deadlocked(&self) -> bool {

@@ -126,7 +126,10 @@ fn truncated_run_is_incomplete_not_stuck() {
 fn extending_deadlocked_run_makes_no_progress() {
     let stuck =
         sample(workload_setups()).map(run).filter(|it| it.outcome.ending == RunEndReason::Deadlock);
-    for trace in stuck.take(sweep::input_count(150)) {
+    let write_in_flight = run_query(
+        "service=postgres&scenario=custom&unlock=early&clients=4&jitter=211&client-a=works&pool=transaction",
+    );
+    for trace in stuck.take(sweep::input_count(150)).chain([write_in_flight]) {
         // A no-op fault keeps the run going until the fault's start time.
         let noop = Fault::pause(A, seconds(0)).with_start(Start::At(trace.end + seconds(200)));
         let mut longer = *trace.resolved.to_custom().params();

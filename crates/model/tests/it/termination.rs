@@ -30,7 +30,7 @@ fn finished_runs() -> impl Iterator<Item = (Params, Trace)> {
          &every=2.5&schedule=fixed-rate&hold=1.542&interval=2.85&unlock=early&clients=5&latency=250\
          &tick=1.125&max-session=1.5",
         "service=kubernetes&workload=cron&scenario=failover&lease=1.304457&renew=off&work=2.282\
-         &every=2.286575&schedule=fixed-rate&hold=2.941365&shutdown=keep&clients=5",
+         &every=2.286575&schedule=fixed-rate&hold=2.941365&shutdown=keep&clients=5&release=naive",
     ];
     let regressions = regressions.map(|query| *resolve_query(query).params());
     let runs =

@@ -250,11 +250,6 @@ impl RecordLock {
         lost
     }
 
-    /// Returns the version of the record that the client saw last.
-    pub fn observed_version(&self) -> Option<Version> {
-        self.observed.map(|record| record.version)
-    }
-
     fn own_record(&self) -> Option<ObservedRecord> {
         self.observed.filter(|record| record.holder.is_some() && record.holder == self.identity)
     }
