@@ -162,9 +162,11 @@ pub fn PlayButton() -> impl IntoView {
         // Scroll only on the main page, because an embedded figure must not scroll its host page.
         if url.place() == Placement::Page && player.progress_untracked().is_playing {
             // If both do not fit, the caption wins, because this button is beside it.
-            for part in [".diagram", ".caption-text"] {
-                browser::scroll_into_view(part);
-            }
+            request_animation_frame(|| {
+                for part in [".diagram", ".caption-text"] {
+                    browser::scroll_into_view(part);
+                }
+            });
         }
     };
     view! {

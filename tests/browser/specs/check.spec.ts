@@ -161,7 +161,7 @@ test("a symptom shows its figure and opens the checker with its values on a phon
   const entry = page.locator("#leader-election-lost");
   await expect(entry).toContainText("client-go");
   await expect(entry.getByRole("img")).not.toHaveJSProperty("naturalWidth", 0);
-  const fix = (await entry.getByText(/^Fix:/).textContent())!;
+  const fix = (await entry.getByText(/^Trade-off:/).textContent())!;
   await entry.getByRole("link", { name: "Check it with your own values" }).click();
   await expect(headline(page)).toHaveText(/can make your leader step down/, { timeout: 20_000 });
   await expect(field(page, "Longest outage")).toBeInViewport();
