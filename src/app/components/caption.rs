@@ -161,12 +161,7 @@ pub fn PlayButton() -> impl IntoView {
         // On a small screen, the timeline may be out of view when the user clicks this button.
         // Scroll only on the main page, because an embedded figure must not scroll its host page.
         if url.place() == Placement::Page && player.progress_untracked().is_playing {
-            // If both do not fit, the caption wins, because this button is beside it.
-            request_animation_frame(|| {
-                for part in [".diagram", ".caption-text"] {
-                    browser::scroll_into_view(part);
-                }
-            });
+            browser::scroll_into_view(".diagram");
         }
     };
     view! {
