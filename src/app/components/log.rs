@@ -24,7 +24,7 @@ pub fn Log() -> impl IntoView {
         },
         |one, other| one.map(Arc::as_ptr) != other.map(Arc::as_ptr),
     );
-    let now = Memo::new(move |_| timeline.frame().playhead.as_ref().map(|playhead| playhead.now));
+    let now = Memo::new(move |_| timeline.now());
     let state = move || match now.get() {
         Some(now) if !run.scene().run.is_client_view => {
             format!(

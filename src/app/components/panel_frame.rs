@@ -2,7 +2,7 @@
 
 use leptos::prelude::*;
 
-use crate::app::context::{use_panels, use_quiz, use_tools, use_url};
+use crate::app::context::{use_panels, use_tools, use_url};
 use crate::app::controllers::tools::Tool;
 use crate::app::lazy::views::{Chunk, Lazy};
 use crate::app::state::panels::Panel;
@@ -31,11 +31,9 @@ pub fn Panels() -> impl IntoView {
 /// A panel whose code is fetched when it is first opened.
 #[component]
 fn LazyPanel(panel: Panel, chunk: Chunk) -> impl IntoView {
-    let (url, quiz, panels, tools) = (use_url(), use_quiz(), use_panels(), use_tools());
+    let (url, panels, tools) = (use_url(), use_panels(), use_tools());
     // A panel would reveal an outcome that is still hidden.
-    let is_open = Memo::new(move |_| {
-        panels.is_open(panel) && !url.is_client_view() && quiz.open_question().is_none()
-    });
+    let is_open = Memo::new(move |_| panels.is_open(panel) && !tools.hides_outcome());
     let tool = Tool::Panel(panel);
     view! {
         <section class="panel" aria-label=tool.name() hidden=move || !is_open.get() || url.is_presenting()>

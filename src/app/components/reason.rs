@@ -10,7 +10,7 @@ use crate::app::context::{use_playback, use_run, use_timeline};
 #[component]
 pub fn Reason(verdict: Memo<Option<Verdict>>) -> impl IntoView {
     let timeline = use_timeline();
-    let now = Memo::new(move |_| timeline.frame().playhead.as_ref().map(|playhead| playhead.now));
+    let now = Memo::new(move |_| timeline.now());
     let content = move || {
         let Verdict { steps, notes, .. } = verdict.get()?;
         // A step that is removed under the pointer gets no event that ends its highlight.

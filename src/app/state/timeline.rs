@@ -116,6 +116,11 @@ impl TimelineState {
         self.frame.get()
     }
 
+    /// Returns the time of the playhead, or `None` if the whole run is displayed.
+    pub fn now(self) -> Option<Time> {
+        self.frame().playhead.as_ref().map(|playhead| playhead.now)
+    }
+
     pub fn frame_untracked(self) -> Arc<Frame> {
         self.frame.get_untracked()
     }

@@ -71,15 +71,15 @@ pub fn size(tuning: &Tuning, goal: Goal) -> Option<Resolved> {
     let is_too_slow = required.failover_time.is_some()
         && current.is_none_or(|it| !required.meets_failover_time(&tuning.with_lease(it)));
     let from = current.unwrap_or_default();
+    let widest = || tuning.fit(tuning.with_lease(longest_lease(tuning, required)?));
     // What the requirements leave of the lease is worth more as time to step down than as a margin.
     if tuning.gives_up_drift() && required.failover_time.is_some() {
-        let widest = tuning.fit(tuning.with_lease(longest_lease(tuning, required)?))?;
-        return Some(trim(tuning, Goal::bare(required), widest));
+        return Some(trim(tuning, Goal::bare(required), widest()?));
     }
     if !is_too_slow && let Some(lock) = shortest(tuning, goal, DurationGrid::coarse, from) {
         return Some(trim(tuning, goal, lock));
     }
-    let widest = tuning.fit(tuning.with_lease(longest_lease(tuning, required)?))?;
+    let widest = widest()?;
     let goal = goal.limited_to(&widest);
     // A lease that has to shrink stays as long as it can, but one that grows stops when it must.
     let shorter = (!is_too_slow).then(|| shortest(tuning, goal, DurationGrid::fine, from));

@@ -2,7 +2,7 @@
 //!
 //! An edit only replaces a literal, with its unit, that nothing else depends on. Each one is verified
 //! by reading the edited text again. If a value cannot be changed that way, there is no edit at all,
-//! because a part of a fix may do harm.
+//! because a partial fix can be worse than none.
 
 use locksim_params::library::syntax::{Reach, ValueSyntax};
 use locksim_params::{Key, Params, Value, schema};

@@ -133,7 +133,8 @@ pub fn find_locks(source: &Source, syntax: &'static ConfigSyntax, limit: usize) 
     locks.dedup_by_key(|it| it.name);
     locks.truncate(limit);
     if syntax.is_command {
-        let words = ["NX", "nx"].iter().flat_map(|word| source.occurrences(word)).copied();
+        let words =
+            syntax.excerpt_markers.iter().flat_map(|word| source.occurrences(word)).copied();
         locks.extend(words.filter(|at| is_in_set_nx(source, *at)).take(limit).map(|name| {
             LockSite {
                 call: None,

@@ -225,8 +225,10 @@ pub fn check(args: &CheckArgs) -> ExitCode {
     let output = replace_nbsp(&match args.format {
         Format::Text => {
             let reports = text::format(&session.locks, &files, args.verbose);
-            summary
-                .map_or(reports.clone(), |summary| format!("{}\n\n{summary}", reports.trim_end()))
+            match summary {
+                Some(summary) => format!("{}\n\n{summary}", reports.trim_end()),
+                None => reports,
+            }
         }
         Format::Json => {
             // Every line of stdout is a lock.

@@ -13,7 +13,7 @@ use crate::app::context::{use_run, use_timeline};
 pub fn ClientLine(line: CodeLine) -> impl IntoView {
     let (run, timeline) = (use_run(), use_timeline());
     let clients = Memo::new(move |_| {
-        let (scene, now) = (run.scene(), timeline.frame().playhead.as_ref()?.now);
+        let (scene, now) = (run.scene(), timeline.now()?);
         let statement = line.statement?;
         let is_here = |id: &ClientId| Statement::at(&scene.run.trace, *id, now) == Some(statement);
         Some(scene.run.setup().client_ids().filter(is_here).collect::<Vec<ClientId>>())
@@ -32,7 +32,7 @@ pub fn ClientLine(line: CodeLine) -> impl IntoView {
 pub fn StorageCode(base: Setup) -> impl IntoView {
     let (run, timeline) = (use_run(), use_timeline());
     let state = move || {
-        let now = timeline.frame().playhead.as_ref().map_or(Time::NEVER, |it| it.now);
+        let now = timeline.now().unwrap_or(Time::NEVER);
         (!run.is_pending()).then(|| storage_state(&run.scene().run, now))
     };
     let line = |line: CodeLine| view! { <p class="code-line"><Code spans=line.spans /></p> };

@@ -83,7 +83,7 @@ fn Exports(choices: RwSignal<EmbedOptions>) -> impl IntoView {
     let (url, run, timeline) = (use_url(), use_run(), use_timeline());
     let status = RwSignal::new(String::new());
     let shown = Memo::new(move |_| {
-        let playhead = timeline.frame().playhead.as_ref().map(|playhead| playhead.now);
+        let playhead = timeline.now();
         url.query().edit(|query| {
             query.view.time = playhead.map_or(Duration::ZERO, |now| now.since(Time::ZERO))
         })

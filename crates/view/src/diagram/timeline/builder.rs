@@ -7,7 +7,7 @@ use locksim_model::{ClientId, Time};
 
 use super::drawing::{Drawing, Viewport};
 use super::handles::HandlePosition;
-use super::lanes::Lanes;
+use super::lanes::{Lane, Lanes};
 use super::{Diagram, DiagramBuilder, DrawOptions, Layer};
 use crate::diagram::axis::TimeAxis;
 use crate::diagram::collision::{FreeSpace, ObstacleKind};
@@ -147,6 +147,13 @@ impl<'a> DiagramBuilder<'a> {
         if size.width > 0.05 {
             self.add(layer, Shape::rect(Rect::sized(at, size), style));
         }
+    }
+
+    /// Shades a lane up to the playhead.
+    pub fn draw_lane_background(&mut self, lane: Lane) {
+        let size = Size::new(self.playhead_x() - self.left, lane.height);
+        let corner = Point::new(self.left, lane.top);
+        self.rect(Layer::Background, corner, size, Style::fill(ColorRole::Surface));
     }
 
     /// Draws a rectangle with rounded corners.

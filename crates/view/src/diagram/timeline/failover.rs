@@ -24,13 +24,7 @@ impl DiagramBuilder<'_> {
         let [old, new] = self.lanes.failover_rows();
         let Interval { from: failed_at, to: replaced_at } = failover.span;
         self.draw_row_names(failover);
-        let size = Size::new(self.playhead_x() - self.left, new.height);
-        self.rect(
-            Layer::Background,
-            Point::new(self.left, new.top),
-            size,
-            Style::fill(ColorRole::Surface),
-        );
+        self.draw_lane_background(new);
         self.draw_failed_server(old, failover);
         self.merge(replication(self.run, failover, &self.lanes, self.viewport()));
 

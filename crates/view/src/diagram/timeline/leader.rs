@@ -32,13 +32,7 @@ struct WriteSequence {
 impl DiagramBuilder<'_> {
     pub fn draw_terms(&mut self) {
         let (lane, run) = (self.lanes.storage, self.run);
-        let size = Size::new(self.playhead_x() - self.left, lane.height);
-        self.rect(
-            Layer::Background,
-            Point::new(self.left, lane.top),
-            size,
-            Style::fill(ColorRole::Surface),
-        );
+        self.draw_lane_background(lane);
 
         let writes = || {
             run.accepted_writes
