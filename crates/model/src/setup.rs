@@ -315,41 +315,51 @@ impl Setup {
     /// jitter. If so, the result can differ each time the lock is held, because the work, the
     /// renewals and the service's expiry scans drift relative to each other.
     pub(super) fn can_expire_without_fault(&self) -> bool {
-        let (profile, round_trip) = (self.profile(), self.latency * 2);
-        let renewal = Setup { jitter: Duration::ZERO, ..*self }.max_renewal_gap();
-        let can_expire = |id: ClientId| {
+        self.client_ids().any(|id| {
             let client = self.clients[id];
-            let tenure = client.work + self.workload.min_hold() + round_trip * 3;
+            let tenure = client.work + self.workload.min_hold() + self.latency * 6;
             let unrenewed = match client.renewal {
-                RenewalPolicy::Always if self.workload.kind().is_leader() => renewal,
-                RenewalPolicy::Always => renewal.min(tenure),
+                RenewalPolicy::Always if self.workload.kind().is_leader() => self.renewal_gap(),
+                RenewalPolicy::Always => self.renewal_gap().min(tenure),
                 RenewalPolicy::UntilWrite | RenewalPolicy::Never => tenure,
             };
-            let reads_clock = self.reads_clock(id);
-            let disconnects = |timeout: SilenceTimeout| {
-                let reply = Time::ZERO + round_trip;
-                timeout.deadline(Time::ZERO, reply, profile.granted_lease) < Time::ZERO + unrenewed
-            };
-            match profile.protocol {
-                // The session of a job or a leader can expire while its library reconnects.
-                Protocol::Sessions(rules)
-                    if self.workload.kind().repeats()
-                        && rules.disconnect_timeout.is_some_and(disconnects) =>
-                {
-                    true
-                }
-                // Only the server's timer matters, and it restarts before the reply reaches the
-                // client.
-                Protocol::Sessions(rules) if !reads_clock => {
-                    unrenewed > profile.granted_lease + rules.grace_period + round_trip
-                }
-                Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
-                    unrenewed + profile.drift_allowance() > profile.granted_lease
-                }
-                Protocol::Connection(_) => false,
-            }
+            self.can_expire_within(id, unrenewed)
+        })
+    }
+
+    /// Returns whether a holder that never stops renewing can lose its lock, or believe that it has,
+    /// without faults or jitter.
+    pub(super) fn can_expire_between_renewals(&self, id: ClientId) -> bool {
+        self.can_expire_within(id, self.renewal_gap())
+    }
+
+    fn renewal_gap(&self) -> Duration {
+        Setup { jitter: Duration::ZERO, ..*self }.max_renewal_gap()
+    }
+
+    fn can_expire_within(&self, id: ClientId, unrenewed: Duration) -> bool {
+        let (profile, round_trip) = (self.profile(), self.latency * 2);
+        let disconnects = |timeout: SilenceTimeout| {
+            let reply = Time::ZERO + round_trip;
+            timeout.deadline(Time::ZERO, reply, profile.granted_lease) < Time::ZERO + unrenewed
         };
-        self.client_ids().any(can_expire)
+        match profile.protocol {
+            // The session of a job or a leader can expire while its library reconnects.
+            Protocol::Sessions(rules)
+                if self.workload.kind().repeats()
+                    && rules.disconnect_timeout.is_some_and(disconnects) =>
+            {
+                true
+            }
+            // Only the server's timer matters, and it restarts before the reply reaches the client.
+            Protocol::Sessions(rules) if !self.reads_clock(id) => {
+                unrenewed > profile.granted_lease + rules.grace_period + round_trip
+            }
+            Protocol::Sessions(_) | Protocol::Keys(_) | Protocol::Record(_) => {
+                unrenewed + profile.drift_allowance() > profile.granted_lease
+            }
+            Protocol::Connection(_) => false,
+        }
     }
 
     /// Returns whether the seed affects the run.

@@ -3,7 +3,7 @@
 use super::limit::{Limit, LimitValue};
 use super::margin::Margins;
 use super::worst_case::{
-    A, B, MICROSECOND, align_to_tick, baseline, first_event_time, reconnects_at_random,
+    A, B, MICROSECOND, align_to_tick, baseline, events, first_event_time, reconnects_at_random,
     with_max_latency,
 };
 use crate::event::EventKind;
@@ -13,8 +13,6 @@ use crate::protocol::Protocol;
 use crate::random::Backoff;
 use crate::setup::Setup;
 use crate::time::{Duration, Time};
-use crate::trace::Trace;
-use crate::workload::JobTrigger;
 
 /// Returns the longest time from the holder's crash until the next client acquires the lock.
 ///
@@ -96,22 +94,18 @@ fn near_miss_start(run: &Setup, crash: Time) -> Time {
         return run.clients[B].start;
     };
     let start = expiry + run.profile().lock_delay() - run.latency - MICROSECOND;
-    // For a scheduled job, keep B's timer in the first job period, but after A's timer.
+    // For a scheduled job, let B's first attempt be the first after A's, in the same phase.
     run.workload.period().map_or(start, |period| {
-        let period = match run.workload.trigger() {
-            Some(JobTrigger::FixedDelay) => time_between_attempts(run).unwrap_or(period),
-            Some(JobTrigger::Cron | JobTrigger::FixedRate) | None => period,
-        };
-        crash + Duration::from_micros(start.since(crash).as_micros() % period.as_micros().max(1))
+        let cycle = time_between_attempts(run).unwrap_or(period);
+        crash + Duration::from_micros(start.since(crash).as_micros() % cycle.as_micros().max(1))
     })
 }
 
-/// Returns the time from client B's first scheduled attempt to its second. A fixed delay begins only
-/// when an attempt has failed, which takes one or more round trips.
+/// Returns the time from client B's first scheduled attempt to its second. It exceeds the job period
+/// if a failed attempt, which takes one or more round trips, postpones the next or makes B skip it.
 fn time_between_attempts(run: &Setup) -> Option<Duration> {
-    let events = Trace::of(run).events.into_iter();
-    let mut due =
-        events.filter(|it| it.client() == Some(B) && matches!(it.kind, EventKind::JobDue { .. }));
-    let first = due.next()?;
-    Some(due.next()?.at.since(first.at))
+    let mut requests = events(run)
+        .filter(|event| event.client() == Some(B) && event.kind == EventKind::LockRequested);
+    let first = requests.next()?;
+    Some(requests.next()?.at.since(first.at))
 }

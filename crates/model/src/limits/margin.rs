@@ -25,12 +25,16 @@ pub(super) struct Margins {
 
 impl Margins {
     pub fn of(lock: &Setup) -> Margins {
-        match lock.profile().protocol {
+        let margins = match lock.profile().protocol {
             Protocol::Sessions(rules) => session_margins(lock, rules),
             Protocol::Keys(_) => key_margins(lock),
             Protocol::Record(_) => record_margins(lock),
             Protocol::Connection(_) => connection_margins(lock),
-        }
+        };
+        // A job's timer does not wait for a reply, so a late request that happens to be fast can
+        // just miss the lock, and be followed by a slow one.
+        let missed_job = margin_if(lock.workload.kind().is_scheduled(), lock.jitter);
+        Margins { failover: margins.failover.max(missed_job), ..margins }
     }
 }
 

@@ -1,7 +1,8 @@
 //! The longest pause and the longest outage during which a holder always keeps the lock.
 //!
 //! A fault is worst if it begins just before the holder would have acted, so it is injected before
-//! each of the holder's steps.
+//! each of the holder's steps. An outage that closes the connection is noticed without such a step,
+//! so outages are also injected as soon as the work begins, when most of it is left.
 
 mod monitor;
 mod runs;
@@ -326,6 +327,8 @@ impl ToleranceSearch {
                 .then(|| at - MICROSECOND)
                 .filter(|it| *it > world.now() && is_pause);
             let starts = [at].into_iter().chain(earlier).filter(|_| is_point);
+            let work_start = (work_end.is_none() && world.is_working(A) && !is_pause)
+                .then(|| (world.now() + MICROSECOND).min(at));
             // If the library reports a loss late, so much work has to be left after the pause.
             work_end = work_end.or(world.is_working(A).then(|| world.now() + holder.work));
             let last_notified =
@@ -335,7 +338,8 @@ impl ToleranceSearch {
                         && world.now() < *start
                         && *start <= at
                 });
-            let result = all_kept(starts.chain(last_notified).map(|at| visit(&world, at)));
+            let starts = starts.chain(work_start).chain(last_notified);
+            let result = all_kept(starts.map(|at| visit(&world, at)));
             if result != ProbeResult::Kept {
                 return result;
             }

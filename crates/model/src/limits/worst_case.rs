@@ -1,6 +1,6 @@
 //! Helpers that derive worst-case runs from a setup.
 
-use crate::event::EventKind;
+use crate::event::{Event, EventKind};
 use crate::node::ClientId;
 use crate::protocol::{Protocol, SessionRules};
 use crate::setup::Setup;
@@ -83,14 +83,17 @@ pub(super) fn with_shared_connection(lock: &Setup) -> Setup {
         .with_start(B, Time::ZERO + MICROSECOND)
 }
 
+/// Returns the events of `run`, simulating only as far as they are read. Cycles are skipped.
+pub(super) fn events(run: &Setup) -> impl Iterator<Item = Event> + use<> {
+    let (mut world, mut driver) = (World::new(run), FastForward::until(Time::NEVER));
+    let steps = std::iter::from_fn(move || {
+        let mut events = Vec::new();
+        driver.step(&mut world, &mut events).is_continue().then_some(events)
+    });
+    steps.flatten()
+}
+
 /// Returns the time of the first event for which `matches` is true.
 pub(super) fn first_event_time(run: Setup, matches: fn(EventKind) -> bool) -> Option<Time> {
-    let (mut world, mut events) = (World::new(&run), Vec::new());
-    let mut driver = FastForward::until(Time::NEVER);
-    while driver.step(&mut world, &mut events).is_continue() {
-        if let Some(event) = events.drain(..).find(|event| matches(event.kind)) {
-            return Some(event.at);
-        }
-    }
-    None
+    events(&run).find(|event| matches(event.kind)).map(|event| event.at)
 }

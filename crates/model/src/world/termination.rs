@@ -243,10 +243,15 @@ impl RunStatus for World {
 
     fn scan_phase(&self) -> Duration {
         let scan_period = self.profile().scan_period;
-        match scan_period.is_zero() || !self.config.can_expire_without_fault {
-            true => Duration::ZERO,
-            false => Duration::from_micros(self.now.as_micros() % scan_period.as_micros()),
-        }
+        // A hung holder never reaches the end of its tenure, where it may stop renewing.
+        let can_expire = match self.service.holder() {
+            Some(id) if self.clients[id.index()].status() == Hung && self.is_lock_stuck() => {
+                self.setup().can_expire_between_renewals(id)
+            }
+            _ => self.config.can_expire_without_fault,
+        };
+        let phase = self.now.as_micros().checked_rem(scan_period.as_micros());
+        Duration::from_micros(phase.filter(|_| can_expire).unwrap_or_default())
     }
 
     fn is_split_brain_settling(&self) -> bool {

@@ -236,6 +236,37 @@ fn failover_time_never_exceeds_limit() {
 }
 
 #[test]
+fn failover_time_of_a_job_holds_for_every_phase_of_the_next_timer() {
+    for query in [
+        // A failed attempt outlasts the period.
+        "service=chubby&lease=3.5&every=1&schedule=fixed-rate&lock-delay=2.75&latency=270",
+        "service=chubby&lease=3.5&every=1&lock-delay=2.75&latency=270",
+        "service=chubby&lease=3.5&every=1&schedule=fixed-rate&lock-delay=2.75&jitter=250",
+        // A fast request just misses the lock, and a slow one follows.
+        "service=redis&lease=3&every=2&jitter=100",
+    ] {
+        let lock = *resolve_query(&format!("workload=cron&scenario=custom&{query}")).setup();
+        let limit = failover_time(&lock).duration.finite().expect(query);
+        let crash = Fault::crash(A).with_start(Start::At(Time::from_micros(1)));
+        for seed in 0..1_500_u16 {
+            let start = at_millis(300 + u64::from(seed) * 7 % 2_000);
+            let run = Setup { seed: seed.into(), ..lock }.with_faults([crash]).with_start(B, start);
+            let acquired = first_acquisition(&Trace::of(&run), B).0;
+            assert!(acquired <= Time::from_micros(1) + limit, "{query}: {limit}, seed {seed}");
+        }
+    }
+}
+
+#[test]
+fn outage_tolerance_is_limited_by_a_deadline_that_starts_when_the_connection_closes() {
+    // Only an outage that begins before the first renewal leaves enough work to miss the deadline.
+    let lock =
+        resolve_query("service=consul&workload=cron&abort=on&work=2.8&interval=1.1&deadline=2.6");
+    let limit = Limits::of(lock.setup()).outage(OutageMode::Refuse).duration;
+    assert!(limit.is_within(millis(2_600)), "{limit}");
+}
+
+#[test]
 fn outage_tolerance_counts_the_wait_in_the_queue_exactly_once() {
     let tolerance =
         |query: &str| Limits::of(resolve_query(query).setup()).worst_outage().limit.duration;

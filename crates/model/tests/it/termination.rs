@@ -140,6 +140,16 @@ fn job_whose_library_disconnects_continues_until_expiry_scans_repeat() {
 }
 
 #[test]
+fn job_with_a_hung_holder_ends_without_waiting_for_expiry_scans_to_repeat() {
+    let trace = run_query(
+        "library=curator&workload=cron&scenario=custom&lease=2.5&renew=work&work=1.354\
+         &every=1.075972&hold=2.5&faults=hang:A:work~0.25&tick=2.35&max-session=2.5",
+    );
+    assert_eq!(trace.outcome.ending, RunEndReason::Deadlock);
+    assert!(trace.end < Time::ZERO + seconds(60), "{:?}", trace.end);
+}
+
+#[test]
 fn run_continues_until_slewed_client_clock_has_gained_its_skew() {
     let query = "service=shedlock&workload=leader&scenario=clock-jump&clock=slew&slew=83333";
     assert!(!Outcome::of(resolve_query(query).setup()).work_overlap.is_zero());

@@ -1,8 +1,7 @@
 //! Consul-specific text.
 
-use locksim_params::humanize_duration;
-
 use super::{ElectionText, MechanismText, ServiceText};
+use crate::text::format_exact;
 
 /// The warning that a fault of `consul lock` does not stop the command that it runs.
 pub const CHILD_PROCESS_CAVEAT: &str = "If only the “consul lock” process crashes or pauses, its \
@@ -25,7 +24,7 @@ pub static TEXT: ServiceText = ServiceText {
         replication: "a majority of Consul’s servers stored the lock before granting it",
         late_expiry: Some("Consul waits twice as long before it frees the lock"),
         expiry: |lease| {
-            format!("the lock expires after {}, twice the lease", humanize_duration(lease * 2))
+            format!("the lock expires after {}, twice the lease", format_exact(lease * 2))
         },
     },
     election: Some(ElectionText {

@@ -14,7 +14,8 @@ mod zookeeper;
 
 pub use consul::CHILD_PROCESS_CAVEAT as CONSUL_LOCK_CAVEAT;
 use locksim_model::{ClientId, Duration, ServiceKind, Setup};
-use locksim_params::humanize_duration;
+
+use super::format_exact;
 
 /// The text specific to one lock service.
 pub struct ServiceText {
@@ -68,7 +69,7 @@ pub struct MechanismText {
 }
 
 fn lease_expires(lease: Duration) -> String {
-    format!("the {} lease expires", humanize_duration(lease))
+    format!("the {} lease expires", format_exact(lease))
 }
 
 /// Says by which clock a lease expires, as in "Redis expires keys by its wall clock".

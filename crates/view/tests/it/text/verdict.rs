@@ -150,6 +150,7 @@ fn assert_verdicts_contain(cases: &[(&str, &str)]) {
 #[test]
 fn verdict_is_accurate_in_corner_cases() {
     assert_verdicts_contain(&[
+        ("service=zookeeper&tick=2.500001", "so the 5 s lease expires"),
         (
             "service=redis&lease=10&work=12&clients=3&release=naive&scenario=normal",
             "so it deletes C’s key. Client B acquires the lock",
