@@ -56,6 +56,7 @@ fn affected_by(feature: Unmodeled) -> &'static [Requirement] {
         Unmodeled::Backoff => &[Attempts],
         Unmodeled::Succession => &[FailoverTime],
         Unmodeled::NoRelease => &[Skew, Period],
+        Unmodeled::BlockingJob => &[Skew, Period, FailoverTime],
         Unmodeled::Watchdog => &[],
     }
 }

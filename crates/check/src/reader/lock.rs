@@ -514,6 +514,10 @@ impl<'a> Scan<'a> {
             && self.kind.library.is_none_or(|id| !id.default_params().workload.is_scheduled());
         let no_release = (is_own_job && !has_release && !source.mentions(&["unlock("]))
             .then_some(Unmodeled::NoRelease);
+        let can_wait = self.kind.syntax.all_options().any(|it| it.key == Some(&schema::MAX_WAIT));
+        let blocks = (is_own_job && can_wait && reading(&schema::MAX_WAIT).is_none())
+            .then_some(Unmodeled::BlockingJob);
+        let added = others.iter().filter_map(|found| found.option.adds);
         readings.sort_by_key(|it| it.span.start);
         let span = source.bytes(&(site.name..site.name + 1));
         let first_argument = site.call.as_ref().and_then(|it| it.arguments.first());
@@ -524,8 +528,7 @@ impl<'a> Scan<'a> {
             lines: source.line(site.scope.start)
                 ..=source.line(site.scope.end.saturating_sub(1).max(site.name)),
             assumed,
-            unmodeled: KeywordSet::EMPTY
-                .with(others.iter().filter_map(|found| found.option.adds).chain(no_release)),
+            unmodeled: KeywordSet::EMPTY.with(added.chain(no_release).chain(blocks)),
             comment: String::new(),
             is_ambiguous: self.is_ambiguous(ordinal),
             ordinal,

@@ -294,6 +294,7 @@ pub fn describe_reason(reason: SkipReason, query: &CheckQuery) -> String {
             Unmodeled::SessionStore => "only Patroni on etcd is modeled, and ZooKeeper caps ttl at its maxSessionTimeout (40 s by default)",
             Unmodeled::Failsafe => "failsafe_mode is not modeled",
             Unmodeled::NoRelease => "the text does not show whether the job releases its lock",
+            Unmodeled::BlockingJob => "the job waits for its lock without a time limit, so every instance runs it in turn",
             Unmodeled::Watchdog => "the watchdog is not modeled",
         },
     }

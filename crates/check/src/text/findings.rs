@@ -438,7 +438,9 @@ impl Context<'_> {
         };
         let limit = match self.finding.id == FindingId::FailoverTooSlow {
             true => format!("You require {}.", self.required(Requirement::FailoverTime)),
-            false => "If that is too long, state the failover time that you accept (wait).".into(),
+            false => {
+                "If that is too long, state the failover time that you accept (wait=…).".into()
+            }
         };
         let work = if self.diagnosis.query.lacks_work() {
             " A fix also needs your longest run (work)."

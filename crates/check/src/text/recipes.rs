@@ -53,9 +53,9 @@ pub fn storage_advice(proposed: &CheckQuery) -> AdviceText {
     };
     let notes = proposed.lock.notes_on(NoteTopic::Change(&schema::STORAGE));
     let hint = store.is_none().then_some(match proposed.lock.storage {
-        StorageCheckKind::IdempotencyKey => "To get code, state where it is sent (store).",
-        StorageCheckKind::Fencing => "To get code for a SQL database, state where the data is stored (store).",
-        _ => "To get code, state where the data is stored (store). One row of a SQL database needs no distributed lock at all.",
+        StorageCheckKind::IdempotencyKey => "To get code, state where it is sent (store=…).",
+        StorageCheckKind::Fencing => "To get code for a SQL database, state where the data is stored (store=…).",
+        _ => "To get code, state where the data is stored (store=…). One row of a SQL database needs no distributed lock at all.",
     });
     AdviceText {
         title: title.into(),

@@ -51,7 +51,13 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
             |diagnosis: &Diagnosis| rounded_limit(requirement, diagnosis.measurement(requirement)?);
         let (before, after) = (limit(current).unwrap_or_default(), limit(proposed)?);
         let [from, to] = [before, after].map(format_exact_nowrap);
-        (before < after).then(|| format!("{fault} of up to {to} instead of {from}"))
+        let required = proposed.measurement(requirement)?.required;
+        let margin = required.filter(|required| !required.is_zero() && *required < after);
+        let margin = margin
+            .map(|required| format!(" (your {} plus a margin)", format_exact_nowrap(required)));
+        (before < after).then(|| {
+            format!("{fault} of up to {to}{} instead of {from}", margin.unwrap_or_default())
+        })
     };
     let faults = [(Requirement::Outage, "an outage"), (Requirement::Pause, "a pause")];
     let gains: Vec<String> = faults.into_iter().filter_map(gain).collect();
@@ -115,7 +121,7 @@ fn slower_failover(current: &Diagnosis, proposed: &Diagnosis) -> Option<String> 
     });
     let is_open = proposed.query.requirements.failover_time.is_none() && after > before * 2;
     let hint = if is_open {
-        " If that is too long, state the failover time that you accept (wait)."
+        " If that is too long, state the failover time that you accept (wait=…)."
     } else {
         ""
     };

@@ -30,6 +30,8 @@ keyword_enum! {
         Succession = "succession",
         /// A job whose text does not release its lock, which may be left to expire.
         NoRelease = "no-release",
+        /// A job that waits for its lock without a time limit, instead of skipping its run.
+        BlockingJob = "blocking-job",
         /// Patroni's `failsafe_mode`.
         Failsafe = "failsafe",
         /// Patroni on ZooKeeper, where `ttl` is a session timeout that the server caps.
