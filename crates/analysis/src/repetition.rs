@@ -28,12 +28,14 @@ pub enum Repetition {
         /// different periods.
         same_as: Option<usize>,
     },
-    /// Consecutive updates by a leader, each with the same result as the previous update.
+    /// Consecutive updates by a leader, each with the same result as an earlier update.
     Updates {
         /// The leader.
         client: ClientId,
         /// The number of repeated updates.
         count: usize,
+        /// Whether their results vary. Otherwise, all have that of the update before them.
+        varies: bool,
     },
     /// Consecutive campaigns by a standby that end without the lock, as the previous one did.
     Campaigns {
@@ -192,9 +194,12 @@ impl RepetitionIndex {
         }
     }
 
+    /// Marks each update whose result is that of the previous one, or has been described twice, as
+    /// when two leaders keep rejecting each other's writes.
     fn find_repeated_updates(&mut self, events: &[Event], me: ClientId) {
         let mut tracker = OutcomeTracker::default();
         let (mut update, mut previous, mut current) = (Vec::new(), None, None);
+        let mut described = Vec::new();
         for (index, event) in events.iter().enumerate() {
             match event.kind {
                 EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. }
@@ -207,14 +212,19 @@ impl RepetitionIndex {
                         tracker.holds(me),
                         write.base_version < tracker.version(),
                     );
-                    if previous.replace(result) == Some(result) {
-                        let (first, count) = current.get_or_insert((update[0], 0));
-                        *count += 1;
-                        self.repetitions[*first] =
-                            Some(Repetition::Updates { client: me, count: *count });
+                    let is_same = previous.replace(result) == Some(result);
+                    if is_same || described.iter().filter(|other| **other == result).count() >= 2 {
+                        let (first, count, varies) = current.get_or_insert((update[0], 0, false));
+                        (*count, *varies) = (*count + 1, *varies || !is_same);
+                        self.repetitions[*first] = Some(Repetition::Updates {
+                            client: me,
+                            count: *count,
+                            varies: *varies,
+                        });
                         update.iter().for_each(|&event| self.is_repeat[event] = true);
                     } else {
                         current = None;
+                        described.push(result);
                     }
                     update.clear();
                 }
@@ -226,7 +236,10 @@ impl RepetitionIndex {
                 EventKind::Acquired { .. }
                 | EventKind::Paused { .. }
                 | EventKind::Hung
-                | EventKind::MessageDelayed { .. } => (previous, current) = (None, None),
+                | EventKind::MessageDelayed { .. } => {
+                    (previous, current) = (None, None);
+                    described.clear();
+                }
                 _ => {}
             }
             tracker.observe(*event);

@@ -49,18 +49,16 @@ pub fn Causes(
     }
 }
 
-/// The short answer: the worst error or where the lock breaks, and what was not checked.
+/// The short answer: the headline, where the lock breaks, and what was not checked.
 #[component]
 pub fn Answer(check: CheckState, response: Arc<Response<ReportRequest>>) -> impl IntoView {
     let (query, report) = (response.request.0, response.reply.clone());
     let (headline, error) =
         (report.headline(), report.findings_of(Severity::Error).next().cloned());
-    let limits = report
-        .limits
-        .into_iter()
-        .map(|LinkedText { text, .. }| text)
-        .filter(|text| *text != headline);
-    let sentences: Vec<String> = limits.chain(report.results).chain(report.condition).collect();
+    let limits = report.limits.into_iter().map(|LinkedText { text, .. }| text);
+    let sentences: Vec<String> = (limits.chain(report.results).chain(report.condition))
+        .filter(|text| *text != headline)
+        .collect();
     let scope = (!report.rows.is_empty()).then_some(" Only timing was checked.");
     view! {
         <h2 class:failing=error.is_some()>{headline}</h2>

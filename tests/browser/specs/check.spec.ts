@@ -129,6 +129,15 @@ test("a pasted configuration gets its fix as an edit, on the first screen of the
   expect(await scrollsHorizontally(page)).toBe(false);
 });
 
+test("a fixed job leads with the requirement that it meets, and keeps its advice", async ({ page }) => {
+  await page.goto("check.html?work=45");
+  await paste(page).fill(JOBS);
+  await page.getByRole("link", { name: "Check the new settings" }).click();
+  await expect(headline(page)).toHaveText("The lock outlasts 45 s of work.");
+  await expect(page.getByRole("img", { name: /^Timeline: Beyond its limit/ })).toBeVisible();
+  await expect(page.getByText("For about one run every")).toBeVisible();
+});
+
 test("each lock in a text can be chosen, and a fallback is offered but not assumed", async ({ page }) => {
   await page.goto("check.html?work=45");
   await paste(page).fill(JOBS);

@@ -39,7 +39,7 @@ pub use diagnosis::Diagnosis;
 pub use evidence::{Evidence, replay_with_settings};
 pub use finding::Finding;
 pub use likelihood::{Likelihood, likelihoods};
-use locksim_model::{Duration, OutageMode, Outcome};
+use locksim_model::{Duration, JobTrigger, OutageMode, Outcome};
 use locksim_params::library::syntax::Unmodeled;
 use locksim_params::{Params, Resolved, schema};
 use propose::propose;
@@ -85,8 +85,8 @@ pub fn assess(query: &CheckQuery) -> Assessment {
     };
     if assessment.current.problems().next().is_some() {
         assessment.find_fix();
-        assessment.find_advice();
     }
+    assessment.find_advice();
     assessment
 }
 
@@ -190,10 +190,13 @@ impl Assessment {
 
     fn find_advice(&mut self) {
         let (current, remaining) = (&self.current, self.after_fix());
-        // A job's lease and its minimum hold are best chosen together.
+        // A job's lease and its minimum hold are best chosen together. Whoever states the work is
+        // choosing the lease, and still needs the advice after applying the fix.
+        let is_sized = self.proposed.is_some()
+            || current.query.requirements.work.is_some()
+                && current.query.lock.schedule != JobTrigger::Cron;
         let is_wanted = |finding: &&Finding| {
-            finding.severity != Severity::Note
-                || finding.id == FindingId::JobCanRepeat && self.proposed.is_some()
+            finding.severity != Severity::Note || finding.id == FindingId::JobCanRepeat && is_sized
         };
         let findings = remaining.findings.iter().filter(is_wanted);
         let mut advice: Vec<Advice> = findings

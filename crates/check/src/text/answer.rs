@@ -129,7 +129,13 @@ pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
         && is_brief
         && diagnosis.limit(Requirement::Pause).is_some();
     clauses.extend(needs_new_session.then(|| "each lock gets a new session".into()));
-    (!clauses.is_empty()).then(|| format!("This holds if {}.{open}", join_with_and(&clauses)))
+    let sharing = if needs_new_session {
+        " Goroutines that share one do not exclude each other."
+    } else {
+        ""
+    };
+    (!clauses.is_empty())
+        .then(|| format!("This holds if {}.{sharing}{open}", join_with_and(&clauses)))
 }
 
 /// Returns whether the short answer covers `requirement`.
@@ -142,6 +148,15 @@ fn is_prominent(diagnosis: &Diagnosis, requirement: Requirement) -> bool {
                 | Requirement::FailoverTime
                 | Requirement::Partition
         )
+}
+
+/// Returns whether the user has stated requirements, and nothing speaks against any of them.
+pub fn meets_requirements(diagnosis: &Diagnosis) -> bool {
+    let stated = || diagnosis.measurements.iter().filter(|entry| diagnosis.is_stated(entry.0));
+    stated().next().is_some()
+        && stated().all(|(_, measurement)| !measurement.fails())
+        && diagnosis.problems().next().is_none()
+        && !diagnosis.is_incomplete()
 }
 
 /// Names the stated requirements that are met, and those that are missed without a finding of their

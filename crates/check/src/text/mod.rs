@@ -98,6 +98,9 @@ pub struct Report {
     pub limits: Vec<LinkedText>,
     /// The results for stated requirements that no finding covers.
     pub results: Vec<String>,
+    /// Whether there are stated requirements, all are met, and there is no error or warning. The
+    /// first of the `results` then names them.
+    pub is_met: bool,
     /// The assumed settings on which the answer depends.
     pub condition: Option<String>,
     /// What was not checked.
@@ -135,7 +138,7 @@ impl Report {
     /// Builds the report for `assessment`.
     pub fn of(assessment: &Assessment) -> Report {
         let (current, fixed) = (&assessment.current, assessment.after_fix());
-        let limits = answer::limits(current);
+        let (limits, is_met) = (answer::limits(current), answer::meets_requirements(current));
         let figure = |title: &str, run: Resolved| LinkedText {
             text: title.into(),
             query: Some(run.print_minimal()),
@@ -147,8 +150,9 @@ impl Report {
                 .collect(),
             None => {
                 let query = limits.iter().find_map(|limit| limit.query.clone());
+                let title = if is_met { "Beyond its limit" } else { "How it fails" };
                 query
-                    .map(|query| LinkedText { text: "How it fails".into(), query: Some(query) })
+                    .map(|query| LinkedText { text: title.into(), query: Some(query) })
                     .into_iter()
                     .collect()
             }
@@ -166,6 +170,7 @@ impl Report {
                 .collect(),
             limits,
             results: answer::requirement_results(current),
+            is_met,
             condition: answer::condition(current),
             unchecked: answer::unchecked(current),
             fix: FixText::of(assessment),
@@ -189,11 +194,13 @@ impl Report {
         self.findings.iter().filter(move |finding| finding.severity == severity)
     }
 
-    /// Returns the main sentence: the worst error, or else where the lock breaks.
+    /// Returns the main sentence: the worst error, the requirements that are met, or else where the
+    /// lock breaks.
     pub fn headline(&self) -> String {
         let worst = |severity| self.findings_of(severity).next().map(FindingText::title);
         let limit = self.limits.first().map(|limit| limit.text.clone());
         worst(Severity::Error)
+            .or(self.results.first().filter(|_| self.is_met).cloned())
             .or(limit)
             .or(worst(Severity::Warning))
             .unwrap_or("This lock was not checked.".into())

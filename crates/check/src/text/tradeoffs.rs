@@ -64,7 +64,10 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
     Some(if gains.is_empty() {
         "The lease then leaves room for your other timeouts.".into()
     } else {
-        format!("The leader then survives {}.", gains.join(", and "))
+        let room = drift_tolerance(&proposed.query.run())
+            .filter(|percent| *percent > 0 && drift(current, proposed).is_none())
+            .map(|percent| format!(" The lease leaves {percent}% of room for clock drift."));
+        format!("The leader then survives {}.{}", gains.join(", and "), room.unwrap_or_default())
     })
 }
 

@@ -114,9 +114,10 @@ fn describe_repeat(repeat: Repetition) -> String {
             let campaigns = if count == 1 { "campaign" } else { "campaigns" };
             format!("Client {client} loses {count} more {campaigns} in the same way.")
         }
-        Repetition::Updates { client, count } => {
+        Repetition::Updates { client, count, varies } => {
             let updates = if count == 1 { "update" } else { "updates" };
-            format!("Client {client} performs {count} more {updates} with the same result.")
+            let result = if varies { "like its earlier ones" } else { "with the same result" };
+            format!("Client {client} performs {count} more {updates} {result}.")
         }
     }
 }
