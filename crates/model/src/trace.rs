@@ -39,6 +39,8 @@ pub struct Span {
     pub from: Time,
     /// The end of the interval, or the end of the run if the state persists.
     pub to: Time,
+    /// Whether the state persists when the run ends.
+    pub is_open: bool,
 }
 
 /// The client state that a [`Span`] describes.
@@ -180,13 +182,14 @@ impl SpanBuilder {
     fn begin(&mut self, kind: SpanKind, client: ClientId, at: Time) {
         if self.find_open(kind, client).is_none() {
             self.open.push(self.spans.len());
-            self.spans.push(Span { kind, client, from: at, to: self.end });
+            self.spans.push(Span { kind, client, from: at, to: self.end, is_open: true });
         }
     }
 
     fn end(&mut self, kind: SpanKind, client: ClientId, at: Time) {
         if let Some(index) = self.find_open(kind, client) {
-            self.spans[self.open.swap_remove(index)].to = at;
+            let span = &mut self.spans[self.open.swap_remove(index)];
+            (span.to, span.is_open) = (at, false);
         }
     }
 

@@ -166,18 +166,10 @@ pub fn tenures(trace: &Trace) -> Vec<Tenure> {
 
 /// Returns the lifetime of every lock key on every server.
 pub fn server_keys(trace: &Trace) -> Vec<ServerKey> {
-    let is_removed_at_end = |server, owner| {
-        let mut last_instant = trace.events.iter().rev().take_while(|event| event.at == trace.end);
-        last_instant.any(|event| {
-            event.actor == Node::Server(server)
-                && matches!(event.kind, EventKind::KeyRemoved { client, .. } if client == owner)
-        })
-    };
     let key = |span: Span| match span.kind {
         SpanKind::Key(server) => {
             // A lock key that still exists when the run ends is treated as never removed.
-            let remains = span.to == trace.end && !is_removed_at_end(server, span.client);
-            let to = if remains { NEVER } else { span.to };
+            let to = if span.is_open { NEVER } else { span.to };
             Some(ServerKey { server, client: span.client, span: Interval { from: span.from, to } })
         }
         _ => None,
