@@ -134,7 +134,7 @@ test("a fixed job leads with the requirement that it meets, and keeps its advice
   await paste(page).fill(JOBS);
   await page.getByRole("link", { name: "Check the new settings" }).click();
   await expect(headline(page)).toHaveText("The lock outlasts 45 s of work.");
-  await expect(page.getByRole("img", { name: /^Timeline: Beyond its limit/ })).toBeVisible();
+  await expect(page.getByRole("img", { name: /^Timeline: Where it reaches its limit/ })).toBeVisible();
   await expect(page.getByText("For about one run every")).toBeVisible();
 });
 

@@ -128,14 +128,10 @@ pub fn condition(diagnosis: &Diagnosis) -> Option<String> {
     let needs_new_session = lock.library == Some(LibraryId::Etcd)
         && is_brief
         && diagnosis.limit(Requirement::Pause).is_some();
-    clauses.extend(needs_new_session.then(|| "each lock gets a new session".into()));
-    let sharing = if needs_new_session {
-        " Goroutines that share one do not exclude each other."
-    } else {
-        ""
-    };
-    (!clauses.is_empty())
-        .then(|| format!("This holds if {}.{sharing}{open}", join_with_and(&clauses)))
+    let new_session =
+        "each lock gets a new session (goroutines that share one do not exclude each other)";
+    clauses.extend(needs_new_session.then(|| new_session.into()));
+    (!clauses.is_empty()).then(|| format!("This holds if {}.{open}", join_with_and(&clauses)))
 }
 
 /// Returns whether the short answer covers `requirement`.

@@ -321,8 +321,9 @@ impl Context<'_> {
                 format_exact_nowrap(shortfall)
             ),
         };
-        let is_rare =
-            self.lock.workload.trigger() == Some(JobTrigger::Cron) && work < self.params.every;
+        let is_rare = self.lock.workload.trigger() == Some(JobTrigger::Cron)
+            && work < self.params.every
+            && !self.diagnosis.query.unmodeled.contains(Unmodeled::BlockingJob);
         let rival = if is_rare {
             " The next run is not due by then, so that takes a late or manual start."
         } else {

@@ -150,7 +150,7 @@ impl Report {
                 .collect(),
             None => {
                 let query = limits.iter().find_map(|limit| limit.query.clone());
-                let title = if is_met { "Beyond its limit" } else { "How it fails" };
+                let title = if is_met { "Where it reaches its limit" } else { "How it fails" };
                 query
                     .map(|query| LinkedText { text: title.into(), query: Some(query) })
                     .into_iter()

@@ -52,7 +52,7 @@ pub fn describe_gain(current: &Diagnosis, proposed: &Diagnosis) -> Option<String
         let (before, after) = (limit(current).unwrap_or_default(), limit(proposed)?);
         let [from, to] = [before, after].map(format_exact_nowrap);
         let required = proposed.measurement(requirement)?.required;
-        let margin = required.filter(|required| !required.is_zero() && *required < after);
+        let margin = required.filter(|required| before < *required && *required * 3 / 2 <= after);
         let margin = margin
             .map(|required| format!(" (your {} plus a margin)", format_exact_nowrap(required)));
         (before < after).then(|| {

@@ -1,6 +1,7 @@
 //! Draws each read as a dashed arrow from storage to its client, labeled with the result.
 
 use super::placement::{Label, LabelBackground};
+use super::writes::token_half_width;
 use super::{DiagramBuilder, Layer, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
 use crate::diagram::geometry::{Point, Rect};
@@ -29,8 +30,12 @@ impl DiagramBuilder<'_> {
             let served = Point::new(x(read.served_at), storage.top + depth);
             let head =
                 Point::new(x(read.received_at), self.lanes.client(read.client).bottom() + 1.0);
-            let token = read.token.and_then(|_| self.read_token_position(served, is_inside));
+            let text = read.token.map(|token| token.to_string());
+            let token =
+                text.as_ref().and_then(|text| self.read_token_position(text, served, is_inside));
+            let text = text.filter(|_| token.is_some());
             let radius = token.map_or(DOT_RADIUS, |_| self.lanes.sizes.token_radius);
+            let half_width = text.as_ref().map_or(radius, |text| token_half_width(text, radius));
             let origin = token.unwrap_or(served);
             // The arrow follows a token that has moved too far to cover the arrow's tail.
             let is_displaced = origin.distance(served) > radius + 0.1;
@@ -41,17 +46,15 @@ impl DiagramBuilder<'_> {
                     self.arrow(tail, head, Stroke { color, width: 2.0, dashes: Some((5.0, 3.0)) });
                 }
             }
-            self.space.reserve(Rect::around(origin, radius, radius), ObstacleKind::Solid);
+            self.space.reserve(Rect::around(origin, half_width, radius), ObstacleKind::Solid);
             if self.has_reached(read.received_at) {
-                match read.token.filter(|_| token.is_some()) {
-                    Some(token) => {
-                        self.draw_token(read.client, origin, radius, &token.to_string(), false);
-                    }
+                match &text {
+                    Some(text) => self.draw_token(read.client, origin, radius, text, false),
                     None => self.circle(Layer::Marker, origin, radius, Style::fill(color)),
                 }
             }
             let y = if is_inside { tail.y } else { self.lanes.footer.labels.middle() };
-            let clearance = radius + 4.0;
+            let clearance = half_width + 4.0;
             let anchor = match is_inside {
                 true => LabelAnchor::Beside(tail.x - clearance, tail.x + clearance),
                 false => LabelAnchor::Middle(tail.x),
@@ -79,8 +82,14 @@ impl DiagramBuilder<'_> {
     ///
     /// A token must not appear before a write that its read has seen. It therefore moves left only
     /// while storage is empty, and otherwise moves down, below the token of that write.
-    fn read_token_position(&self, Point { x, y }: Point, is_empty: bool) -> Option<Point> {
+    fn read_token_position(
+        &self,
+        label: &str,
+        Point { x, y }: Point,
+        is_empty: bool,
+    ) -> Option<Point> {
         let radius = self.lanes.sizes.token_radius;
+        let reach = token_half_width(label, radius);
         let offsets: &[Point] = match is_empty {
             true => &[
                 Point::new(0.0, 0.0),
@@ -93,14 +102,14 @@ impl DiagramBuilder<'_> {
             false => &[Point::new(0.0, 0.0), Point::new(-1.0, 0.0), Point::new(0.0, 2.1)],
         };
         let position = |Point { x: dx, y: dy }: &Point| {
-            Point::new((x + dx * radius).max(self.left + radius), y + dy * radius)
+            Point::new((x + dx * reach).max(self.left + reach), y + dy * radius)
         };
         let is_free = |center: &Point| {
             let is_on_shield = |rejected| {
                 let (x, half_width) = self.shield_extent(rejected);
-                (center.x - x).abs() < half_width + radius - 2.0
+                (center.x - x).abs() < half_width + reach - 2.0
             };
-            self.space.is_free(Rect::around(*center, radius, radius), ObstacleKind::Solid)
+            self.space.is_free(Rect::around(*center, reach, radius), ObstacleKind::Solid)
                 && !self.run.rejected_writes.iter().any(is_on_shield)
         };
         offsets.iter().map(position).find(is_free)

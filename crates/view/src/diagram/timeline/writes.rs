@@ -9,9 +9,21 @@ use super::builder::outline_color;
 use super::placement::{Label, LabelBackground};
 use super::{DiagramBuilder, Layer, PlacementRequest, Priority};
 use crate::diagram::collision::{LabelAnchor, LabelConstraints, ObstacleKind};
+use crate::diagram::metrics::text_width;
 use crate::diagram::palette::{ColorRole, Shade};
 use crate::diagram::shape::{Shape, Stroke, Style, Text};
 use crate::text::{labels, token_or_version};
+
+fn token_font_size(label: &str, radius: f64) -> i32 {
+    (radius as i32).max(12) - if label.chars().count() > 2 { 2 } else { 0 }
+}
+
+/// Returns half the width of a token, in pixels: its radius, unless its label is wider than its
+/// outline.
+pub fn token_half_width(label: &str, radius: f64) -> f64 {
+    let text = text_width(label, token_font_size(label, radius), true) / 2.0;
+    if text > radius + 1.0 { text + 2.0 } else { radius }
+}
 
 /// The arrow for a routine write, which is omitted if it would cross a label.
 #[derive(Clone, Copy)]
@@ -138,13 +150,18 @@ impl DiagramBuilder<'_> {
     /// size, and the others shrink to dots. A write that decides the outcome takes priority.
     fn draw_write_tokens(&mut self, arrivals: &[WriteArrival]) {
         let radius = self.lanes.sizes.token_radius;
-        let x = |at: Time| self.x(at).max(self.left + radius - 1.0).min(self.right - radius + 1.0);
-        let mut positions: Vec<f64> = arrivals.iter().map(|arrival| x(arrival.at)).collect();
+        let label = |arrival: &WriteArrival| token_or_version(&arrival.write, self.run.setup());
+        let reaches: Vec<f64> =
+            arrivals.iter().map(|arrival| token_half_width(&label(arrival), radius)).collect();
+        let x = |(arrival, reach): (&WriteArrival, &f64)| {
+            self.x(arrival.at).max(self.left + reach - 1.0).min(self.right - reach + 1.0)
+        };
+        let mut positions: Vec<f64> = arrivals.iter().zip(&reaches).map(x).collect();
         // Shift a token that barely overlaps the next one to the left. It still covers its arrow.
         for index in (1..positions.len()).rev() {
-            let shifted = positions[index] - radius * 2.0 - 1.1;
+            let shifted = positions[index] - (reaches[index] + reaches[index - 1]) - 1.1;
             if (0.0..radius * 0.7).contains(&(positions[index - 1] - shifted))
-                && shifted > self.left + radius
+                && shifted > self.left + reaches[index - 1]
             {
                 positions[index - 1] = shifted;
             }
@@ -152,7 +169,7 @@ impl DiagramBuilder<'_> {
         let rank = |index: usize| (arrivals[index].is_decisive, index);
         let is_dot = |index: usize| {
             let hides = |other: usize| {
-                (positions[other] - positions[index]).abs() < radius * 2.0 + 1.0
+                (positions[other] - positions[index]).abs() < reaches[other] + reaches[index] + 1.0
                     && rank(other) > rank(index)
             };
             (0..arrivals.len()).any(hides)
@@ -171,14 +188,15 @@ impl DiagramBuilder<'_> {
             };
             let radius = if text.is_empty() { (radius * 0.55).max(4.5) } else { radius };
             let center = Point::new(positions[index], self.lanes.storage.top);
-            self.space.reserve(Rect::around(center, radius + 1.0, radius), ObstacleKind::Solid);
+            let area = Rect::around(center, token_half_width(&text, radius) + 1.0, radius);
+            self.space.reserve(area, ObstacleKind::Solid);
             if self.has_reached(arrival.at) {
                 self.draw_token(arrival.write.client, center, radius, &text, false);
             }
         }
     }
 
-    /// Draws a circle labeled with a token or version.
+    /// Draws a circle labeled with a token or version, stretched if the label needs that.
     pub fn draw_token(
         &mut self,
         client: ClientId,
@@ -189,9 +207,15 @@ impl DiagramBuilder<'_> {
     ) {
         let style =
             Style::fill(ColorRole::for_client(client)).with_stroke(outline_color(client), 2.0);
-        self.circle(Layer::Top, at, radius, style);
+        let half_width = token_half_width(label, radius);
+        if half_width > radius {
+            let area = Rect::around(at, half_width, radius);
+            self.add(Layer::Top, Shape::round_rect(area, radius, style));
+        } else {
+            self.circle(Layer::Top, at, radius, style);
+        }
         if !label.is_empty() {
-            let size = (radius as i32).max(12) - if label.chars().count() > 2 { 2 } else { 0 };
+            let size = token_font_size(label, radius);
             let text = Text {
                 is_centered: true,
                 is_bold: true,

@@ -194,6 +194,10 @@ fn diagram_and_log_stay_small_for_long_runs() {
     let flapping = resolve_query(
         "service=shedlock&workload=leader&scenario=clock-jump&lease=1&retry-work=on&release=naive",
     );
+    // The last tokens have four digits.
+    let wide_tokens = resolve_query(
+        "service=zookeeper&workload=cron&storage=fencing&lease=1.690805&pause=49811.409&every=1.18488&tick=3.1",
+    );
     // Two leaders reject each other's writes at random.
     let rivals = resolve_query(
         "service=redlock&workload=leader&scenario=revoke&storage=value&lease=1h&jitter=250&nodes=1",
@@ -202,10 +206,9 @@ fn diagram_and_log_stay_small_for_long_runs() {
         "service=redlock&workload=cron&scenario=partition&lease=0.5&pause=0&abort=on&every=2.725071\
          &schedule=fixed-delay&jitter=270.804&max-wait=3",
     );
-    for params in sample(long_setups())
-        .take(sweep::input_count(60))
-        .chain([restless, cyclic, flapping, rivals, irregular].map(|run| *run.params()))
-    {
+    for params in sample(long_setups()).take(sweep::input_count(60)).chain(
+        [restless, cyclic, flapping, wide_tokens, rivals, irregular].map(|run| *run.params()),
+    ) {
         let (run, query) = (Run::of(&params.resolve()), query_string(&params));
         assert_eq!(check_run(&run), Ok(()), "{query}");
         let shapes = diagram::draw(&run, &DrawOptions::new(1_080.0, Layout::Wide)).shapes.len();
