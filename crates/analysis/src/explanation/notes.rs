@@ -239,9 +239,9 @@ impl Notes<'_> {
 
     /// Returns whether `cause` is a fault that never took effect, but would without the other causes.
     fn is_masked(&self, cause: Cause, finding: &Finding) -> bool {
+        let is_one_of_several = |causes: &[Cause]| causes.len() > 1 && causes.contains(&cause);
         cause.is_fault()
-            && finding.causes.len() > 1
-            && finding.causes.contains(&cause)
+            && (is_one_of_several(&finding.causes) || is_one_of_several(&finding.conditions))
             && self.builder.faults.iter().all(|observed| Cause::Fault(observed.fault) != cause)
     }
 

@@ -21,6 +21,10 @@ const SEARCH_STEP: f64 = 2.0;
 /// How far a marker would rather move than leave its preferred row, or cover an arrow, in pixels.
 const DETOUR_COST: f64 = 14.0;
 
+/// The farthest that a marker moves from its event, in pixels. If no place that near is free, it
+/// covers another shape, because it would otherwise point to the wrong event.
+const MAX_DISTANCE: f64 = 80.0;
+
 /// The marker of one step.
 #[derive(Clone, Copy, PartialEq, Debug)]
 pub struct StepMarker {
@@ -41,7 +45,8 @@ impl StepMarker {
         view: Viewport,
         space: &FreeSpace,
     ) -> StepMarker {
-        let anchors = anchors(event, run, lanes, view.x(event.at));
+        let event_x = view.x(event.at);
+        let anchors = anchors(event, run, lanes, event_x);
         let square = |center: Point| {
             let x = center.x.within(view.left + HALF_SIDE, view.right - HALF_SIDE);
             Rect::around(Point::new(x, center.y.max(HALF_SIDE)), HALF_SIDE, HALF_SIDE)
@@ -56,10 +61,17 @@ impl StepMarker {
                     // Markers in one row must read in order.
                     let rest_of_row = Rect { right: f64::INFINITY, ..candidate };
                     let is_early = earlier.iter().any(|marker| marker.area.intersects(rest_of_row));
-                    if cost >= lowest_cost || is_early || !is_free(ObstacleKind::Solid) {
+                    let is_far = (candidate.center().x - event_x).abs() > MAX_DISTANCE;
+                    if cost >= lowest_cost || is_early || is_far {
                         continue;
                     }
-                    let cost = if is_free(ObstacleKind::Line) { cost } else { cost + DETOUR_COST };
+                    let cost = if !is_free(ObstacleKind::Solid) {
+                        cost + MAX_DISTANCE * 2.0
+                    } else if !is_free(ObstacleKind::Line) {
+                        cost + DETOUR_COST
+                    } else {
+                        cost
+                    };
                     if cost < lowest_cost {
                         (area, lowest_cost) = (candidate, cost);
                     }

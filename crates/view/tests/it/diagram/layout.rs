@@ -151,6 +151,12 @@ fn random_runs_play_in_8_to_14_seconds_without_layout_defects() {
     assert!(defects.is_empty(), "{} runs:\n{examples}", defects.len());
 }
 
+#[test]
+fn marker_stays_near_its_event_if_skipped_jobs_fill_every_row() {
+    let query = "service=consul&workload=cron&scenario=hang&storage=fencing&every=1.565&hold=0.657374&clients=5";
+    assert_eq!(check_run(&Run::of(&resolve_query(query))), Ok(()));
+}
+
 /// The number of random pairs of runs to check.
 const PAIRS: usize = 400;
 

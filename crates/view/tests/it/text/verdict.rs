@@ -150,6 +150,12 @@ fn assert_verdicts_contain(cases: &[(&str, &str)]) {
 #[test]
 fn verdict_is_accurate_in_corner_cases() {
     assert_verdicts_contain(&[
+        (
+            "service=redis&workload=cron&scenario=custom&lease=2.25&pause=0.5&renew=off&check=on\
+             &abort=on&every=2.5&hold=2.679&latency=250&client-a=renews&starts=0.5&worst-backoff=on\
+             &max-wait=1.996&release=naive&faults=crash:A:0.2,refuse:service:acquired~1.5:2.774",
+            "a fault that this run never reaches would still break it: Redis refuses requests",
+        ),
         ("service=zookeeper&tick=2.500001", "so the 5 s lease expires"),
         (
             "service=redis&lease=10&work=12&clients=3&release=naive&scenario=normal",
