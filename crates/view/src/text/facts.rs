@@ -4,7 +4,8 @@ use locksim_model::property::{Amount, Proof};
 use locksim_model::{Property, Trace};
 
 use super::log::LogLine;
-use super::names::{format_exact, join_with_and};
+use super::names::join_with_and;
+use super::precision::format_exact;
 
 /// Returns one sentence per fact, such as "Lost updates: 1 (steps 9 and 12).", most severe first.
 pub fn facts(trace: &Trace, lines: &[LogLine]) -> Vec<String> {

@@ -6,8 +6,9 @@ use locksim_model::{
     Anchor, ClientId, Extent, Fault, FaultKind, Route, ServerId, Setup, Start, Target, Time,
 };
 
-use super::names::{backend_name, format_exact, server_name};
+use super::names::{backend_name, server_name};
 use super::phrases::format_duration;
+use super::precision::format_exact;
 
 /// The phrases that describe a fault kind in the explanation of a search.
 pub struct FaultNames {

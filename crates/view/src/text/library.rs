@@ -7,7 +7,7 @@ use locksim_model::{ClientId, FaultKind, ServiceKind};
 use locksim_params::library::{LibraryId, Relation, RuleViolation};
 use locksim_params::{Params, Resolved};
 
-use super::names::format_exact;
+use super::precision::format_exact;
 use super::services::CONSUL_LOCK_CAVEAT;
 use super::settings::describe_setting;
 

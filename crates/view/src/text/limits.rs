@@ -3,7 +3,8 @@
 use locksim_model::limits::{DataLoss, Limit, LimitValue, Limits, OutageLimit};
 use locksim_model::{Duration, OutageMode, ServiceKind, Setup, StorageCheckKind};
 
-use super::names::{format_exact, nowrap_duration};
+use super::names::nowrap_duration;
+use super::precision::format_exact;
 use super::services::{CONSUL_LOCK_CAVEAT, service_text};
 
 /// The assumptions that apply to the limits of every lock.

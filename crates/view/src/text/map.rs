@@ -4,8 +4,9 @@ use locksim_analysis::Run;
 use locksim_analysis::failure_map::{Band, DataOutcome, FailureMap, FaultSite, Statement, Strip};
 use locksim_model::{ClientId, Duration, RenewalPolicy, Setup, StorageCheck, Time};
 
-use super::names::{format_exact, nowrap_duration};
+use super::names::nowrap_duration;
 use super::phrases::{describe_lines, threshold_above, threshold_below};
+use super::precision::format_exact;
 
 /// The caption of the strips that lie between the lines of code.
 pub const PAUSE_CAPTION: &str = "Client A, and a pause after each line";

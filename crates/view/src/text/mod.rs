@@ -16,6 +16,7 @@ mod log;
 pub mod map;
 mod names;
 mod phrases;
+mod precision;
 pub mod quiz;
 pub mod search;
 mod services;
@@ -33,8 +34,8 @@ pub use facts::{facts, property_clause};
 pub use faults::{fault_names, fault_option_label, message_name};
 pub use log::{LogLine, line_of_event, log_text, step_log};
 pub use names::{
-    actor_name, backend_name, capitalize, elapsed_rounded, format_exact, format_instant,
-    join_clients, join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
+    actor_name, backend_name, capitalize, elapsed_rounded, format_instant, join_clients,
+    join_with_and, nowrap_duration, nowrap_units, outcome_description, outcome_label,
     receiver_name, renewal_description, scenario_name, server_name, service_name,
     storage_check_name, storage_check_short_name, unsupported_reason, workload_name,
 };
@@ -42,6 +43,7 @@ pub use phrases::{
     describe_lines, format_approx, format_duration, format_times, join_possessives,
     never_acquires_clause, spell_number, storage_check_clause, token_or_version,
 };
+pub use precision::format_exact;
 pub use services::service_text;
 pub use settings::granted_lease_suffix;
 pub use status::status_at;

@@ -6,8 +6,9 @@ use locksim_model::{
     ClientId, Duration, OutcomeClass, ServerId, ServiceKind, Setup, StorageCheckKind, Time,
     WorkloadKind,
 };
-use locksim_params::{Params, RenewalChoice, Resolved, Scenario, humanize_duration};
+use locksim_params::{Params, RenewalChoice, Resolved, Scenario};
 
+use super::precision::{format_exact, round_to_millis};
 use super::services::service_text;
 
 /// Formats an integer with commas as thousands separators.
@@ -179,21 +180,9 @@ pub fn format_early_expiry(lease: Duration, rate: Ppm, by: Duration) -> String {
     }
 }
 
-/// Rounds a duration to the nearest millisecond, the precision used in text.
-pub fn round_to_millis(duration: Duration) -> Duration {
-    Duration::from_millis((duration + Duration::from_micros(500)).as_millis())
-}
-
 /// Returns the time from the start of the run to `at`, rounded to the nearest millisecond.
 pub fn elapsed_rounded(at: Time) -> Duration {
     round_to_millis(at.since(Time::ZERO))
-}
-
-/// Formats a duration to the millisecond: "8.25 s", "10 min", "24 h 0.02 s".
-pub fn format_exact(duration: Duration) -> String {
-    duration
-        .finite()
-        .map_or("unlimited time".into(), |duration| humanize_duration(round_to_millis(duration)))
 }
 
 /// Joins each number in a formatted duration to its unit with a non-breaking space. For example, "1

@@ -5,7 +5,8 @@ use locksim_model::event::{RejectReason, Token, Write};
 use locksim_model::{ClientId, Duration, Setup, StorageCheckKind};
 use locksim_params::MINUTES_THRESHOLD;
 
-use super::names::{format_exact, join_clients, join_with_and, nowrap_duration, service_name};
+use super::names::{join_clients, join_with_and, nowrap_duration, service_name};
+use super::precision::format_exact;
 
 /// Formats a duration with up to two decimals below 10 s ("4.95 s") and one above ("49.7 s").
 pub fn format_duration(duration: Duration) -> String {

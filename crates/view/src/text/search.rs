@@ -9,10 +9,9 @@ use locksim_params::Resolved;
 
 use super::facts::property_clause;
 use super::faults::{fault_clause, fault_names};
-use super::names::{
-    format_exact, format_instant, format_thousands, service_name, storage_check_predicate,
-};
+use super::names::{format_instant, format_thousands, service_name, storage_check_predicate};
 use super::phrases::spell_number;
+use super::precision::format_exact;
 
 /// A textual summary of a search result.
 #[derive(Clone, PartialEq, Eq, Debug)]

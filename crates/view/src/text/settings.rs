@@ -13,8 +13,9 @@ use locksim_params::{
 
 use super::faults::start_clause;
 use super::names::{
-    format_exact, format_instant, scenario_name, service_name, storage_check_name, workload_name,
+    format_instant, scenario_name, service_name, storage_check_name, workload_name,
 };
+use super::precision::format_exact;
 
 /// Formats the value that the URL parameter `key` has in a run, for display.
 pub fn format_value(key: &Key, run: &Resolved) -> String {

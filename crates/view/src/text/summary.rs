@@ -16,10 +16,11 @@ use locksim_params::{
 
 use super::faults::{fault_clause, start_clause};
 use super::names::{
-    backend_name, format_exact, join_with_and, nowrap_units, receiver_name, service_name,
-    storage_check_name, storage_check_predicate, unsupported_reason,
+    backend_name, join_with_and, nowrap_units, receiver_name, service_name, storage_check_name,
+    storage_check_predicate, unsupported_reason,
 };
 use super::phrases::{format_duration, spell_number, storage_check_clause};
+use super::precision::format_exact;
 use super::settings::{describe_setting, granted_lease_suffix};
 
 /// Returns the sentence that introduces the workload and the kind of lock to a first-time user.

@@ -10,8 +10,9 @@ use locksim_params::Keyword;
 
 use super::Narrator;
 use crate::text::faults::message_name;
-use crate::text::names::{capitalize, format_exact, format_thousands, join_with_and, server_name};
+use crate::text::names::{capitalize, format_thousands, join_with_and, server_name};
 use crate::text::phrases::{format_duration, spell_number};
+use crate::text::precision::format_exact;
 
 impl Narrator<'_> {
     pub(super) fn log_fault(&self, me: ClientId, annotation: &FaultAnnotation) -> String {

@@ -6,7 +6,8 @@ use locksim_analysis::annotation::{
 use locksim_model::{ClientId, RenewalPolicy, StorageCheckKind, Time};
 
 use super::{Narrator, repeat_count_suffix, token_suffix};
-use crate::text::names::{format_exact, format_instant};
+use crate::text::names::format_instant;
+use crate::text::precision::format_exact;
 
 impl Narrator<'_> {
     pub(super) fn log_lock(&self, me: ClientId, annotation: LockAnnotation) -> String {

@@ -13,8 +13,9 @@ use locksim_analysis::run::Overlap;
 use locksim_model::event::Token;
 use locksim_model::{ClientId, Duration, Setup, Time, WorkloadKind};
 
-use super::names::{format_exact, join_clients};
+use super::names::join_clients;
 use super::phrases::format_approx;
+use super::precision::format_exact;
 use super::services::{ServiceText, service_text};
 
 /// Where an event description is shown, which determines its level of detail.

@@ -8,9 +8,10 @@ use locksim_model::{OutageMode, ServerId};
 
 use super::{Narrator, duration_suffix};
 use crate::text::names::{
-    capitalize, format_early_expiry, format_exact, format_thousands, sentence_case, server_name,
+    capitalize, format_early_expiry, format_thousands, sentence_case, server_name,
 };
 use crate::text::phrases::spell_number;
+use crate::text::precision::format_exact;
 use crate::text::services::clock_clause;
 
 impl Narrator<'_> {

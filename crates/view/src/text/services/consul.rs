@@ -1,7 +1,7 @@
 //! Consul-specific text.
 
 use super::{ElectionText, MechanismText, ServiceText};
-use crate::text::format_exact;
+use crate::text::precision::format_exact;
 
 /// The warning that a fault of `consul lock` does not stop the command that it runs.
 pub const CHILD_PROCESS_CAVEAT: &str = "If only the “consul lock” process crashes or pauses, its \

@@ -15,7 +15,7 @@ mod zookeeper;
 pub use consul::CHILD_PROCESS_CAVEAT as CONSUL_LOCK_CAVEAT;
 use locksim_model::{ClientId, Duration, ServiceKind, Setup};
 
-use super::format_exact;
+use super::precision::format_exact;
 
 /// The text specific to one lock service.
 pub struct ServiceText {

@@ -10,8 +10,9 @@ use locksim_model::{ClientId, Extent, FaultKind, Target};
 
 use super::VerdictWriter;
 use crate::text::faults::{fault_clause, message_name};
-use crate::text::names::{format_exact, format_thousands, nowrap_duration, server_name};
+use crate::text::names::{format_thousands, nowrap_duration, server_name};
 use crate::text::phrases::{format_approx, format_duration, spell_number};
+use crate::text::precision::format_exact;
 use crate::text::services::{ReleaseText, clock_clause, release_text};
 
 impl VerdictWriter<'_> {

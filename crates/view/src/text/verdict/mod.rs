@@ -13,8 +13,9 @@ use locksim_model::{Duration, FaultKind, JobTrigger, Setup};
 use serde::{Deserialize, Serialize};
 
 use super::library::{abort_override, child_process_caveat};
-use super::names::{format_exact, nowrap_duration, nowrap_units, sentence_case};
+use super::names::{nowrap_duration, nowrap_units, sentence_case};
 use super::phrases::threshold_below;
+use super::precision::format_exact;
 use super::services::{ServiceText, service_text};
 
 /// A short explanation of the outcome of a run.
