@@ -149,7 +149,8 @@ test("each lock in a text can be chosen, and a fallback is offered but not assum
     .getByRole("button", { name: /Use the fallback, 20.min/ })
     .click();
   await expect(field(page, "lockAtMostFor stated")).toHaveValue("PT20M");
-  await expect(headline(page)).toHaveText(/^Two runs can overlap/);
+  await expect(headline(page)).toHaveText("The lock outlasts 45 s of work.");
+  await expect(page.locator("#answer")).toContainText("Two runs can overlap");
 });
 
 test("hostile or oversized text is shown as text or rejected with a message", async ({ page }) => {
