@@ -315,30 +315,37 @@ impl Setup {
     /// jitter. If so, the result can differ each time the lock is held, because the work, the
     /// renewals and the service's expiry scans drift relative to each other.
     pub(super) fn can_expire_without_fault(&self) -> bool {
+        let (profile, round_trip, renewal) = (self.profile(), self.latency * 2, self.renewal_gap());
         self.client_ids().any(|id| {
             let client = self.clients[id];
-            let tenure = client.work + self.workload.min_hold() + self.latency * 6;
+            let tenure = client.work + self.workload.min_hold() + round_trip * 3;
             let unrenewed = match client.renewal {
-                RenewalPolicy::Always if self.workload.kind().is_leader() => self.renewal_gap(),
-                RenewalPolicy::Always => self.renewal_gap().min(tenure),
+                RenewalPolicy::Always if self.workload.kind().is_leader() => renewal,
+                RenewalPolicy::Always => renewal.min(tenure),
                 RenewalPolicy::UntilWrite | RenewalPolicy::Never => tenure,
             };
-            self.can_expire_within(id, unrenewed)
+            self.can_expire_within(&profile, id, unrenewed)
         })
     }
 
     /// Returns whether a holder that never stops renewing can lose its lock, or believe that it has,
     /// without faults or jitter.
     pub(super) fn can_expire_between_renewals(&self, id: ClientId) -> bool {
-        self.can_expire_within(id, self.renewal_gap())
+        self.can_expire_within(&self.profile(), id, self.renewal_gap())
     }
 
+    /// Returns the [`max_renewal_gap`](Self::max_renewal_gap) without jitter.
     fn renewal_gap(&self) -> Duration {
         Setup { jitter: Duration::ZERO, ..*self }.max_renewal_gap()
     }
 
-    fn can_expire_within(&self, id: ClientId, unrenewed: Duration) -> bool {
-        let (profile, round_trip) = (self.profile(), self.latency * 2);
+    fn can_expire_within(
+        &self,
+        profile: &ServiceProfile,
+        id: ClientId,
+        unrenewed: Duration,
+    ) -> bool {
+        let round_trip = self.latency * 2;
         let disconnects = |timeout: SilenceTimeout| {
             let reply = Time::ZERO + round_trip;
             timeout.deadline(Time::ZERO, reply, profile.granted_lease) < Time::ZERO + unrenewed

@@ -89,7 +89,7 @@ impl DiagramBuilder<'_> {
         is_empty: bool,
     ) -> Option<Point> {
         let radius = self.lanes.sizes.token_radius;
-        let reach = token_half_width(label, radius);
+        let half_width = token_half_width(label, radius);
         let offsets: &[Point] = match is_empty {
             true => &[
                 Point::new(0.0, 0.0),
@@ -102,14 +102,14 @@ impl DiagramBuilder<'_> {
             false => &[Point::new(0.0, 0.0), Point::new(-1.0, 0.0), Point::new(0.0, 2.1)],
         };
         let position = |Point { x: dx, y: dy }: &Point| {
-            Point::new((x + dx * reach).max(self.left + reach), y + dy * radius)
+            Point::new((x + dx * half_width).max(self.left + half_width), y + dy * radius)
         };
         let is_free = |center: &Point| {
             let is_on_shield = |rejected| {
-                let (x, half_width) = self.shield_extent(rejected);
-                (center.x - x).abs() < half_width + reach - 2.0
+                let (x, shield_half_width) = self.shield_extent(rejected);
+                (center.x - x).abs() < shield_half_width + half_width - 2.0
             };
-            self.space.is_free(Rect::around(*center, reach, radius), ObstacleKind::Solid)
+            self.space.is_free(Rect::around(*center, half_width, radius), ObstacleKind::Solid)
                 && !self.run.rejected_writes.iter().any(is_on_shield)
         };
         offsets.iter().map(position).find(is_free)

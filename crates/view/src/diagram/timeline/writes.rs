@@ -151,17 +151,18 @@ impl DiagramBuilder<'_> {
     fn draw_write_tokens(&mut self, arrivals: &[WriteArrival]) {
         let radius = self.lanes.sizes.token_radius;
         let label = |arrival: &WriteArrival| token_or_version(&arrival.write, self.run.setup());
-        let reaches: Vec<f64> =
-            arrivals.iter().map(|arrival| token_half_width(&label(arrival), radius)).collect();
-        let x = |(arrival, reach): (&WriteArrival, &f64)| {
-            self.x(arrival.at).max(self.left + reach - 1.0).min(self.right - reach + 1.0)
+        let texts: Vec<String> = arrivals.iter().map(label).collect();
+        let half_widths: Vec<f64> =
+            texts.iter().map(|text| token_half_width(text, radius)).collect();
+        let x = |(arrival, half_width): (&WriteArrival, &f64)| {
+            self.x(arrival.at).max(self.left + half_width - 1.0).min(self.right - half_width + 1.0)
         };
-        let mut positions: Vec<f64> = arrivals.iter().zip(&reaches).map(x).collect();
+        let mut positions: Vec<f64> = arrivals.iter().zip(&half_widths).map(x).collect();
         // Shift a token that barely overlaps the next one to the left. It still covers its arrow.
         for index in (1..positions.len()).rev() {
-            let shifted = positions[index] - (reaches[index] + reaches[index - 1]) - 1.1;
+            let shifted = positions[index] - (half_widths[index] + half_widths[index - 1]) - 1.1;
             if (0.0..radius * 0.7).contains(&(positions[index - 1] - shifted))
-                && shifted > self.left + reaches[index - 1]
+                && shifted > self.left + half_widths[index - 1]
             {
                 positions[index - 1] = shifted;
             }
@@ -169,7 +170,8 @@ impl DiagramBuilder<'_> {
         let rank = |index: usize| (arrivals[index].is_decisive, index);
         let is_dot = |index: usize| {
             let hides = |other: usize| {
-                (positions[other] - positions[index]).abs() < reaches[other] + reaches[index] + 1.0
+                (positions[other] - positions[index]).abs()
+                    < half_widths[other] + half_widths[index] + 1.0
                     && rank(other) > rank(index)
             };
             (0..arrivals.len()).any(hides)
@@ -181,17 +183,13 @@ impl DiagramBuilder<'_> {
         let dots = dots.into_iter().map(|index| (index, true));
         for (index, is_dot) in dots.chain(circles.into_iter().map(|index| (index, false))) {
             let arrival = &arrivals[index];
-            let text = if is_dot {
-                String::new()
-            } else {
-                token_or_version(&arrival.write, self.run.setup())
-            };
+            let text = if is_dot { "" } else { &texts[index] };
             let radius = if text.is_empty() { (radius * 0.55).max(4.5) } else { radius };
             let center = Point::new(positions[index], self.lanes.storage.top);
-            let area = Rect::around(center, token_half_width(&text, radius) + 1.0, radius);
+            let area = Rect::around(center, token_half_width(text, radius) + 1.0, radius);
             self.space.reserve(area, ObstacleKind::Solid);
             if self.has_reached(arrival.at) {
-                self.draw_token(arrival.write.client, center, radius, &text, false);
+                self.draw_token(arrival.write.client, center, radius, text, false);
             }
         }
     }
