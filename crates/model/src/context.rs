@@ -6,8 +6,9 @@ use std::sync::Arc;
 
 use super::event::{Event, EventKind, Observer};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
+use super::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
 use super::fault::{Anchor, Fault, FaultKind, Route, Start, Target};
-use super::message::{Envelope, Message, Reply};
+use super::message::{Envelope, Message, Reply, Request};
 use super::network::{MessageFault, Network, Transport};
 use super::node::{Attempt, ClientId, Node, ServerId};
 use super::random::Random;
@@ -137,6 +138,46 @@ impl Context<'_> {
         self.observer.observe(Event { at: self.now, actor, attempt, kind });
     }
 
+    /// Reports a fact at the current time to the observer.
+    pub fn report(&mut self, fact: Fact) {
+        self.observer.on_fact(self.now, fact);
+    }
+
+    /// Reports that the only server starts to time a client's lease now.
+    pub fn begin_lease(&mut self, client: ClientId, origin: LeaseOrigin) {
+        self.report(Fact::LeaseBegan(Lease {
+            client,
+            server: ServerId::FIRST,
+            from: self.now,
+            origin,
+        }));
+    }
+
+    /// Reports that `effect` keeps a message from being handled as usual.
+    #[cold]
+    pub fn fail(&mut self, envelope: &Envelope, fate: MessageFate, effect: Effect) {
+        if let Some(header) = envelope.header(self.attempts) {
+            self.report(Fact::MessageFailed(header, fate, effect));
+        }
+    }
+
+    /// Reports that `effect` keeps a client's request from being handled as usual.
+    pub fn fail_request(
+        &mut self,
+        client: ClientId,
+        request: Request,
+        fate: MessageFate,
+        effect: Effect,
+    ) {
+        let server = if let Effect::ServerDown(server) = effect { server } else { ServerId::FIRST };
+        let message = Message::Request { request, sent_at: self.now };
+        self.fail(
+            &Envelope { from: Node::Client(client), to: Node::Server(server), message },
+            fate,
+            effect,
+        );
+    }
+
     /// Reborrows this context with a different observer.
     pub fn with_observer<'a>(&'a mut self, observer: &'a mut dyn Observer) -> Context<'a> {
         Context {
@@ -169,28 +210,52 @@ impl Context<'_> {
             return;
         }
         self.network.reconnect_all();
-        let network = &mut *self.network;
+        let mut lost = Vec::new();
         self.event_queue.cancel(|event| match event {
-            ScheduledEvent::MessageArrives(it) if ![it.from, it.to].contains(&Node::Storage) => {
-                network.deliver(it);
+            ScheduledEvent::MessageArrives(envelope)
+                if ![envelope.from, envelope.to].contains(&Node::Storage) =>
+            {
+                lost.push(*envelope);
                 true
             }
             _ => false,
         });
+        for envelope in lost {
+            let effect = self.network.deliver(&envelope).err().unwrap_or(Effect::Promotion);
+            self.fail(&envelope, MessageFate::Dropped, effect);
+        }
     }
 
     fn transmit(&mut self, envelope: Envelope, delay: Duration) {
-        if let Some(arrival) = self.network.send(self.now, &envelope, delay, self.random) {
-            self.event_queue.schedule(arrival, ScheduledEvent::MessageArrives(envelope));
+        let arrival = match self.network.send(self.now, &envelope, delay, self.random) {
+            Ok(arrival) => arrival,
+            Err(effect) => return self.fail(&envelope, MessageFate::Dropped, effect),
+        };
+        if arrival > self.now + self.network.max_latency() + delay
+            && let (Node::Client(client), Node::Server(_)) | (Node::Server(_), Node::Client(client)) =
+                (envelope.from, envelope.to)
+        {
+            self.fail(&envelope, MessageFate::Delayed, Effect::Backlog(client));
         }
+        self.event_queue.schedule(arrival, ScheduledEvent::MessageArrives(envelope));
     }
 
     /// Applies any matching fault to a message. Returns the extra delay, or `None` if the message
     /// is dropped.
     #[cold]
     fn apply_message_fault(&mut self, envelope: &Envelope) -> Option<Duration> {
+        let report = |&MessageFault { client, route, delay, .. }: &MessageFault| {
+            if let Some(header) = envelope.header(self.attempts)
+                && delay != Some(Duration::ZERO)
+            {
+                let fate =
+                    if delay.is_some() { MessageFate::Delayed } else { MessageFate::Dropped };
+                let effect = Effect::NextMessage(client, route, delay);
+                self.observer.on_fact(self.now, Fact::MessageFailed(header, fate, effect));
+            }
+        };
         let Some(MessageFault { client, route, delay, is_reported, .. }) =
-            self.network.take_fault(envelope)
+            self.network.take_fault(envelope, report)
         else {
             return Some(Duration::ZERO);
         };

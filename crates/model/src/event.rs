@@ -2,10 +2,12 @@
 
 mod details;
 
-pub use details::{AbortReason, LockEndReason, MessageTopic, RejectReason, SkipReason, Write};
+pub use details::{AbortReason, LockEndReason, RejectReason, SkipReason, Write};
 use serde::Serialize;
 
 use super::clock::Ppm;
+use super::fact::Fact;
+pub use super::fact::MessageTopic;
 use super::fault::{ClockDirection, OutageMode, Route};
 pub use super::node::{Attempt, LockValue, Node, Period, Token, Version};
 use super::node::{ClientId, ServerId};
@@ -409,6 +411,9 @@ pub trait Observer {
     /// Handles the start of a fault, whether or not the fault has any effect. `index` is its
     /// position in [`Setup::faults`](super::Setup::faults).
     fn on_fault_start(&mut self, _index: usize, _at: Time) {}
+
+    /// Handles a fact, which is reported in order with the events.
+    fn on_fact(&mut self, _at: Time, _fact: Fact) {}
 
     /// Handles a read whose fencing token storage records.
     fn on_fenced_read(&mut self, _read: FencedRead) {}

@@ -1,6 +1,7 @@
 #![doc = include_str!("../README.md")]
 
 mod budget;
+pub mod causes;
 mod client;
 mod clock;
 mod context;
@@ -8,6 +9,7 @@ mod counter;
 mod enumerable;
 pub mod event;
 mod event_queue;
+pub mod fact;
 pub mod fault;
 pub mod limits;
 mod liveness;
@@ -20,6 +22,7 @@ mod outcome_tracker;
 pub mod property;
 pub mod protocol;
 mod random;
+mod recorder;
 pub mod search;
 pub mod service;
 mod setup;
@@ -39,7 +42,7 @@ pub use random::Backoff;
 pub use service::{Service, ServiceKind};
 pub use setup::{AbortPolicy, ClientSetup, Clients, RenewalPolicy, Setup, SetupError};
 pub use storage::{StorageCheck, StorageCheckKind};
-pub use time::{Duration, Time};
+pub use time::{Duration, Interval, Time};
 pub use trace::Trace;
 pub use workload::{JobTrigger, ReleasePolicy, ReleaseTiming, Workload, WorkloadKind};
 

@@ -1,6 +1,8 @@
 //! The messages exchanged by clients, lock servers and storage.
 
 use super::event::{MessageTopic, Write};
+use super::fact::MessageHeader;
+use super::fault::Route;
 use super::node::{Attempt, ClientId, LockValue, Node, Period, Token, Version};
 use super::time::{Duration, Time};
 use crate::counter::counters;
@@ -17,6 +19,30 @@ pub struct Envelope {
 }
 
 counters!(Envelope { message });
+
+impl Envelope {
+    /// Returns the header of the message, given the current attempt of each client, or `None` if no
+    /// client is at either end.
+    pub fn header(&self, attempts: &[Attempt; ClientId::MAX]) -> Option<MessageHeader> {
+        let (client, route) = match (self.from, self.to) {
+            (Node::Client(client), Node::Server(server)) => {
+                (client, Route::ToService(Some(server)))
+            }
+            (Node::Server(server), Node::Client(client)) => {
+                (client, Route::FromService(Some(server)))
+            }
+            (Node::Client(client), Node::Storage) => (client, Route::ToStorage),
+            (Node::Storage, Node::Client(client)) => (client, Route::FromStorage),
+            _ => return None,
+        };
+        Some(MessageHeader {
+            client,
+            attempt: attempts[client.index()],
+            route,
+            topic: self.message.topic(),
+        })
+    }
+}
 
 /// The payload of a message.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]

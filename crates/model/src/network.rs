@@ -1,5 +1,6 @@
 //! The simulated network: latency, jitter, partitions and message faults.
 
+use super::fact::Effect;
 use super::fault::Route;
 use super::message::{Envelope, Message};
 use super::node::{ClientId, Node, ServerId};
@@ -135,9 +136,13 @@ impl Network {
     }
 
     /// Consumes the faults that match an outgoing message, and returns them as a single fault whose
-    /// delay is the sum of theirs.
-    pub fn take_fault(&mut self, envelope: &Envelope) -> Option<MessageFault> {
-        if self.is_dropped_by_partition(envelope) {
+    /// delay is the sum of theirs. Calls `on_match` for each of them.
+    pub fn take_fault(
+        &mut self,
+        envelope: &Envelope,
+        mut on_match: impl FnMut(&MessageFault),
+    ) -> Option<MessageFault> {
+        if self.check_link(envelope).is_err() {
             return None;
         }
         let mut merged: Option<MessageFault> = None;
@@ -152,6 +157,7 @@ impl Network {
             if matched == 0 {
                 return true;
             }
+            on_match(fault);
             merged = Some(match merged {
                 Some(other) => MessageFault {
                     delay: other.delay.zip(fault.delay).map(|(one, other)| one + other),
@@ -184,37 +190,46 @@ impl Network {
         !self.partitions.contains(&(client, server))
     }
 
-    fn is_dropped_by_partition(&self, envelope: &Envelope) -> bool {
+    fn check_link(&self, envelope: &Envelope) -> Result<(), Effect> {
         let (Node::Client(client), Node::Server(server)) = (match (envelope.from, envelope.to) {
             (from @ Node::Server(_), to) => (to, from),
             ends => ends,
         }) else {
-            return false;
+            return Ok(());
         };
-        self.is_partitioned(client, server)
+        self.obstacle(client, server).map_or(Ok(()), Err)
     }
 
     /// Returns whether `client` is partitioned from `server`, or its connection is silent.
     pub fn is_partitioned(&self, client: ClientId, server: ServerId) -> bool {
-        self.silent_clients.contains(&client)
-            || self
-                .partitions
-                .iter()
-                .any(|&(end, other)| end == client && other.is_none_or(|other| other == server))
+        self.obstacle(client, server).is_some()
     }
 
-    /// Sends a message at `now` with an extra `delay`. Returns its arrival time, or `None` if a
-    /// partition drops it.
+    /// Returns what keeps `client` from reaching `server`, if anything does.
+    pub fn obstacle(&self, client: ClientId, server: ServerId) -> Option<Effect> {
+        let mut partitions = self.partitions.iter();
+        match partitions
+            .find(|&&(end, other)| end == client && other.is_none_or(|other| other == server))
+        {
+            Some(&(_, other)) => Some(Effect::Partition(client, other)),
+            None => self.silent_clients.contains(&client).then_some(Effect::Silence(client)),
+        }
+    }
+
+    /// Returns the longest time that a message takes unless it is delayed.
+    pub fn max_latency(&self) -> Duration {
+        self.latency + self.jitter
+    }
+
+    /// Sends a message at `now` with an extra `delay`. Returns its arrival time, or what drops it.
     pub fn send(
         &mut self,
         now: Time,
         envelope: &Envelope,
         delay: Duration,
         random: &mut Random,
-    ) -> Option<Time> {
-        if self.is_dropped_by_partition(envelope) {
-            return None;
-        }
+    ) -> Result<Time, Effect> {
+        self.check_link(envelope)?;
         self.in_flight += 1;
         let arrival = now + self.latency + random.duration_up_to(self.jitter) + delay;
         // A delayed write cannot hold up other messages, because the client sends nothing else to
@@ -226,7 +241,7 @@ impl Network {
                 && !delay.is_zero()
                 && ![envelope.from, envelope.to].contains(&Node::Storage);
         if is_delayed_write || has_own_connection || is_in_order {
-            return Some(arrival);
+            return Ok(arrival);
         }
         let link = self
             .last_arrivals
@@ -242,13 +257,13 @@ impl Network {
                 arrival
             }
         };
-        Some(arrival)
+        Ok(arrival)
     }
 
-    /// Takes an arriving message off the network. Returns false if a partition drops it.
-    pub fn deliver(&mut self, envelope: &Envelope) -> bool {
+    /// Takes an arriving message off the network. Fails with what drops it.
+    pub fn deliver(&mut self, envelope: &Envelope) -> Result<(), Effect> {
         self.in_flight = self.in_flight.saturating_sub(1);
-        !self.is_dropped_by_partition(envelope)
+        self.check_link(envelope)
     }
 }
 

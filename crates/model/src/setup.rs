@@ -3,7 +3,7 @@
 mod builder;
 mod validation;
 
-use std::ops::Index;
+use std::ops::{Index, RangeInclusive};
 
 pub use validation::SetupError;
 
@@ -287,6 +287,37 @@ impl Setup {
     /// Returns how long a client waits for a renewal reply before it retries.
     pub fn renewal_timeout(&self) -> Duration {
         reply_timeout(self.max_latency())
+    }
+
+    /// Returns the shortest and the longest time between two polls of a waiter. Both are zero if
+    /// waiters never poll.
+    pub fn polling_range(&self) -> RangeInclusive<Duration> {
+        match self.profile().protocol {
+            Protocol::Sessions(rules) => {
+                rules.lock_delay_retry_interval..=rules.lock_delay_retry_interval
+            }
+            Protocol::Keys(rules) => {
+                rules.polling.backoff_range(self.client_rules.keys().retry_jitter)
+            }
+            Protocol::Record(_) => {
+                let interval = self.renewal_interval();
+                interval..=interval + RecordRules::max_jitter(interval)
+            }
+            Protocol::Connection(_) => Duration::ZERO..=Duration::ZERO,
+        }
+    }
+
+    /// Returns the client's request timeout if even the fastest reply exceeds it. The model then waits
+    /// longer than a real client would.
+    pub fn exceeded_request_timeout(&self) -> Option<Duration> {
+        let timeout = match self.profile().protocol {
+            Protocol::Keys(rules) => {
+                self.client_rules.keys().request_timeout.unwrap_or(rules.request_timeout)
+            }
+            Protocol::Record(_) => self.lock_options(ClientId::A).request_timeout,
+            Protocol::Sessions(_) | Protocol::Connection(_) => return None,
+        };
+        (timeout < self.latency * 2).then_some(timeout)
     }
 
     /// Returns the maximum time from lease expiry until the next client acquires the lock,

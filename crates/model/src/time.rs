@@ -198,6 +198,27 @@ impl fmt::Display for Time {
     }
 }
 
+/// A half-open time interval.
+#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
+pub struct Interval {
+    /// The inclusive start.
+    pub from: Time,
+    /// The exclusive end, or [`Time::NEVER`] if the interval is unbounded.
+    pub to: Time,
+}
+
+impl Interval {
+    /// Returns whether `at` lies within the interval.
+    pub fn contains(&self, at: Time) -> bool {
+        self.from <= at && at < self.to
+    }
+
+    /// Returns the duration of the interval.
+    pub fn duration(&self) -> Duration {
+        self.to.since(self.from)
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

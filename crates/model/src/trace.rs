@@ -1,10 +1,12 @@
 //! A recorded run: its events and its outcome.
 
 use super::budget::StepBudget;
+use super::causes::Causes;
 use super::event::{Event, EventKind, FencedRead, Observer, SkipReason};
 use super::node::{ClientId, Node, ServerId};
 use super::outcome::{Outcome, RunEnd};
 use super::outcome_tracker::OutcomeTracker;
+use super::recorder::Recorder;
 use super::setup::{Setup, SetupError};
 use super::time::Time;
 use super::workload::RunStatus as _;
@@ -19,6 +21,8 @@ pub struct Trace {
     pub events: Vec<Event>,
     /// The reads whose fencing tokens storage has recorded, in chronological order.
     pub fenced_reads: Vec<FencedRead>,
+    /// Why the events happened, and what failed to happen.
+    pub causes: Causes,
     /// The time at which the run ended.
     pub end: Time,
     /// The last time at which a fault began, took effect or ended. The end of
@@ -68,27 +72,10 @@ pub struct Recording {
     recorder: Recorder,
 }
 
-/// An observer that keeps all that a [`Trace`] needs.
-#[derive(Default)]
-struct Recorder {
-    events: Vec<Event>,
-    fenced_reads: Vec<FencedRead>,
-}
-
-impl Observer for Recorder {
-    fn observe(&mut self, event: Event) {
-        self.events.push(event);
-    }
-
-    fn on_fenced_read(&mut self, read: FencedRead) {
-        self.fenced_reads.push(read);
-    }
-}
-
 impl Recording {
     /// Starts recording a run of `setup`.
     pub fn new(setup: &Setup) -> Recording {
-        Recording { world: World::new(setup), recorder: Recorder::default() }
+        Recording { world: World::new(setup), recorder: Recorder::new(setup) }
     }
 
     /// Advances until the run ends or `budget` is exhausted.
@@ -98,12 +85,13 @@ impl Recording {
 
     /// Returns the trace of the run so far.
     pub fn finish(self) -> Trace {
-        let Recording { world, recorder: Recorder { events, fenced_reads } } = self;
+        let Recording { world, recorder: Recorder { events, fenced_reads, causes, .. } } = self;
         let outcome = Outcome::from_events(&events, world.run_end());
         Trace {
             setup: *world.setup(),
             events,
             fenced_reads,
+            causes,
             end: world.now(),
             last_fault_at: world.last_fault_time(),
             outcome,

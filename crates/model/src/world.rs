@@ -23,7 +23,8 @@ use super::context::{Context, FaultSchedule};
 use super::event::FencedRead;
 use super::event::{EventKind, Observer, Write};
 use super::event_queue::{EventQueue, ScheduledEvent, Timer};
-use super::fault::Start;
+use super::fact::{Effect, Fact, MessageFate};
+use super::fault::{OutageMode, Start};
 use super::message::{Envelope, Message};
 use super::network::Network;
 use super::node::{Attempt, ClientId, Node, Period, ServerId};
@@ -243,8 +244,10 @@ impl World {
     }
 
     fn deliver(&mut self, envelope: Envelope, observer: &mut dyn Observer) {
-        if !self.network.deliver(&envelope) {
-            return;
+        if let Err(effect) = self.network.deliver(&envelope) {
+            return self.with_actors(observer, |_, context| {
+                context.fail(&envelope, MessageFate::Dropped, effect)
+            });
         }
         let Envelope { from, to, message } = envelope;
         if self.is_delayed_write(&message, self.now) {
@@ -268,15 +271,25 @@ impl World {
                         None => {
                             actors.service.handle_request(server, client, request, sent_at, context)
                         }
-                        Some(mode) => actors
-                            .service
-                            .handle_request_during_outage(mode, server, client, sent_at, context),
+                        Some(mode) => {
+                            let fate = match mode {
+                                OutageMode::Hang => MessageFate::Unanswered,
+                                OutageMode::Refuse | OutageMode::LoseState => MessageFate::Refused,
+                            };
+                            context.fail(&envelope, fate, Effect::Outage(mode));
+                            actors.service.handle_request_during_outage(
+                                mode, server, client, sent_at, context,
+                            )
+                        }
                     }
                 })
             }
             (Node::Storage, _) => self.with_actors(observer, |actors, context| match message {
                 Message::Read { token, value, attempt } => {
                     let (value, version) = actors.storage.read(token, value);
+                    if let Node::Client(reader) = from {
+                        context.report(Fact::ReadServed(reader));
+                    }
                     context.send(
                         Node::Storage,
                         from,

@@ -1,5 +1,6 @@
 //! The client view: a run as client A observes it.
 
+use locksim_model::causes::Causes;
 use locksim_model::{ClientId, Duration, Event, EventKind, Outcome, StorageCheckKind, Time, Trace};
 use locksim_params::{Params, Scenario};
 
@@ -40,6 +41,7 @@ impl Run {
         let trace = Trace {
             last_fault_at: None,
             fenced_reads: Vec::new(),
+            causes: Causes::default(),
             setup: *resolved.setup(),
             events,
             end,

@@ -2,12 +2,12 @@
 
 use locksim_model::event::{LockEndReason, Node, SkipReason};
 use locksim_model::trace::{Span, SpanKind};
-use locksim_model::{ClientId, Event, EventKind, RunEndReason, Time, Trace};
+use locksim_model::{ClientId, Event, EventKind, Interval, RunEndReason, Time, Trace};
 use locksim_params::Scenario;
 
 use super::NEVER;
 use super::types::{
-    ClientAttempt, ClockChange, DelayedMessage, Interval, Partition, ServerKey, ServiceFault,
+    ClientAttempt, ClockChange, DelayedMessage, Partition, ServerKey, ServiceFault,
     ServiceFaultKind, Tenure,
 };
 

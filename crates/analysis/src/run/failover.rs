@@ -4,8 +4,8 @@ use locksim_model::event::LockEndReason;
 use locksim_model::protocol::Protocol;
 use locksim_model::{ClientId, Duration, Time};
 
-use super::types::{Interval, ServiceFaultKind};
-use super::{NEVER, Run};
+use super::types::ServiceFaultKind;
+use super::{Interval, NEVER, Run};
 
 /// A failover in which a replica replaces the primary, or a follower replaces the leader.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

@@ -13,6 +13,7 @@ mod types;
 use crate::sort::CompactSort as _;
 pub use failover::{Failover, FailoverEffect};
 pub use holders::{HolderActivity, StaleHolderReason};
+pub use locksim_model::Interval;
 use locksim_model::event::{LockEndReason, MessageTopic, Token, Write};
 use locksim_model::property::Proof;
 use locksim_model::{
@@ -26,8 +27,8 @@ pub use reads::StorageRead;
 pub use renewals::RenewalFailure;
 pub use state::{DecidingState, StateSpan};
 pub use types::{
-    AcceptedWrite, ClientAttempt, ClockChange, DelayedMessage, DisplacedHolder, Interval, Overlap,
-    Partition, RejectedWrite, ServerKey, ServiceFault, ServiceFaultKind, Tenure, WriteArrival,
+    AcceptedWrite, ClientAttempt, ClockChange, DelayedMessage, DisplacedHolder, Overlap, Partition,
+    RejectedWrite, ServerKey, ServiceFault, ServiceFaultKind, Tenure, WriteArrival,
 };
 
 /// The end time of an unbounded interval. It is later than every other time.

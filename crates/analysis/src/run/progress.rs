@@ -6,8 +6,8 @@ use locksim_model::{
     ClientId, Event, EventKind, JobTrigger, OutcomeClass, RunEndReason, Time, Trace,
 };
 
-use super::types::{ClientAttempt, Interval, Overlap};
-use super::{NEVER, Run, events, sorted_unique};
+use super::types::{ClientAttempt, Overlap};
+use super::{Interval, NEVER, Run, events, sorted_unique};
 use crate::repetition::RepetitionIndex;
 
 /// The number of distinct job periods that the diagram shows from the start of a run. It also shows

@@ -4,31 +4,9 @@ use locksim_model::event::{
     AbortReason, LockEndReason, MessageTopic, Period, RejectReason, Token, Version, Write,
 };
 use locksim_model::fault::{ClockDirection, Ppm};
-use locksim_model::{ClientId, Duration, Route, ServerId, Time};
-use serde::{Deserialize, Serialize};
+use locksim_model::{ClientId, Duration, Interval, Route, ServerId, Time};
 
 use super::NEVER;
-
-/// A half-open time interval.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize, Deserialize)]
-pub struct Interval {
-    /// The inclusive start.
-    pub from: Time,
-    /// The exclusive end, or `NEVER` if the interval is unbounded.
-    pub to: Time,
-}
-
-impl Interval {
-    /// Returns whether `at` lies within the interval.
-    pub fn contains(&self, at: Time) -> bool {
-        self.from <= at && at < self.to
-    }
-
-    /// Returns the duration of the interval.
-    pub fn duration(&self) -> Duration {
-        self.to.since(self.from)
-    }
-}
 
 /// One attempt by a client to acquire the lock and do its work, including the faults that affect
 /// it.

@@ -4,8 +4,11 @@ use super::{Client, Input, Phase};
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
 use crate::event::EventKind;
+use crate::event_queue::Timer;
+use crate::fact::{Effect, MessageFate};
 use crate::fault::{ClockDirection, FaultKind};
-use crate::node::Node;
+use crate::message::{Envelope, Request};
+use crate::node::{LockValue, Node};
 use crate::service::LeaseClock;
 use crate::time::{Duration, Time};
 
@@ -88,6 +91,30 @@ impl Client {
         if let Phase::Working { ends_at } = self.phase {
             self.phase = Phase::Suspended { remaining: ends_at.since(context.now) };
         }
+    }
+
+    /// Keeps an input until the client resumes.
+    pub(super) fn defer(&mut self, input: Input, context: &mut Context) {
+        let pause = Effect::Pause(self.id);
+        match input {
+            Input::Timer(Timer::Renew)
+                if self.protocol.next_renewal().is_some_and(|at| at <= context.now) =>
+            {
+                context.fail_request(
+                    self.id,
+                    Request::Renew(LockValue::default()),
+                    MessageFate::Unsent,
+                    pause,
+                )
+            }
+            Input::Message { from, message } => context.fail(
+                &Envelope { from, to: Node::Client(self.id), message },
+                MessageFate::Delayed,
+                pause,
+            ),
+            Input::Timer(_) | Input::HangEnded | Input::Shutdown => {}
+        }
+        self.fault_state.deferred.push(input);
     }
 
     /// Ends a pause. If no other pause is active, handles the deferred inputs in arrival order.

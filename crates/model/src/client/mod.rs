@@ -229,7 +229,7 @@ impl Client {
         if self.has_exited() {
             self.handle_after_exit(input, context);
         } else if self.fault_state.active_pauses > 0 {
-            self.fault_state.deferred.push(input);
+            self.defer(input, context);
         } else {
             self.handle(input, context);
         }

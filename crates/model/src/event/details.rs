@@ -74,27 +74,6 @@ pub enum RejectReason {
     },
 }
 
-/// The topic of a message. A reply generally has the same topic as its request.
-#[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
-#[serde(rename_all = "snake_case")]
-pub enum MessageTopic {
-    /// A client's request for the lock.
-    Request,
-    /// A reply that grants the lock. In Redlock, each server sends its own.
-    Grant,
-    /// A lease renewal.
-    Renewal,
-    /// A release of the lock.
-    Release,
-    /// An unsolicited message from a lock server, or a reply that reports an expired lease or an
-    /// error.
-    Notification,
-    /// A read of the stored value.
-    Read,
-    /// A client's write.
-    Write,
-}
-
 /// The reason that a client aborts without a confirmed write.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Serialize)]
 #[serde(rename_all = "snake_case")]

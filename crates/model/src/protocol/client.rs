@@ -178,6 +178,16 @@ impl LockClient {
         }
     }
 
+    /// Returns when the next renewal is due, if one is scheduled.
+    pub fn next_renewal(&self) -> Option<Time> {
+        match self {
+            LockClient::Sessions(lock) => lock.next_renewal(),
+            LockClient::Keys(lock) => lock.next_renewal(),
+            LockClient::Record(lock) => lock.next_renewal(),
+            LockClient::Connection(_) => None,
+        }
+    }
+
     /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         match self {

@@ -1,5 +1,7 @@
 //! The four lock protocols, and the rules with which a service configures each of them.
 
+use std::ops::RangeInclusive;
+
 use crate::enumerable::enumerable;
 use crate::time::{Duration, Time};
 
@@ -181,6 +183,16 @@ impl PollingPolicy {
         max_attempts: None,
         max_wait: None,
     };
+
+    /// Returns the shortest and the longest delay between two attempts. `jitter` is the library's
+    /// [`retry_jitter`](super::KeyClientRules::retry_jitter).
+    pub fn backoff_range(&self, jitter: Option<Duration>) -> RangeInclusive<Duration> {
+        let delay = self.retry_delay;
+        match jitter {
+            Some(jitter) => delay.saturating_sub(jitter)..=delay + jitter,
+            None => delay..=delay + delay / 4,
+        }
+    }
 
     /// Returns whether a waiter gives up after a number of attempts or a timeout.
     pub fn is_bounded(&self) -> bool {

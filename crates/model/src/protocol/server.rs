@@ -118,8 +118,8 @@ impl LockService {
                 Duration::ZERO
             }
             LockService::Keys(keys) => {
-                context.break_connections();
                 keys.promote_replica(context);
+                context.break_connections();
                 Duration::ZERO
             }
         }

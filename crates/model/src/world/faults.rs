@@ -5,6 +5,7 @@ use crate::client::Client;
 use crate::context::Context;
 use crate::event::{EventKind, Observer};
 use crate::event_queue::ScheduledEvent;
+use crate::fact::Fact;
 use crate::fault::{ClockDirection, Extent, Fault, FaultKind, OutageMode, Target};
 use crate::message::Message;
 use crate::node::{ClientId, Node, ServerId};
@@ -163,6 +164,7 @@ impl World {
         if let Some(fault) = self.faults.get(index) {
             observer.on_fault_start(index, self.now);
             self.inject_now(fault, observer);
+            observer.on_fact(self.now, Fact::FaultApplied);
         }
     }
 

@@ -7,6 +7,7 @@ use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{EventKind, SkipReason};
 use crate::event_queue::Timer;
+use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId};
 use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
@@ -117,6 +118,7 @@ impl ConnectionLock {
     /// Handles a timer.
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         if timer == Timer::RenewDeadline && self.deadline.has_passed(context.now) {
+            context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Deadline));
             self.enter_state(ConnectionState::Lost, context.now);
             return Some(LockEvent::Lost { assumed: true });
         }

@@ -6,6 +6,7 @@
 use crate::context::Context;
 use crate::event::{EventKind, LockEndReason, Write};
 use crate::event_queue::ScheduledEvent;
+use crate::fact::Fact;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, Node, ServerId};
 use crate::protocol::rules::ConnectionRules;
@@ -108,6 +109,12 @@ impl ConnectionService {
         if self.peers[client.index()].keepalive_deadline.is_some_and(|at| at <= context.now) {
             context.faults.record_activity(context.now);
             context.faults.extend_horizon(context.now);
+            if self.holder == Some(client)
+                && let Some(effect) = context.network.obstacle(client, ServerId::FIRST)
+                && !self.rules.is_pooled
+            {
+                context.report(Fact::KeepaliveTimedOut(effect));
+            }
             self.disconnect(client, context);
         }
     }

@@ -9,6 +9,7 @@ use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{AbortReason, EventKind};
 use crate::event_queue::Timer;
+use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
 use crate::protocol::client_rules::{CleanupPolicy, RenewalRetry, RequestErrorPolicy};
@@ -146,6 +147,11 @@ impl KeyLock {
         self.renew_at.is_some() || self.round.is_some_and(|it| it.operation == Operation::Renew)
     }
 
+    /// Returns when the next renewal is due, if one is scheduled.
+    pub fn next_renewal(&self) -> Option<Time> {
+        self.renew_at
+    }
+
     /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
@@ -173,6 +179,9 @@ impl KeyLock {
                 None
             }
             Timer::RenewDeadline if self.deadline.has_passed(context.now) => {
+                if self.options.renewal_deadline.is_some() {
+                    context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Deadline));
+                }
                 self.stop_renewing();
                 self.round = None;
                 Some(LockEvent::Lost { assumed: true })
@@ -356,12 +365,8 @@ impl KeyLock {
 
     /// Returns the delay before the next attempt, including jitter.
     fn next_backoff(&self, context: &mut Context) -> Duration {
-        let retry_delay = self.rules.polling.retry_delay;
-        let (min_delay, spread) = match self.options.client_rules.keys().retry_jitter {
-            Some(jitter) => (retry_delay.saturating_sub(jitter), retry_delay.min(jitter) + jitter),
-            None => (retry_delay, retry_delay / 4),
-        };
-        min_delay + context.random.backoff_up_to(spread)
+        let range = self.rules.polling.backoff_range(self.options.client_rules.keys().retry_jitter);
+        *range.start() + context.random.backoff_up_to(range.end().saturating_sub(*range.start()))
     }
 
     /// Schedules the next renewal after the request sent at `sent_at` has acquired or renewed the

@@ -10,6 +10,7 @@ use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{EventKind, LockEndReason};
 use crate::event_queue::ScheduledEvent;
+use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate};
 use crate::fault::{FaultKind, Target};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Period, ServerId, Token};
@@ -31,6 +32,12 @@ struct StoredKey {
 }
 
 counters!(StoredKey { expires_at });
+
+impl StoredKey {
+    fn is_owned_by(&self, client: ClientId, value: LockValue) -> bool {
+        self.client == client && self.value == value
+    }
+}
 
 #[derive(Clone, PartialEq, Eq, Hash, Debug, Default)]
 struct Server {
@@ -160,6 +167,12 @@ impl KeyService {
         context: &mut Context,
     ) {
         if let Some((_, old)) = self.old_primaries.iter_mut().rfind(|(owner, _)| *owner == client) {
+            context.fail_request(
+                client,
+                request,
+                MessageFate::Misdirected,
+                Effect::OldPrimary(client),
+            );
             let null_observer = &mut ();
             return old.handle_request(
                 to,
@@ -173,17 +186,22 @@ impl KeyService {
         let reading = self.request_clock_reading(to, client, context.now);
         let period = if let Request::Claim(_, period) = request { Some(period) } else { None };
         if let Request::Acquire(_) | Request::Claim(..) = request {
-            self.delete_if_expired(to, reading, context);
+            self.delete_if_expired(to, reading, Some(client), context);
         }
-        let lease_start = self.lease_start(to, client, request_sent_at, context.now);
-        let (new_expiry, release, renew_mode) =
-            (self.expiry(lease_start), self.release, self.renew_mode);
+        let from = self.lease_start(request_sent_at, context.now);
+        let lease_start = self.request_clock_reading(to, client, from);
+        let began = |client, origin| Fact::LeaseBegan(Lease { client, server: to, from, origin });
+        let (new_expiry, renew_mode) = (self.expiry(lease_start), self.renew_mode);
         let Some(server) =
             self.servers.get_mut(to.index()).filter(|server| server.active_crashes == 0)
         else {
-            return;
+            return context.fail_request(
+                client,
+                request,
+                MessageFate::Unanswered,
+                Effect::ServerDown(to),
+            );
         };
-        let owns = |key: &StoredKey, value| key.client == client && key.value == value;
         let reply = match request {
             Request::Acquire(value) | Request::Claim(value, _)
                 if server.key.is_none_or(|key| self.is_reentrant && key.client == client)
@@ -192,6 +210,7 @@ impl KeyService {
                 server.last_claimed_period = server.last_claimed_period.max(period);
                 let token = self.next_token;
                 self.next_token = token.map(Token::next);
+                context.report(began(client, LeaseOrigin::Request));
                 self.set_key(to, client, value, token, lease_start, context);
                 Reply::Granted(token)
             }
@@ -207,19 +226,19 @@ impl KeyService {
                 }
             }
             Request::Renew(value) if server.key.is_none() && renew_mode == RenewMode::Naive => {
+                context.report(began(client, LeaseOrigin::Renewal(request_sent_at)));
                 self.set_key(to, client, value, None, lease_start, context);
                 Reply::Renewed { is_holder: true }
             }
             Request::Renew(value) => {
                 let is_blind = renew_mode == RenewMode::Blind;
-                match server
-                    .key
-                    .as_mut()
-                    .filter(|key| key.expires_at > reading && (owns(key, value) || is_blind))
-                {
+                match server.key.as_mut().filter(|key| {
+                    key.expires_at > reading && (key.is_owned_by(client, value) || is_blind)
+                }) {
                     Some(key) => {
                         key.expires_at = new_expiry;
                         let owner = key.client;
+                        context.report(began(owner, LeaseOrigin::Renewal(request_sent_at)));
                         if owner != client {
                             let event = EventKind::RenewedByOther { client: owner, by: client };
                             context.emit(Node::Server(to), event);
@@ -232,23 +251,7 @@ impl KeyService {
                 }
             }
             Request::Release(value) => {
-                let stored = server.key;
-                let is_own = stored.as_ref().is_some_and(|key| owns(key, value));
-                if let Some(key) =
-                    server.key.as_mut().filter(|key| is_own && reading < key.min_hold_until)
-                {
-                    (key.expires_at, key.expiry_reason) =
-                        (key.expires_at.min(key.min_hold_until), LockEndReason::Released);
-                    self.schedule_expiry_check(to, context);
-                    self.replicate(context);
-                } else if is_own {
-                    self.delete_key(to, LockEndReason::Released, context);
-                    self.notify_subscribers(to, context);
-                } else if stored.is_some() && release == ReleaseMode::Naive {
-                    self.delete_key(to, LockEndReason::Deleted { by: client }, context);
-                } else if self.servers.len() == 1 {
-                    context.emit(Node::Server(to), EventKind::NothingToRelease { client });
-                }
+                self.release_key(to, client, value, reading, context);
                 Reply::Released
             }
         };
@@ -257,6 +260,34 @@ impl KeyService {
             Node::Client(client),
             Message::Reply { reply, request_sent_at },
         );
+    }
+
+    /// Handles a release that arrives when the clock shows `reading`.
+    fn release_key(
+        &mut self,
+        to: ServerId,
+        client: ClientId,
+        value: LockValue,
+        reading: Time,
+        context: &mut Context,
+    ) {
+        let server = &mut self.servers[to.index()];
+        let stored = server.key;
+        let is_own = stored.as_ref().is_some_and(|key| key.is_owned_by(client, value));
+        if let Some(key) = server.key.as_mut().filter(|key| is_own && reading < key.min_hold_until)
+        {
+            (key.expires_at, key.expiry_reason) =
+                (key.expires_at.min(key.min_hold_until), LockEndReason::Released);
+            self.schedule_expiry_check(to, context);
+            self.replicate(context);
+        } else if is_own {
+            self.delete_key(to, LockEndReason::Released, context);
+            self.notify_subscribers(to, context);
+        } else if stored.is_some() && self.release == ReleaseMode::Naive {
+            self.delete_key(to, LockEndReason::Deleted { by: client }, context);
+        } else if self.servers.len() == 1 {
+            context.emit(Node::Server(to), EventKind::NothingToRelease { client });
+        }
     }
 
     /// Tells the waiters that have subscribed that the lock was released.
@@ -288,6 +319,9 @@ impl KeyService {
             .key
             .filter(|key| key.expires_at > self.slowest_clock_reading(PRIMARY, context.now));
         if old_key.map(|key| key.value) != key.map(|key| key.value) {
+            if old_key.map(|key| key.value) == replicated.key.map(|key| key.value) {
+                context.report(Fact::ReplicaOutdated);
+            }
             self.delete_key(PRIMARY, LockEndReason::StateLost, context);
         }
         self.next_token = replicated.next_token;

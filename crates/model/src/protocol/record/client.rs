@@ -6,6 +6,7 @@ use crate::context::Context;
 use crate::counter::counters;
 use crate::event::EventKind;
 use crate::event_queue::Timer;
+use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Version};
 use crate::protocol::options::{
@@ -117,6 +118,11 @@ impl RecordLock {
         self.role == Role::Holder && self.renews
     }
 
+    /// Returns when the next renewal is due, if one is scheduled.
+    pub fn next_renewal(&self) -> Option<Time> {
+        self.renew_at
+    }
+
     /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
@@ -127,6 +133,7 @@ impl RecordLock {
     pub fn on_timer(&mut self, timer: Timer, context: &mut Context) -> Option<LockEvent> {
         let now = context.now;
         if self.deadline.has_passed(now) {
+            context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Deadline));
             self.stop_renewing();
             if !self.options.releases_on_cancel {
                 return self.step_down();
@@ -192,6 +199,9 @@ impl RecordLock {
         match reply {
             Reply::Record { holder, version } => {
                 let unchanged = self.observed.filter(|known| known.version == version);
+                if unchanged.is_none() {
+                    context.report(Fact::LeaseObserved(self.id));
+                }
                 let record = *self.observed.insert(unchanged.unwrap_or(ObservedRecord {
                     holder,
                     version,

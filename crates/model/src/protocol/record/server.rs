@@ -3,6 +3,7 @@
 use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{EventKind, LockEndReason};
+use crate::fact::{Effect, Fact, LeaseOrigin, MessageFate};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, Token, Version};
 use crate::protocol::rules::{RecordRules, ReleaseMode};
@@ -53,6 +54,7 @@ impl RecordService {
         context: &mut Context,
     ) {
         if self.active_elections > 0 {
+            context.fail_request(client, request, MessageFate::Delayed, Effect::Election);
             return self.buffered_requests.push((client, request, request_sent_at));
         }
         let holder = self.owner.map(|owner| owner.identity);
@@ -64,6 +66,12 @@ impl RecordService {
                 let token = existing
                     .map_or_else(|| self.take_over(client, identity, context), |owner| owner.token);
                 self.version = version.next();
+                let origin = if is_renewal {
+                    LeaseOrigin::Renewal(request_sent_at)
+                } else {
+                    LeaseOrigin::Request
+                };
+                context.begin_lease(client, origin);
                 Reply::Swapped { token, is_renewal }
             }
             Request::Release(identity) => {
@@ -121,6 +129,9 @@ impl RecordService {
     }
 
     fn take_over(&mut self, client: ClientId, identity: LockValue, context: &mut Context) -> Token {
+        if self.owner.is_some() {
+            context.report(Fact::ExpiryClaimed(client));
+        }
         self.clear_owner(LockEndReason::Expired, context);
         let token = self.next_token;
         (self.owner, self.next_token) = (Some(Owner { client, identity, token }), token.next());

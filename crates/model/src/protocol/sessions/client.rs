@@ -4,6 +4,7 @@ use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{AbortReason, EventKind, SkipReason};
 use crate::event_queue::Timer;
+use crate::fact::{AbandonReason, Fact};
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, LockValue, Node, ServerId, Token};
 use crate::protocol::options::{LockEvent, LockOptions, RenewalDeadline, reply_timeout};
@@ -158,6 +159,11 @@ impl SessionLock {
         self.state == SessionState::Holding && self.renews
     }
 
+    /// Returns when the next renewal is due, if one is scheduled.
+    pub fn next_renewal(&self) -> Option<Time> {
+        self.renew_at
+    }
+
     /// Stops sending renewals.
     pub fn stop_renewing(&mut self) {
         (self.renews, self.renew_at) = (false, None);
@@ -170,6 +176,7 @@ impl SessionLock {
         let has_deadline =
             self.state == SessionState::Holding && self.options.renewal_deadline.is_some();
         if has_deadline && timer == Timer::RenewDeadline && self.deadline.has_passed(now) {
+            context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Deadline));
             return self.on_session_lost(true, context);
         }
         if self.has_connection_timed_out(now) {
@@ -366,6 +373,7 @@ impl SessionLock {
         };
         match self.refused_since {
             Some(since) if context.now >= since + retry_window => {
+                context.report(Fact::RenewalAbandoned(self.id, AbandonReason::Errors));
                 return self.on_session_lost(true, context);
             }
             Some(_) => {}

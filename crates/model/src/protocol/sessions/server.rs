@@ -6,6 +6,7 @@ use crate::clock::{Clock, Ppm};
 use crate::context::Context;
 use crate::counter::counters;
 use crate::event::{EventKind, LockEndReason};
+use crate::fact::{Effect, LeaseOrigin, MessageFate};
 use crate::fault::OutageMode;
 use crate::message::{Message, Reply, Request};
 use crate::node::{ClientId, Node, ServerId, Token};
@@ -94,21 +95,24 @@ impl SessionService {
         context: &mut Context,
     ) {
         if self.active_elections > 0 {
-            match self.rules.on_leader_loss {
+            let fate = match self.rules.on_leader_loss {
                 ConnectionPolicy::KeepOpen
                     if self.stalls_requests && !matches!(request, Request::Renew(_)) =>
                 {
                     let stalled = Message::Reply { reply: Reply::Stalled, request_sent_at };
                     context.send(SERVICE_NODE, Node::Client(client), stalled);
+                    MessageFate::Unanswered
                 }
                 ConnectionPolicy::KeepOpen => {
-                    self.buffered_requests.push((client, request, request_sent_at))
+                    self.buffered_requests.push((client, request, request_sent_at));
+                    MessageFate::Delayed
                 }
                 ConnectionPolicy::Close { .. } => {
                     context.send(SERVICE_NODE, Node::Client(client), Message::ConnectionClosed);
+                    MessageFate::Refused
                 }
-            }
-            return;
+            };
+            return context.fail_request(client, request, fate, Effect::Election);
         }
         let reply = match request {
             Request::Acquire(_) => self.acquire(client, request_sent_at, context),
@@ -236,7 +240,7 @@ impl SessionService {
         }
         for index in 0..self.queue.len() {
             let client = self.queue[index].client;
-            self.extend_session(client, self.rules.election_extension, context);
+            self.extend_session(client, LeaseOrigin::Restart, context);
         }
         self.schedule_lock_delay_check(context);
         for (client, request, sent_at) in std::mem::take(&mut self.buffered_requests) {
@@ -276,6 +280,7 @@ impl SessionService {
             });
             let deadline = self.new_session_deadline(context);
             let joined_at = self.clock.reading_at(context.now);
+            context.begin_lease(client, LeaseOrigin::Request);
             self.queue.push(Session {
                 client,
                 requested_at,
@@ -335,14 +340,14 @@ impl SessionService {
             session.late_renewal_sent_at = Some(sent_at);
             return None;
         }
-        self.extend_session(client, Duration::ZERO, context);
+        self.extend_session(client, LeaseOrigin::Renewal(sent_at), context);
         let is_holder = self.holder_session().is_some_and(|holder| holder.client == client);
         Some(Reply::Renewed { is_holder })
     }
 
     fn touch_session(&mut self, client: ClientId, context: &mut Context) {
         if self.rules.any_message_renews {
-            self.extend_session(client, Duration::ZERO, context);
+            self.extend_session(client, LeaseOrigin::Request, context);
         }
     }
 
@@ -351,11 +356,16 @@ impl SessionService {
         self.rules.session_deadline(self.clock.reading_at(context.now), self.lease)
     }
 
-    /// Resets a client's session to its full timeout plus `extra`.
-    fn extend_session(&mut self, client: ClientId, extra: Duration, context: &mut Context) {
+    /// Resets a client's session to its full timeout, which a new leader may extend.
+    fn extend_session(&mut self, client: ClientId, origin: LeaseOrigin, context: &mut Context) {
+        let extra = match origin {
+            LeaseOrigin::Restart => self.rules.election_extension,
+            LeaseOrigin::Request | LeaseOrigin::Renewal(_) => Duration::ZERO,
+        };
         let deadline = self.new_session_deadline(context) + extra;
         if let Some(session) = self.queue.iter_mut().find(|session| session.client == client) {
             session.deadline = deadline;
+            context.begin_lease(client, origin);
             self.schedule_expiry_check(client, deadline, context);
         }
     }

@@ -3,6 +3,7 @@
 use super::KeyService;
 use crate::clock::{ClientClock, Ppm};
 use crate::context::Context;
+use crate::fact::Fact;
 use crate::node::{ClientId, ServerId};
 use crate::time::{Duration, Time};
 
@@ -10,7 +11,7 @@ impl KeyService {
     /// Deletes the lock key on a server if it has expired. With client clocks, it must have expired
     /// according to all of them.
     pub fn check_expiry(&mut self, id: ServerId, context: &mut Context) {
-        self.delete_if_expired(id, self.slowest_clock_reading(id, context.now), context);
+        self.delete_if_expired(id, self.slowest_clock_reading(id, context.now), None, context);
     }
 
     /// Moves a server's clock forward, which may expire its key.
@@ -52,19 +53,11 @@ impl KeyService {
             .map_or_else(|| self.slowest_clock_reading(id, now), |clock| clock.reading_at(now))
     }
 
-    /// Returns the clock reading from which a requested lease counts. A client that uses its own
+    /// Returns the time from which a requested lease counts. A client that uses its own
     /// clock reads it before it sends the request, so a delay shortens the lease. The usual latency
     /// does not, because a rival's reading is just as old when it arrives.
-    pub(super) fn lease_start(
-        &self,
-        id: ServerId,
-        client: ClientId,
-        sent_at: Time,
-        now: Time,
-    ) -> Time {
-        let at =
-            if self.client_clocks.is_empty() { now } else { now.min(sent_at + self.max_latency) };
-        self.request_clock_reading(id, client, at)
+    pub(super) fn lease_start(&self, sent_at: Time, now: Time) -> Time {
+        if self.client_clocks.is_empty() { now } else { now.min(sent_at + self.max_latency) }
     }
 
     pub(super) fn slowest_clock_reading(&self, id: ServerId, now: Time) -> Time {
@@ -80,9 +73,20 @@ impl KeyService {
         Time::ZERO + Duration::from_millis(reading.as_micros() / 1_000 + self.ttl.as_millis() + 1)
     }
 
-    pub(super) fn delete_if_expired(&mut self, id: ServerId, reading: Time, context: &mut Context) {
+    /// Deletes the key if it has expired by `reading`, which is from the clock of `claimant` if there
+    /// is one.
+    pub(super) fn delete_if_expired(
+        &mut self,
+        id: ServerId,
+        reading: Time,
+        claimant: Option<ClientId>,
+        context: &mut Context,
+    ) {
         let key = self.servers.get(id.index()).and_then(|server| server.key);
         if let Some(key) = key.filter(|key| key.expires_at <= reading) {
+            if let Some(client) = claimant {
+                context.report(Fact::ExpiryClaimed(client));
+            }
             self.delete_key(id, key.expiry_reason, context);
         }
     }

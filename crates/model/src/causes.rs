@@ -1,0 +1,168 @@
+//! The causes in a trace: which fault did what, and what became of leases, messages and writes.
+//!
+//! An `event` is always an index into [`Trace::events`](crate::Trace::events).
+
+use std::ops::Index;
+
+use crate::fact::{AbandonReason, Lease, MessageFate, MessageHeader, MessageTopic};
+use crate::fault::{Fault, FaultKind, OutageMode};
+use crate::node::{Attempt, ClientId};
+use crate::time::{Duration, Interval, Time};
+
+/// Why the events of a run happened. Each list is in chronological order.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct Causes {
+    /// The faults that took effect.
+    pub faults: Vec<ObservedFault>,
+    /// The messages that faults have lost, refused or delayed.
+    pub failed_messages: Vec<FailedMessages>,
+    /// The lease periods of holders and waiters.
+    pub leases: Vec<LeasePeriod>,
+    /// One entry for each lock that ended.
+    pub lock_ends: Vec<LockEndCause>,
+    /// One entry for each write that was sent.
+    pub writes: Vec<SentWrite>,
+    /// One entry for each read whose reply was used.
+    pub reads: Vec<ServedRead>,
+    /// The renewals that a library has stopped retrying.
+    pub abandoned_renewals: Vec<AbandonedRenewal>,
+}
+
+/// An index into [`Causes::faults`].
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FaultId(pub(crate) usize);
+
+impl Index<FaultId> for Causes {
+    type Output = ObservedFault;
+
+    fn index(&self, id: FaultId) -> &ObservedFault {
+        &self.faults[id.0]
+    }
+}
+
+/// A fault that took effect. Faults that share an effect, such as two overlapping pauses, differ only
+/// in `fault`.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ObservedFault {
+    /// The first of the faults that share this effect.
+    pub id: FaultId,
+    /// The fault, as it is in the setup.
+    pub fault: Fault,
+    /// The event with which the effect begins.
+    pub event: usize,
+    /// The number of events from `event` on that the fault causes immediately.
+    pub event_count: usize,
+    /// The event with which the effect ends, if there is one.
+    pub end_event: Option<usize>,
+    /// The time for which it is in effect.
+    pub span: Interval,
+    /// The topic of the message, if the fault targets a single one.
+    pub topic: Option<MessageTopic>,
+}
+
+impl ObservedFault {
+    /// Returns whether the fault is in effect at some time from `from` to `to`, both inclusive.
+    pub fn overlaps(&self, from: Time, to: Time) -> bool {
+        self.span.from <= to && (from < self.span.to || from <= self.span.from)
+    }
+
+    /// Returns whether the fault adjusts a clock.
+    pub fn is_clock_change(&self) -> bool {
+        matches!(self.fault.kind, FaultKind::ClockJump | FaultKind::ClockRollback)
+    }
+
+    /// Returns whether the fault makes the whole service unavailable.
+    pub fn is_outage(&self) -> bool {
+        OutageMode::from_kind(self.fault.kind).is_some()
+    }
+}
+
+/// A streak of messages that have the same header and fail in the same way because of one fault.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct FailedMessages {
+    /// The header. Its route names a server only if the fault affects one of several.
+    pub header: MessageHeader,
+    /// What becomes of the messages.
+    pub fate: MessageFate,
+    /// The responsible fault.
+    pub fault: FaultId,
+    /// The event that follows the first failure, or the number of events if none does.
+    pub next_event: usize,
+    /// The time of the first failure.
+    pub first: Time,
+    /// The time of the last failure.
+    pub last: Time,
+}
+
+/// A lease period and its nominal end.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LeasePeriod {
+    /// The owner and the start of the period.
+    pub lease: Lease,
+    /// When the granted lease has passed by a correct clock. The service may end the lock later.
+    pub until: Time,
+    /// The last fault after which this period was timed anew, by the service or by the waiter that
+    /// took over.
+    pub restarted_by: Option<FaultId>,
+}
+
+/// Why a lock ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct LockEndCause {
+    /// The event in which it ends.
+    pub event: usize,
+    /// The last period that a client began on the deciding server, if the lock has a lease.
+    pub period: Option<LeasePeriod>,
+    /// The client by whose clock the lock had expired, if the server does not decide that.
+    pub claimant: Option<ClientId>,
+    /// The outage that was going on.
+    pub outage: Option<FaultId>,
+    /// The fault that ended the lock, unless it was released or its whole lease passed.
+    pub fault: Option<EndingFault>,
+}
+
+/// How a fault ends a lock.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum EndingFault {
+    /// It removes the lock as it starts.
+    Removal(FaultId),
+    /// It promotes a replica whose copy of the lock lacks the latest renewals.
+    OutdatedReplica(FaultId),
+    /// It has adjusted a clock, by which the lock ends before its lease has passed.
+    Clock(FaultId),
+    /// It keeps the connection silent until TCP keepalive times out.
+    Keepalive(FaultId),
+}
+
+/// The way of a write from its client to storage.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct SentWrite {
+    /// The event in which it is sent, which names the client and its attempt.
+    pub event: usize,
+    /// The event in which storage accepts or rejects it, if it ever does.
+    pub arrival: Option<usize>,
+    /// The fault that delays or drops it.
+    pub fault: Option<FaultId>,
+    /// The total delay that faults add.
+    pub delay: Duration,
+}
+
+/// A read whose reply the client used.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct ServedRead {
+    /// The event in which the client handles the reply.
+    pub event: usize,
+    /// When storage served the read.
+    pub served_at: Time,
+}
+
+/// A renewal that a holder's library has stopped retrying.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct AbandonedRenewal {
+    /// The holder.
+    pub client: ClientId,
+    /// The holder's attempt.
+    pub attempt: Attempt,
+    /// Why the library stops.
+    pub reason: AbandonReason,
+}

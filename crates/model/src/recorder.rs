@@ -1,0 +1,433 @@
+//! The observer that keeps all that a trace needs, and attributes each fact to its fault.
+
+use crate::causes::{
+    AbandonedRenewal, Causes, EndingFault, FailedMessages, FaultId, LeasePeriod, LockEndCause,
+    ObservedFault, SentWrite, ServedRead,
+};
+use crate::event::{Event, EventKind, FencedRead, LockEndReason, Observer, Write};
+use crate::fact::{Effect, Fact, Lease, LeaseOrigin, MessageFate, MessageHeader};
+use crate::fault::{Extent, Fault, FaultKind, OutageMode, Route, Target};
+use crate::node::{ClientId, Node};
+use crate::service::ServiceProfile;
+use crate::setup::Setup;
+use crate::time::{Duration, Interval, Time};
+
+/// Records a run whose faults are all in its setup.
+pub struct Recorder {
+    pub events: Vec<Event>,
+    pub fenced_reads: Vec<FencedRead>,
+    pub causes: Causes,
+    setup: Setup,
+    profile: ServiceProfile,
+    /// The fault that is being applied.
+    starting: Option<StartedFault>,
+    /// The faults that wait for a message, or for their client to get to a certain point.
+    armed: Vec<StartedFault>,
+    effects: Vec<(Effect, FaultId)>,
+    /// The fault whose effect has ended most recently.
+    last_ended: Option<FaultId>,
+    /// The fact about the next event, if that is the end of a lock.
+    announcement: Option<Fact>,
+    clients: [ClientRecord; ClientId::MAX],
+}
+
+#[derive(Clone, Copy)]
+struct StartedFault {
+    fault: Fault,
+    at: Time,
+    id: Option<FaultId>,
+}
+
+#[derive(Clone, Copy, Default)]
+struct ClientRecord {
+    read_served_at: Time,
+    lease_observed_at: Time,
+    /// The number of streaks before the client's current attempt.
+    earlier_streaks: usize,
+}
+
+impl Observer for Recorder {
+    fn observe(&mut self, event: Event) {
+        self.begin_effect(&event);
+        self.end_effects(&event);
+        let (index, announcement) = (self.events.len(), self.announcement.take());
+        match (event.kind, event.client()) {
+            (EventKind::LockEnded { client, reason }, _) => {
+                self.end_lock(&event, client, reason, announcement)
+            }
+            (EventKind::WriteSent { .. }, _) => self.causes.writes.push(SentWrite {
+                event: index,
+                arrival: None,
+                fault: None,
+                delay: Duration::ZERO,
+            }),
+            (
+                EventKind::WriteAccepted { write, .. } | EventKind::WriteRejected { write, .. },
+                _,
+            ) => self.receive_write(&write, event.at),
+            (EventKind::Read { .. }, Some(client)) => {
+                let served_at = self.clients[client.index()].read_served_at;
+                self.causes.reads.push(ServedRead { event: index, served_at });
+            }
+            (kind, Some(client)) if kind.begins_attempt() => {
+                self.clients[client.index()].earlier_streaks = self.causes.failed_messages.len()
+            }
+            _ => {}
+        }
+        self.events.push(event);
+    }
+
+    fn on_fault_start(&mut self, index: usize, at: Time) {
+        self.starting =
+            self.setup.faults.get(index).map(|&fault| StartedFault { fault, at, id: None });
+    }
+
+    fn on_fact(&mut self, at: Time, fact: Fact) {
+        match fact {
+            Fact::FaultApplied => self.finish_start(),
+            Fact::MessageFailed(header, fate, effect) => {
+                if let Effect::NextMessage(client, route, delay) = effect {
+                    self.fire_message_fault(
+                        at,
+                        header,
+                        Target::Message(client, route),
+                        delay,
+                        effect,
+                    );
+                }
+                self.fail_message(at, header, fate, effect);
+            }
+            Fact::LeaseBegan(lease) => self.begin_lease(lease),
+            Fact::LeaseObserved(client) => self.clients[client.index()].lease_observed_at = at,
+            Fact::ReadServed(client) => self.clients[client.index()].read_served_at = at,
+            Fact::RenewalAbandoned(client, reason) => {
+                let last = self.events.iter().rfind(|event| event.client() == Some(client));
+                let abandoned = |attempt| AbandonedRenewal { client, attempt, reason };
+                self.causes
+                    .abandoned_renewals
+                    .extend(last.and_then(|event| event.attempt).map(abandoned));
+            }
+            Fact::ExpiryClaimed(_) | Fact::ReplicaOutdated | Fact::KeepaliveTimedOut(_) => {
+                self.announcement = Some(fact)
+            }
+        }
+    }
+
+    fn on_fenced_read(&mut self, read: FencedRead) {
+        self.fenced_reads.push(read);
+    }
+}
+
+impl Recorder {
+    pub fn new(setup: &Setup) -> Recorder {
+        Recorder {
+            events: Vec::new(),
+            fenced_reads: Vec::new(),
+            causes: Causes::default(),
+            setup: *setup,
+            profile: setup.profile(),
+            starting: None,
+            armed: Vec::new(),
+            effects: Vec::new(),
+            last_ended: None,
+            announcement: None,
+            clients: [ClientRecord::default(); ClientId::MAX],
+        }
+    }
+
+    fn fault_behind(&self, effect: Effect) -> Option<FaultId> {
+        self.effects.iter().rfind(|(open, _)| *open == effect).map(|(_, id)| *id)
+    }
+
+    /// Records that `fault` takes effect with `event`, which another fault may share.
+    fn take_effect(&mut self, fault: Fault, at: Time, event: usize) -> FaultId {
+        let to = match fault.extent {
+            Extent::For(duration) => at + duration,
+            // A revocation or a lost message cannot be undone, but it is over immediately.
+            _ if matches!(fault.kind, FaultKind::Revoke | FaultKind::MessageLoss) => at,
+            Extent::Forever | Extent::By(_) => Time::NEVER,
+            Extent::Instant => at,
+        };
+        let faults = &mut self.causes.faults;
+        let (id, span) = (FaultId(faults.len()), Interval { from: at, to });
+        let own =
+            ObservedFault { id, fault, event, event_count: 1, end_event: None, span, topic: None };
+        let first = faults.iter().find(|other| other.event == event).copied().unwrap_or(own);
+        faults.push(ObservedFault { fault, ..first });
+        self.update(first.id, &|shared| shared.span.to = shared.span.to.max(to));
+        first.id
+    }
+
+    /// Changes all faults that share an effect.
+    fn update(&mut self, id: FaultId, change: &dyn Fn(&mut ObservedFault)) {
+        self.causes.faults.iter_mut().filter(|fault| fault.id == id).for_each(change);
+    }
+
+    /// Lets the armed faults that satisfy `matches` take effect with `event`.
+    fn fire(
+        &mut self,
+        at: Time,
+        event: usize,
+        matches: &dyn Fn(&StartedFault) -> bool,
+    ) -> Option<FaultId> {
+        let mut id = None;
+        while let Some(index) = self.armed.iter().position(matches) {
+            let armed = self.armed.remove(index);
+            id = Some(self.take_effect(armed.fault, at, event));
+        }
+        id
+    }
+
+    /// Attributes the next event to the fault that it shows, if any.
+    fn begin_effect(&mut self, event: &Event) {
+        let (index, at) = (self.events.len(), event.at);
+        let mut cause = None;
+        if let Some(started) = self.starting {
+            let id = started.id.unwrap_or_else(|| self.take_effect(started.fault, at, index));
+            self.update(id, &|fault| fault.event_count = index + 1 - fault.event);
+            cause = Some(id);
+            self.starting = Some(StartedFault { id: cause, ..started });
+        }
+        let deferred = match event.kind {
+            EventKind::Hung => Some(FaultKind::Hang),
+            EventKind::ShutDown { .. } => Some(FaultKind::Shutdown),
+            EventKind::ReleaseFailed { .. } => Some(FaultKind::ReleaseFailure),
+            _ => None,
+        };
+        if let Some(kind) = deferred {
+            cause = cause.or(self.fire(at, index, &|StartedFault { fault, at: since, .. }| {
+                (fault.kind, fault.target.client()) == (kind, event.client())
+                    && fault.extent.duration().is_none_or(|duration| at <= *since + duration)
+            }));
+        }
+        if let Some(id) = cause {
+            self.effects.extend(effect_begun_by(event).map(|effect| (effect, id)));
+        }
+    }
+
+    fn end_effects(&mut self, event: &Event) {
+        while let Some(index) = self.effects.iter().position(|(effect, _)| ends(event, *effect)) {
+            let (effect, id) = self.effects.remove(index);
+            self.last_ended = Some(id);
+            // A split brain lasts as long as its partition, whenever its election is over.
+            if (effect, self.causes[id].fault.kind) != (Effect::Election, FaultKind::SplitBrain) {
+                self.end_fault(id, event.at);
+            }
+        }
+    }
+
+    fn end_fault(&mut self, id: FaultId, at: Time) {
+        let event = Some(self.events.len());
+        self.update(id, &|fault| (fault.end_event, fault.span.to) = (event, at));
+    }
+
+    /// Handles a fault that has started without an event: it prolongs an effect, or has to wait.
+    fn finish_start(&mut self) {
+        let Some(started) = self.starting.take().filter(|started| started.id.is_none()) else {
+            return;
+        };
+        match lasting_effect(&started.fault).and_then(|effect| self.fault_behind(effect)) {
+            Some(first) => {
+                self.take_effect(started.fault, started.at, self.causes[first].event);
+            }
+            None => self.armed.push(started),
+        }
+    }
+
+    fn fire_message_fault(
+        &mut self,
+        at: Time,
+        header: MessageHeader,
+        target: Target,
+        delay: Option<Duration>,
+        effect: Effect,
+    ) {
+        // A delayed write has no event other than its sending.
+        let is_write = header.route == Route::ToStorage;
+        let event = self.events.len() - usize::from(is_write && delay.is_some());
+        let matches = |StartedFault { fault, .. }: &StartedFault| {
+            (fault.target, fault.extent.duration()) == (target, delay)
+        };
+        let fired = self.fire(at, event, &matches);
+        if let Some(write) = self.causes.writes.last_mut().filter(|_| is_write) {
+            write.fault = write.fault.or(fired);
+            write.delay += delay.unwrap_or_default();
+        }
+        let Some(id) = fired else { return };
+        self.update(id, &|fault| fault.topic = Some(header.topic));
+        self.effects.push((effect, id));
+        if matches!(header.route, Route::ToService(_) | Route::FromService(_)) {
+            let aftermath = if delay.is_some() { Effect::Backlog } else { Effect::Silence };
+            self.effects.push((aftermath(header.client), id));
+        }
+    }
+
+    fn fail_message(
+        &mut self,
+        at: Time,
+        mut header: MessageHeader,
+        fate: MessageFate,
+        effect: Effect,
+    ) {
+        let Some(fault) = self.fault_behind(effect) else { return };
+        if let Route::ToService(server) | Route::FromService(server) = &mut header.route {
+            *server = self.causes[fault].fault.target.server().filter(|_| self.profile.servers > 1);
+        }
+        let streaks = &mut self.causes.failed_messages;
+        let mut current = streaks[self.clients[header.client.index()].earlier_streaks..].iter_mut();
+        match current
+            .find(|streak| (streak.header, streak.fate, streak.fault) == (header, fate, fault))
+        {
+            Some(streak) => streak.last = at,
+            None => streaks.push(FailedMessages {
+                header,
+                fate,
+                fault,
+                next_event: self.events.len(),
+                first: at,
+                last: at,
+            }),
+        }
+    }
+
+    fn last_period(&mut self, client: ClientId, server: Node) -> Option<&mut LeasePeriod> {
+        let mut periods = self.causes.leases.iter_mut();
+        periods.rfind(|period| {
+            (period.lease.client, Node::Server(period.lease.server)) == (client, server)
+        })
+    }
+
+    fn begin_lease(&mut self, lease: Lease) {
+        let (until, recovery) = (lease.from + self.profile.granted_lease, self.last_ended);
+        if lease.origin != LeaseOrigin::Restart {
+            self.causes.leases.push(LeasePeriod { lease, until, restarted_by: None });
+        } else if let Some(period) = self.last_period(lease.client, Node::Server(lease.server)) {
+            period.restarted_by = recovery;
+        }
+    }
+
+    fn end_lock(
+        &mut self,
+        event: &Event,
+        holder: ClientId,
+        reason: LockEndReason,
+        announcement: Option<Fact>,
+    ) {
+        let mut period = self.last_period(holder, event.actor).copied();
+        let claimant =
+            if let Some(Fact::ExpiryClaimed(client)) = announcement { Some(client) } else { None };
+        if let (Some(period), Some(waiter)) = (&mut period, claimant) {
+            let unseen = period.lease.from..self.clients[waiter.index()].lease_observed_at;
+            let mut streaks = self.causes.failed_messages.iter();
+            let blinding = streaks
+                .rfind(|streak| streak.header.client == waiter && unseen.contains(&streak.last));
+            period.restarted_by = blinding.map(|streak| streak.fault);
+        }
+        let starting = self.starting.and_then(|started| started.id);
+        let is_timed = reason == LockEndReason::Expired || claimant.is_some();
+        let fault = match announcement {
+            Some(Fact::KeepaliveTimedOut(effect)) => {
+                self.fault_behind(effect).map(EndingFault::Keepalive)
+            }
+            Some(Fact::ReplicaOutdated) => starting.map(EndingFault::OutdatedReplica),
+            _ if is_timed => (period.filter(|period| event.at < period.until))
+                .and_then(|period| self.early_expiry(period.lease, claimant)),
+            _ => starting.map(EndingFault::Removal),
+        };
+        let outage = self.effects.iter().find(|(effect, _)| matches!(effect, Effect::Outage(_)));
+        let outage = outage.map(|(_, id)| *id);
+        self.causes.lock_ends.push(LockEndCause {
+            event: self.events.len(),
+            period,
+            claimant,
+            outage,
+            fault,
+        });
+    }
+
+    /// Returns the last fault that has shortened a lease, by changing its clock or its stored copy.
+    fn early_expiry(&self, lease: Lease, claimant: Option<ClientId>) -> Option<EndingFault> {
+        let by_clients = self.profile.uses_client_clocks() || self.profile.is_timed_by_waiters();
+        self.causes.faults.iter().rev().find_map(|observed| {
+            let is_deciding_clock = match (observed.fault.kind, observed.fault.target) {
+                (FaultKind::ClockJump, Target::Server(server)) => {
+                    !by_clients && server == lease.server
+                }
+                (FaultKind::ClockJump, Target::Client(client)) => {
+                    by_clients && claimant.is_none_or(|claimant| claimant == client)
+                }
+                (FaultKind::ClockRollback, Target::Client(client)) => {
+                    self.profile.uses_client_clocks() && client == lease.client
+                }
+                _ => false,
+            };
+            let is_rollback = self.fault_behind(Effect::Promotion) == Some(observed.id)
+                && claimant.is_none()
+                && lease.from <= observed.span.from;
+            (is_deciding_clock.then_some(EndingFault::Clock(observed.id)))
+                .or(is_rollback.then_some(EndingFault::OutdatedReplica(observed.id)))
+        })
+    }
+
+    fn receive_write(&mut self, write: &Write, at: Time) {
+        let is_same = |sent: &&mut SentWrite| {
+            let event = self.events[sent.event];
+            sent.arrival.is_none()
+                && (event.client(), event.at) == (Some(write.client), write.sent_at)
+        };
+        let Some(sent) = self.causes.writes.iter_mut().rfind(is_same) else { return };
+        sent.arrival = Some(self.events.len());
+        if let Some(delay) = sent.fault {
+            self.end_fault(delay, at);
+        }
+    }
+}
+
+fn effect_begun_by(event: &Event) -> Option<Effect> {
+    Some(match (event.kind, event.actor) {
+        (EventKind::Paused { .. }, Node::Client(client)) => Effect::Pause(client),
+        (EventKind::Hung, Node::Client(client)) => Effect::Hang(client),
+        (EventKind::Partitioned { server, .. }, Node::Client(client)) => {
+            Effect::Partition(client, server)
+        }
+        (EventKind::ServerDown { .. }, Node::Server(server)) => Effect::ServerDown(server),
+        (EventKind::OutageBegan { mode }, _) => Effect::Outage(mode),
+        (EventKind::LeaderLost, _) => Effect::Election,
+        (EventKind::ReplicaPromoted { .. }, _) => Effect::Promotion,
+        (EventKind::SplitBrainBegan { client, .. }, _) => Effect::OldPrimary(client),
+        _ => return None,
+    })
+}
+
+fn ends(event: &Event, effect: Effect) -> bool {
+    let is = |kind, actor| event.kind == kind && event.actor == actor;
+    match effect {
+        Effect::Pause(client) => is(EventKind::Resumed, Node::Client(client)),
+        Effect::Hang(client) => is(EventKind::HangEnded, Node::Client(client)),
+        Effect::Partition(client, server) => {
+            is(EventKind::PartitionHealed { server }, Node::Client(client))
+        }
+        Effect::ServerDown(server) => is(EventKind::ServerUp, Node::Server(server)),
+        Effect::Outage(_) => event.kind == EventKind::OutageEnded,
+        Effect::Election => event.kind == EventKind::LeaderElected,
+        Effect::OldPrimary(client) => event.kind == EventKind::SplitBrainEnded { client },
+        Effect::NextMessage(..) | Effect::Backlog(_) | Effect::Silence(_) | Effect::Promotion => {
+            false
+        }
+    }
+}
+
+/// Returns the effect that a fault prolongs if another fault has already brought it about.
+fn lasting_effect(fault: &Fault) -> Option<Effect> {
+    match (fault.kind, fault.target) {
+        (FaultKind::Pause, Target::Client(client)) => Some(Effect::Pause(client)),
+        (FaultKind::Hang, Target::Client(client)) => Some(Effect::Hang(client)),
+        (FaultKind::SplitBrain, Target::Client(client)) => Some(Effect::Partition(client, None)),
+        (FaultKind::Partition, Target::Connection(client, server)) => {
+            Some(Effect::Partition(client, server))
+        }
+        (FaultKind::Restart, Target::Server(server)) => Some(Effect::ServerDown(server)),
+        (FaultKind::Failover, _) => Some(Effect::Election),
+        (kind, _) => OutageMode::from_kind(kind).map(Effect::Outage),
+    }
+}
